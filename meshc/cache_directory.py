@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 
-from meshrt.system.ownership import is_own
+from meshrt.system.ownership import is_trusted_owner
 from meshrt.system.settings import XDG_CACHE_HOME
 
 
@@ -29,6 +29,10 @@ def cache_directory() -> str | None:
     try:
         if not os.path.lexists(folder):
             os.makedirs(folder, mode=0o700, exist_ok=True)
-        return folder if is_own(os.lstat(folder)) and is_own(os.stat(folder)) else None
+        return (
+            folder
+            if is_trusted_owner(os.lstat(folder)) and is_trusted_owner(os.stat(folder))
+            else None
+        )
     except OSError:
         return None

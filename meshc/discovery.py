@@ -22,7 +22,7 @@ from meshc import MANIFEST as MANIFEST
 from meshc import PACKAGES
 from meshc import ProjectError as ProjectError
 from meshc.confinement import find_files, readable
-from meshrt.system.ownership import is_own
+from meshrt.system.ownership import is_trusted_owner
 
 MAIN = ("main.mpl",)
 TEST_SUFFIX = ".test.mpl"
@@ -91,28 +91,28 @@ class InputFile:
 
     Attributes:
         relative: The path within its project or package, with `/` as the separator. It is unique in
-            a program (see `qualified`).
-        shown: The path to display in messages.
+            a program (see `with_package_prefix`).
+        display_path: The path to display in messages.
         data: The file's contents.
         package: The package that contains it, or None for a file of the project.
     """
 
-    __slots__ = ("data", "package", "relative", "shown")
+    __slots__ = ("data", "display_path", "package", "relative")
 
     def __init__(
         self, relative: str, display_path: str, data: bytes, package: Package | None = None
     ) -> None:
         self.relative = relative
-        self.shown = display_path
+        self.display_path = display_path
         self.data = data
         self.package = package
 
-    def qualified(self) -> InputFile:
+    def with_package_prefix(self) -> InputFile:
         """Return a package's file with the package's name in its path. Return any other as is."""
         if self.package is None or PACKAGE_SEPARATOR in self.relative:
             return self
         relative = f"{self.package.name}{PACKAGE_SEPARATOR}{self.relative}"
-        return InputFile(relative, self.shown, self.data, self.package)
+        return InputFile(relative, self.display_path, self.data, self.package)
 
 
 class Inputs:
@@ -213,7 +213,10 @@ def _marks_project(path: str, start: str) -> bool:
         return False
     try:
         statuses = os.lstat(path), os.stat(os.path.dirname(path) or os.curdir)
-        return all(is_own(status) or status.st_uid == os.stat(start).st_uid for status in statuses)
+        return all(
+            is_trusted_owner(status) or status.st_uid == os.stat(start).st_uid
+            for status in statuses
+        )
     except OSError:
         return False
 
@@ -225,7 +228,7 @@ def _with_unique_names(files: list[InputFile]) -> list[InputFile]:
     for name, file in zip(names, files, strict=True):
         owners.setdefault(name, set()).add(file.package)
     return [
-        file.qualified() if len(owners[name]) > 1 else file
+        file.with_package_prefix() if len(owners[name]) > 1 else file
         for name, file in zip(names, files, strict=True)
     ]
 
@@ -261,7 +264,7 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
                     imported = _read_input(
                         "" if display_root == os.curdir else display_root, parts, package
                     )
-                    files.append(imported.qualified() if len(paths) > 1 else imported)
+                    files.append(imported.with_package_prefix() if len(paths) > 1 else imported)
     return sorted(files, key=lambda imported: imported.relative.split("/"))
 
 

@@ -61,7 +61,7 @@ class Source:
 
 
 def decode_source(data: bytes, display_path: str) -> Source:
-    """Decode a source file whose display path is `display_path`. Raises SourceError for invalid UTF-8."""
+    """Decode the source file at `display_path`. Raises SourceError for invalid UTF-8."""
     try:
         text = data.decode("utf-8")
     except UnicodeDecodeError as e:

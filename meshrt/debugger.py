@@ -121,7 +121,7 @@ def await_turn() -> None:
         _sleep(_POLL_MS)
 
 
-def go_on_under_debugpy() -> None:
+def install_debugpy_hook() -> None:
     """Let other processes run while debugpy has one process stopped.
 
     This uses the input hook for GUI event loops, which debugpy calls repeatedly while it waits.
@@ -149,7 +149,7 @@ def _park_stopped_process() -> None:
     from meshrt.process.scheduling.parking import parkable
 
     process = parkable()
-    if process is None or process.pending is not None:
+    if process is None or process.pending_exit is not None:
         return
     thread = get_current_thread_id(current_thread())
     _, command_event = pydevd.get_global_debugger().get_internal_queue_and_event(thread)
@@ -163,7 +163,7 @@ def _park_stopped_process() -> None:
 
 def examine(failure: BaseException) -> None:
     """Start a post-mortem session on the Mesh frames of `failure`."""
-    trace = _own(failure.__traceback__)
+    trace = _mesh_traceback(failure.__traceback__)
     if trace is not None:
         debugger = Debugger()
         debugger.reset()
@@ -171,11 +171,11 @@ def examine(failure: BaseException) -> None:
         sys.stdout.flush()
 
 
-def _own(trace: TracebackType | None) -> TracebackType | None:
+def _mesh_traceback(trace: TracebackType | None) -> TracebackType | None:
     """Return a copy of the traceback with only the frames of compiled Mesh code."""
     if trace is None:
         return None
-    rest = _own(trace.tb_next)
+    rest = _mesh_traceback(trace.tb_next)
     if "__mesh__" not in trace.tb_frame.f_globals:
         return rest
     return TracebackType(rest, trace.tb_frame, trace.tb_lasti, trace.tb_lineno)

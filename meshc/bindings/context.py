@@ -19,7 +19,7 @@ class BindingContext(ModuleContext):
     """
 
     paths: dict[str, str] = field(default_factory=dict)
-    known: dict[str, dict[Key, str]] = field(default_factory=dict)
+    names_by_module: dict[str, dict[Key, str]] = field(default_factory=dict)
 
     def definition(self, module: str, key: OwnKey) -> str:
         """Import a definition from a compiled module, and return its local name."""
@@ -32,9 +32,9 @@ class BindingContext(ModuleContext):
 
     def public(self, module: str, key: Key) -> str:
         """Return the name of a definition's wrapper, and import it if it is in another module."""
-        if module not in self.known:
-            self.known[module] = public_names(self.effects.modules[module])
-        name = self.known[module][key]
+        if module not in self.names_by_module:
+            self.names_by_module[module] = public_names(self.effects.modules[module])
+        name = self.names_by_module[module][key]
         return (
             name if module == self.typed.name else self.names.import_name(self.paths[module], name)
         )

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.type_hints import hint
-from meshc.lower.foreign.conversions import Conversions, bound
+from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.term import TCon, TFun, TVar, Type, free_variables, prune
 
@@ -16,7 +16,9 @@ from meshc.types.terms.term import TCon, TFun, TVar, Type, free_variables, prune
 def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
     """Return the part of a type that cannot be converted, or None if all of it can."""
     variables = set(free_variables([type_]))
-    crossing = Marshalling(variables, is_async=False, given=variables, takes_functions=True)
+    crossing = Marshalling(
+        variables, is_async=False, passed_to_python=variables, takes_functions=True
+    )
     return crossing.find_unmarshallable(type_, to_python=to_python)
 
 
@@ -38,9 +40,11 @@ class InboundConversions(Conversions):
         """Return code that validates the variable `value` and converts it to a Mesh value."""
         type_ = prune(type_)
         if isinstance(type_, TVar):
-            return f"{self.runtime('owned', 'meshrt.python.dynamic_convert')}({value})"
+            return (
+                f"{self.runtime('to_mesh_collections', 'meshrt.python.dynamic_convert')}({value})"
+            )
         return (
-            self._called(type_, value)
+            self._wrap_callable(type_, value)
             if isinstance(type_, TFun)
             else super().from_python(type_, value)
         )
@@ -58,12 +62,14 @@ class InboundConversions(Conversions):
         )
         caller = self.runtime("in_process" if self.crosses_threads else "in_place", module)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
-        wrapper = bound(function, value, f"lambda {', '.join(names)}: {called}")
+        wrapper = bind_early(function, value, f"lambda {', '.join(names)}: {called}")
         assert isinstance(self.f.module, BindingContext)
         hints = [hint(self.f.module, param, "given") for param in type_.params]
-        return self.annotated(wrapper, names, [*hints, hint(self.f.module, type_.result, "got")])
+        return self.annotate_function(
+            wrapper, names, [*hints, hint(self.f.module, type_.result, "got")]
+        )
 
-    def _called(self, type_: TFun, value: str) -> str:
+    def _wrap_callable(self, type_: TFun, value: str) -> str:
         """Return code that wraps a Python callable so that Mesh code can call it."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         arguments = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
@@ -74,9 +80,9 @@ class InboundConversions(Conversions):
             aside = self.runtime("aside", "meshrt.python.thread")
             listed = "".join(f"{part}, " for part in arguments)
             return f"{aside}({checked}, lambda {', '.join(names)}: ({listed}), {convert})"
-        called = self.runtime("called", "meshrt.python.exception_mapping")
+        called = self.runtime("call_callback", "meshrt.python.exception_mapping")
         call = f"{called}({', '.join([convert, function, *arguments])})"
-        return bound(function, checked, f"lambda {', '.join(names)}: {call}")
+        return bind_early(function, checked, f"lambda {', '.join(names)}: {call}")
 
     def result(self, type_: Type, value: str) -> str:
         """Return code that converts the result in the variable `value` to a Python value.
@@ -88,5 +94,5 @@ class InboundConversions(Conversions):
             return self.to_python(type_, value)
         ok, error = (self.to_python(part, f"{value}._0") for part in type_.args)
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
-        rejected = self.runtime("rejected", "meshrt.python.exception_mapping")
+        rejected = self.runtime("raise_mesh_error", "meshrt.python.exception_mapping")
         return f"({ok} if {is_ok} else {rejected}({error}))"

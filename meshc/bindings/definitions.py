@@ -24,7 +24,7 @@ from textwrap import indent
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import find_unmarshallable
-from meshc.bindings.function_builder import FunctionBuilder, Parameters, named
+from meshc.bindings.function_builder import FunctionBuilder, Parameters, name_parameters
 from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import hint
 from meshc.effects import Unit
@@ -72,7 +72,9 @@ class Definitions:
             return None
         module = self.module
         unit = (module.typed.name, name, function.arity)
-        parameters = named([clause.clause.params for clause in function.clauses], type_.params)
+        parameters = name_parameters(
+            [clause.clause.params for clause in function.clauses], type_.params
+        )
         routine = self._routine(name, parameters, crosses_threads=unit in self.bound)
         called = self._value(
             module.definition(module.typed.name, ("fn", name, function.arity)), unit
@@ -169,7 +171,9 @@ class Definitions:
                 routine.optional = set(map(slot_name, struct.defaults))
                 values = [
                     or_default(module, struct, *field_parts)
-                    for field_parts in zip(struct.fields, routine.given, values, strict=True)
+                    for field_parts in zip(
+                        struct.fields, routine.argument_names, values, strict=True
+                    )
                 ]
             body = f"return {make}({', '.join(values)})"
         else:
@@ -212,7 +216,9 @@ class Definitions:
         needs_dispatch = any(dictionary.method for dictionary in actor.dictionaries)
         if needs_dispatch or not self._is_convertible(node.name, type_):
             return None
-        routine = self._routine(node.name, named([node.params], type_.params), crosses_threads=True)
+        routine = self._routine(
+            node.name, name_parameters([node.params], type_.params), crosses_threads=True
+        )
         entry = module.definition(module.typed.name, ("actor", node.name))
         spawn = module.runtime("meshrt.process", "spawn")
         body = routine.call(type_.result, spawn, [entry, *routine.arguments()])
@@ -240,14 +246,14 @@ class Definitions:
             )
             if client.handler is None:
                 clauses = [clause.clause.params for clause in service.init]
-                parameters = named(clauses, type_.params)
+                parameters = name_parameters(clauses, type_.params)
                 routine = self._routine(client_name, parameters, first="cls", crosses_threads=True)
                 address = module.runtime("meshrt.python.pid_handle", "PidHandle")
                 started = routine.in_process(address, called, routine.arguments())
                 body, result = f"return {routine.first}({started})", public
                 lines.append("@classmethod")
             else:
-                parameters = named([client.handler.params], type_.params[1:])
+                parameters = name_parameters([client.handler.params], type_.params[1:])
                 routine = self._routine(client_name, parameters, first="self", crosses_threads=True)
                 pid = f"{routine.first}.pid.pid"
                 body = routine.call(type_.result, called, [pid, *routine.arguments()])
@@ -272,7 +278,9 @@ class Definitions:
                 options = [o for o in _ENTITY_OPTIONS if o[0] in entity_options(client.handler)]
                 names = [] if info.is_keyless else ["key"]
                 taken = {*names, *(option for option, _ in options)}
-                handler_params = named([client.handler.params], type_.params[len(names) :])
+                handler_params = name_parameters(
+                    [client.handler.params], type_.params[len(names) :]
+                )
                 for parameter, _ in handler_params:
                     names.append(_unique(parameter, taken))
             parameters = list(zip(names, type_.params, strict=True))

@@ -19,7 +19,7 @@ Parameters = Sequence[tuple[str, Type]]
 """The Python name and Mesh type of each parameter."""
 
 
-def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Parameters:
+def name_parameters(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Parameters:
     """Name each parameter after the first clause that binds it to a name, or else `argN`."""
     out: dict[str, Type] = {}
     for at, type_ in enumerate(types):
@@ -62,7 +62,7 @@ class FunctionBuilder:
         self.awaits = awaits and crosses_threads
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
-        self.given = [self.f.names.claim("given") for _ in parameters]
+        self.argument_names = [self.f.names.claim("given") for _ in parameters]
         self.options = {self.f.names.claim("given"): option for option in options}
         self.exchange = InboundConversions(self.f, function, crosses_threads=crosses_threads)
 
@@ -70,7 +70,7 @@ class FunctionBuilder:
         """Return code for the converted arguments of the Mesh function."""
         return [
             self.exchange.received(type_, name)
-            for name, (_, type_) in zip(self.given, self.parameters, strict=True)
+            for name, (_, type_) in zip(self.argument_names, self.parameters, strict=True)
         ]
 
     def call(self, result: Type, function: str, arguments: list[str]) -> str:
@@ -84,7 +84,7 @@ class FunctionBuilder:
         if converted != value:
             lines = f"{value} = {called}\nreturn {converted}"
         failure = self.f.names.claim("failure")
-        raised = self.module.runtime("meshrt.python.exception_mapping", "raised")
+        raised = self.module.runtime("meshrt.python.exception_mapping", "to_python_exception")
         return (
             f"try:\n{indent(lines, '    ')}\n"
             f"except Exception as {failure}:\n    raise {raised}({failure})"
@@ -120,7 +120,7 @@ class FunctionBuilder:
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body
         parsed = ast.parse(f"{'async ' if self.awaits else ''}{head}\n{indent(lines, '    ')}")
-        names = dict(zip(self.given, (name for name, _ in self.parameters), strict=True))
+        names = dict(zip(self.argument_names, (name for name, _ in self.parameters), strict=True))
         names.update((local_name, name) for local_name, (name, _) in self.options.items())
         renamed: ast.stmt = Renaming({**hidden, **names}).visit(parsed.body[0])
         return renamed

@@ -46,7 +46,7 @@ def compile_package(inputs: Inputs, package: str) -> Program:
 
 def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Binding]:
     """Yield the wrapper modules: blocking ones in `package`, and async ones in `package.aio`."""
-    relative = {file.shown: file.relative for file in inputs.files}
+    relative = {file.display_path: file.relative for file in inputs.files}
     unique = Globals()
     places = {ENTRY: ""}
     for module in analysis.modules:
@@ -97,13 +97,13 @@ class _Module:
             effects=analysis.effects,
             names=self.names,
             python=AstBuilder(typed.source),
-            own=plan(typed),
+            own_exports=plan(typed),
             others={},
             constants={},
             ranges=Ranges(),
             cycles=[],
             paths=paths,
-            known={typed.name: python_names},
+            names_by_module={typed.name: python_names},
         )
 
     def source(self, bound: set[Unit], plain: set[str] | None = None) -> ast.Module:
@@ -131,7 +131,7 @@ class _Module:
         if typed.name == ENTRY and not awaits:
             body.insert(0, self._start())
         definitions = [statement for statement in body if statement is not None]
-        self.exported = {name for statement in definitions for name in _bound(statement)}
+        self.exported = {name for statement in definitions for name in _defined_names(statement)}
         shared = sorted((plain or set()) - self.exported)
         if shared:
             listed = ", ".join(f"{name} as {name}" for name in shared)
@@ -161,7 +161,7 @@ class _Module:
         return ast.parse("\n".join(lines)).body
 
 
-def _bound(statement: ast.stmt) -> Iterator[str]:
+def _defined_names(statement: ast.stmt) -> Iterator[str]:
     """Yield the name that a top-level statement defines, if any."""
     if isinstance(statement, ast.Assign):
         yield ast.unparse(statement.targets[0])

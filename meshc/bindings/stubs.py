@@ -22,7 +22,7 @@ def stub_files(bindings: Iterable[Binding]) -> dict[str, str]:
 
 def stub(source: ast.Module) -> str:
     """Return the stub source for one wrapper module."""
-    body = [declaration for node in source.body for declaration in _declared(node)]
+    body = [declaration for node in source.body for declaration in _stub_statements(node)]
     used = {
         node.id
         for declaration in body
@@ -39,7 +39,7 @@ def stub(source: ast.Module) -> str:
     return ast.unparse(ast.Module([*head, *body], [])) + "\n"
 
 
-def _declared(node: ast.stmt) -> Iterator[ast.stmt]:
+def _stub_statements(node: ast.stmt) -> Iterator[ast.stmt]:
     if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
         yield _signature(node)
     elif isinstance(node, ast.ClassDef):

@@ -24,7 +24,7 @@ import time
 from meshc.build.program import Program
 from meshc.cache_directory import cache_directory
 from meshc.discovery import Inputs
-from meshrt.system.ownership import is_own
+from meshrt.system.ownership import is_trusted_owner
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -73,7 +73,7 @@ def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozens
     for file in inputs.files:
         add(os.fsencode(file.relative))
         # A package may have moved since the last run.
-        add(os.fsencode(file.shown))
+        add(os.fsencode(file.display_path))
         add(file.data)
         if (owner := file.package) is not None:
             add(repr((owner.name, owner.is_direct, owner.dependencies, owner.indirect)).encode())
@@ -157,7 +157,7 @@ def read_entry(folder: str, key: str) -> tuple[Any, ...] | None:
     """Return the values in an entry, or None if it is missing, corrupt or another user's."""
     try:
         with open(os.path.join(folder, key), "rb") as file:
-            if not is_own(os.fstat(file.fileno())):
+            if not is_trusted_owner(os.fstat(file.fileno())):
                 return None
             data = file.read()
     except OSError:

@@ -212,9 +212,9 @@ class _CollectionView(_View):
         return len(self._target)
 
     def __iter__(self) -> Iterator[Any]:
-        yield from self._whole()
+        yield from self._read_all()
 
-    def _whole(self) -> Any:
+    def _read_all(self) -> Any:
         self._recorder.require_iterable(self._target)
         self._recorder.record(self._path)
         return self._target
@@ -237,7 +237,7 @@ class _MappingView(_CollectionView, Mapping[Any, Any]):
         return self._target[key]
 
     def values(self) -> Any:
-        return self._whole().values()
+        return self._read_all().values()
 
     def items(self) -> Any:
-        return self._whole().items()
+        return self._read_all().items()

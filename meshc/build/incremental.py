@@ -243,12 +243,12 @@ class Build:
                 module = _Module(file, key, parsed[file][0])
                 self._links.add_source(module.parsed.source)
             else:
-                self._links.add_source(decode_source(file.data, file.shown))
+                self._links.add_source(decode_source(file.data, file.display_path))
                 reader = Reader(entry.module, self._links)
                 skeleton = replace(reader.load(), package=file.package)
                 module = _Module(file, key, skeleton, entry, reader)
                 parsed[file] = module.parsed, []
-            modules[file.shown] = module
+            modules[file.display_path] = module
         if len(modules) < len(inputs.files):
             raise Uncacheable("two modules have the same path")
         return load(inputs, parsed), modules
@@ -262,7 +262,7 @@ class Build:
         self._modules[scope.name] = module
         reader = module.reader
         if module.entry is not None:
-            module.trace = self._loaded(module.entry.trace)
+            module.trace = self._deserialize(module.entry.trace)
         if reader is None or not self._facts.holds(module.trace):
             reader = self._summarize(module)
         module.summary, diagnostics, module.is_deep = reader.load()
@@ -278,12 +278,12 @@ class Build:
         recorder.record((("context", module.scope.name),))
         typed, diagnostics = self._infer(module, recorder)
         writer = Writer(self._links, recorder)
-        parsed = replace(module.parsed, written=Omitted(), package=None)  # type: ignore[arg-type]
+        parsed = replace(module.parsed, original_tree=Omitted(), package=None)  # type: ignore[arg-type]
         is_deep = may_exceed_python_limits(typed.tree)
         data = writer.write(parsed, (without_tables(typed), diagnostics, is_deep))
         module.trace = recorder.trace
         module.is_open = writer.is_open or not is_comparable(recorder.trace)
-        module.entry = Entry(data, self._serialized(recorder.trace), b"")
+        module.entry = Entry(data, self._serialize_trace(recorder.trace), b"")
         reader = Reader(data, self._links)
         reader.load()
         return reader
@@ -299,7 +299,7 @@ class Build:
 
         def with_bodies(other: str) -> TypedModule:
             recorder.record((("version", other),))
-            return self._typed(self._modules[other])
+            return self._typed_module(self._modules[other])
 
         view = recorder.view(("scope", name), ModuleScope)
         scope = replace(module.scope, source=module.parsed.source, tree=module.parsed.tree)
@@ -314,7 +314,7 @@ class Build:
         self.checked.append(name)
         return module.typed, diagnostics
 
-    def _typed(self, module: _Module) -> TypedModule:
+    def _typed_module(self, module: _Module) -> TypedModule:
         """Return the complete typed module. A cached module is parsed and checked again."""
         return module.typed or self._infer(module, Recorder(self._facts))[0]
 
@@ -323,7 +323,7 @@ class Build:
     def _add_effect_facts(self, module: _Module) -> None:
         """Complete the entry of a module that has been checked without errors."""
         assert module.entry is not None
-        facts = facts_of(self._typed(module))
+        facts = facts_of(self._typed_module(module))
         module.unit_keys = _unit_keys(module.scope.name, facts)
         writer = Writer(self._links, keys=module.unit_keys)
         module.entry = module.entry._replace(facts=writer.write(facts))
@@ -332,7 +332,7 @@ class Build:
     def _analyse(self) -> Effects:
         """Run effect analysis on the summaries, and add the roots that code generation reads."""
         modules = self._modules.values()
-        facts = [self._loaded(module.entry.facts) for module in modules if module.entry]
+        facts = [self._deserialize(module.entry.facts) for module in modules if module.entry]
         effects = analyse([module.summary for module in modules], facts)
         self._facts.roots["effects"] = effects
         for name, module in self._modules.items():
@@ -344,10 +344,10 @@ class Build:
         assert module.entry is not None
         options = ascii((sorted(disabled), measured, list(self._modules))).encode()
         for variant_options, trace, data in module.entry.variants:
-            if variant_options == options and self._facts.holds(self._loaded(trace)):
+            if variant_options == options and self._facts.holds(self._deserialize(trace)):
                 code: CodeType = marshal.loads(data)
                 return code
-        typed = self._typed(module)
+        typed = self._typed_module(module)
         if module.unit_keys is None:
             module.unit_keys = _unit_keys(typed.name, facts_of(typed))
         recorder = Recorder(self._facts, module.unit_keys)
@@ -365,15 +365,15 @@ class Build:
             )
         self.lowered.append(typed.name)
         if is_comparable(recorder.trace):
-            variant = options, self._serialized(recorder.trace), marshal.dumps(code)
+            variant = options, self._serialize_trace(recorder.trace), marshal.dumps(code)
             variants = (variant, *module.entry.variants)[:MAX_VARIANTS]
             module.entry, module.is_modified = module.entry._replace(variants=variants), True
         return code
 
-    def _serialized(self, trace: Trace) -> bytes:
+    def _serialize_trace(self, trace: Trace) -> bytes:
         return Writer(self._links).write(trace)
 
-    def _loaded(self, data: bytes) -> Any:
+    def _deserialize(self, data: bytes) -> Any:
         return Reader(data, self._links).load()
 
 

@@ -49,7 +49,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
             for unit in effects.suspending
             if not (unit[0] == entry.name if isinstance(unit, tuple) else unit in entry_nodes)
         ),
-        frozenset(effects.brief - entry_nodes),
+        frozenset(effects.inline_handlers - entry_nodes),
         frozenset(effects.value_arities),
         effects.uses_processes,
         effects.uses_system_messages,

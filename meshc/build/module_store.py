@@ -57,7 +57,7 @@ class ModuleStore:
     def key(self, file: InputFile, *context: object) -> str:
         """Return the name of a file's entry. `context` holds the other arguments of the parser."""
         digest = blake2b(self._compiler, digest_size=cache.DIGEST_BYTES)
-        digest.update(ascii((file.relative, file.shown, context)).encode())
+        digest.update(ascii((file.relative, file.display_path, context)).encode())
         digest.update(file.data)
         return digest.hexdigest()
 

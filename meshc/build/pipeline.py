@@ -121,11 +121,11 @@ def link(
         text = f"{NAME_ATTRIBUTE} = {package!r}"
         linked[PACKAGE] = compile(text, "<package>", "exec", dont_inherit=True)
     linked.update((python_name(name), code) for name, code in codes.items())
-    texts = rendered(warnings, color=False), rendered(warnings, color=True)
+    texts = render_warnings(warnings, color=False), render_warnings(warnings, color=True)
     return Program(linked, effects.uses_processes, texts)
 
 
-def rendered(warnings: Iterable[Diagnostic], *, color: bool) -> str:
+def render_warnings(warnings: Iterable[Diagnostic], *, color: bool) -> str:
     """Render warnings in the format of `Program.warnings`."""
     return "".join(render(warning, color=color) + "\n" for warning in warnings)
 

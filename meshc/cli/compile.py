@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.build.incremental import compile_program
-from meshc.build.pipeline import CompilationFailed, rendered
+from meshc.build.pipeline import CompilationFailed, render_warnings
 from meshc.build.program import Program
 from meshc.cli.dependency_check import manifest_warnings, missing_packages
 from meshc.cli.report import Reporter
@@ -24,8 +24,8 @@ def compile_or_report(
         return None
     of_manifest = manifest_warnings(inputs)
     program.warnings = (
-        program.warnings[0] + rendered(of_manifest, color=False),
-        program.warnings[1] + rendered(of_manifest, color=True),
+        program.warnings[0] + render_warnings(of_manifest, color=False),
+        program.warnings[1] + render_warnings(of_manifest, color=True),
     )
     reporter.diagnostics([*warnings, *of_manifest, *missing_packages(inputs)])
     return program

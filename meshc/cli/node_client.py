@@ -98,7 +98,7 @@ def show_replies(
                 text = json_text({"error": str(error), "target": options.target})
         if every is not None and not options.json and sys.stdout.isatty():
             text = CLEAR_SCREEN + text
-        if not written(text) or every is None:
+        if not try_write(text) or every is None:
             return 0
         first = False
         time.sleep(every)
@@ -121,7 +121,7 @@ def failure(command: str, text: str) -> int:
     return 1
 
 
-def written(text: str) -> bool:
+def try_write(text: str) -> bool:
     """Print `text`, and return False if the reader has closed the pipe."""
     try:
         sys.stdout.write(text)

@@ -80,7 +80,7 @@ def query_processes(
     The timeout is in seconds. Raises `AdminRequestError`, as do the other queries.
     """
     reply = query_subject("processes", order, limit, target, cookie, timeout)
-    return _validated(reply, _PROCESSES, target)
+    return _validate_reply(reply, _PROCESSES, target)
 
 
 def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) -> dict[str, Any]:
@@ -90,7 +90,7 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
     Raises `NoSuchProcess` if the process does not exist.
     """
 
-    def ask(subject: str, key: str, limit: int, node: str) -> dict[str, Any]:
+    def query_node(subject: str, key: str, limit: int, node: str) -> dict[str, Any]:
         try:
             return query_subject(subject, key, limit, node, cookie, timeout)
         except AdminRequestError as error:
@@ -98,13 +98,15 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
                 raise NoSuchProcess(str(error)) from None
             raise
 
-    reply = ask("process", pid_or_name, _STACK_DEPTH, target)
+    reply = query_node("process", pid_or_name, _STACK_DEPTH, target)
     if isinstance(home := reply.get("home"), str):
-        target, reply = home, ask("process", pid_or_name, _STACK_DEPTH, home)
-    details = {"node": target, **_validated(reply, _PROCESS, target), "messages": None}
+        target, reply = home, query_node("process", pid_or_name, _STACK_DEPTH, home)
+    details = {"node": target, **_validate_reply(reply, _PROCESS, target), "messages": None}
     if details.pop("shows_messages"):
         pid = details["process"].get("pid", pid_or_name)
-        details |= _validated(ask("messages", pid, 1, target), {"messages": [str]}, target)
+        details |= _validate_reply(
+            query_node("messages", pid, 1, target), {"messages": [str]}, target
+        )
     return details
 
 
@@ -116,7 +118,7 @@ def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     The node may wait for a slow store, so `REFRESH_TIMEOUT` is added to the timeout.
     """
     reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
-    return _validated(reply, {"metrics": [_metric], "crashes": [_CRASH]}, target)
+    return _validate_reply(reply, {"metrics": [_metric], "crashes": [_CRASH]}, target)
 
 
 def entity_figures(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:
@@ -136,29 +138,29 @@ def entity_figures(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def _metric(family: Any) -> dict[str, Any]:
-    metric = _conformed(family, _METRIC)
+    metric = _conform_to_shape(family, _METRIC)
     names, series = metric.pop("labels"), []
     for labels, value in family["series"]:
         if metric["kind"] == "histogram":
-            sample = _conformed(value, _HISTOGRAM)
+            sample = _conform_to_shape(value, _HISTOGRAM)
             sample["value"] = sample["counts"].pop(len(metric["buckets"]))
         else:
-            sample = {"value": _conformed(value, (float,))}
+            sample = {"value": _conform_to_shape(value, (float,))}
         series.append(
-            {"labels": dict(zip(names, _conformed(labels, [str]), strict=True)), **sample}
+            {"labels": dict(zip(names, _conform_to_shape(labels, [str]), strict=True)), **sample}
         )
     return {**metric, "series": series}
 
 
-def _validated(reply: object, shape: object, target: str) -> dict[str, Any]:
+def _validate_reply(reply: object, shape: object, target: str) -> dict[str, Any]:
     try:
-        valid_reply: dict[str, Any] = _conformed(reply, shape)
+        valid_reply: dict[str, Any] = _conform_to_shape(reply, shape)
     except (ValueError, TypeError, LookupError, RecursionError):
         raise AdminRequestError(f"{target} sent an invalid reply") from None
     return valid_reply
 
 
-def _conformed(value: Any, shape: Any) -> Any:
+def _conform_to_shape(value: Any, shape: Any) -> Any:
     """Return `value` without unknown fields, or raise ValueError."""
     match shape, value:
         case (FunctionType(), _):
@@ -166,14 +168,16 @@ def _conformed(value: Any, shape: Any) -> Any:
         case (tuple(), float()) if not abs(value) < _MAX_NUMBER:
             return None
         case (tuple(), _):
-            return None if value is None else _conformed(value, shape[0])
+            return None if value is None else _conform_to_shape(value, shape[0])
         case (list(), list()):
-            return [_conformed(element, shape[0]) for element in value]
+            return [_conform_to_shape(element, shape[0]) for element in value]
         case (dict(), dict()) if str in shape:
-            return {key: _conformed(element, shape[str]) for key, element in value.items()}
+            return {key: _conform_to_shape(element, shape[str]) for key, element in value.items()}
         case (dict(), dict()):
             fields = shape | _RULES if shape is _CHILD and "children" in value else shape
-            return {key: _conformed(value.get(key), element) for key, element in fields.items()}
+            return {
+                key: _conform_to_shape(value.get(key), element) for key, element in fields.items()
+            }
         case (_, str()) if shape is str:
             return value
         case (_, int() | float()) if shape in (type(value), float) and abs(value) < _MAX_NUMBER:

@@ -31,7 +31,7 @@ class Reporter:
     ) -> None:
         self.json = json
         self.annotates = annotates
-        self._shown: set[str] = set()
+        self._printed_texts: set[str] = set()
         self.terminal = _is_terminal()
         self.color = not json and not no_color and wants_colour(self.terminal)
 
@@ -41,9 +41,9 @@ class Reporter:
             from meshc.diagnostics import render, render_json
 
             text = render_json(diagnostic) if self.json else render(diagnostic, color=self.color)
-            if text in self._shown:
+            if text in self._printed_texts:
                 continue
-            self._shown.add(text)
+            self._printed_texts.add(text)
             _write(text + "\n")
             if self.annotates:
                 from meshc.cli.github_annotations import annotation_of

@@ -46,7 +46,11 @@ def value_text(value: Any) -> str:
     """Format a scalar or a tuple."""
     if isinstance(value, _Formatted):
         return value
-    return _enclosed(tuple, _joined(value)) if isinstance(value, tuple) else format_scalar(value)
+    return (
+        _enclosed(tuple, _format_values(value))
+        if isinstance(value, tuple)
+        else format_scalar(value)
+    )
 
 
 def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
@@ -55,14 +59,16 @@ def _tagged_text(pairs: list[tuple[Any, Any]]) -> str:
             fields_text = ", ".join(f"{_plain(key)}: {value_text(value)}" for key, value in fields)
             return f"{_plain(name)} {{ {fields_text} }}"
         case [(terms.VARIANT, str()), (0, str(name)), *payload]:
-            return _plain(name) + (f"({_joined(part for _, part in payload)})" if payload else "")
+            return _plain(name) + (
+                f"({_format_values(part for _, part in payload)})" if payload else ""
+            )
         case [(terms.MAP, _), *_]:
             parts = [value_text(item) for _, piece in pairs for item in piece]
             entries = map(" => ".join, zip(parts[::2], parts[1::2], strict=True))
             return _enclosed(Map, ", ".join(entries))
         case [(tag, _), *_] if tag in _COLLECTIONS:
             items = (item for _, piece in pairs for item in piece)
-            return _enclosed(_COLLECTIONS[tag], _joined(items))
+            return _enclosed(_COLLECTIONS[tag], _format_values(items))
         case [(terms.RANGE, (int(start), int(stop)))]:
             return f"{start}..{stop}"
         case [(terms.ATOM, str(name))]:
@@ -83,7 +89,7 @@ def _enclosed(cls: type, text: str) -> str:
     return opening + text + closing
 
 
-def _joined(values: Iterable[Any]) -> str:
+def _format_values(values: Iterable[Any]) -> str:
     return ", ".join(map(value_text, values))
 
 

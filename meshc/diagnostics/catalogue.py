@@ -32,7 +32,7 @@ from functools import cache
 from pathlib import Path
 
 from meshc.diagnostics.suggest import suggest
-from meshrt.system.terminal import styled
+from meshrt.system.terminal import apply_style
 
 _PAGES = Path(__file__).with_name("pages")
 _ORDER = ("E", "W", "P", "C", "CFG", "H")
@@ -56,7 +56,7 @@ class Page:
         return {path or "main.mpl": text for path, text in _FENCE.findall(section)}
 
     @property
-    def given(self) -> bool:
+    def has_wrong_example(self) -> bool:
         """Whether the page has an example program that triggers the code."""
         return bool(self.example("Wrong"))
 
@@ -107,18 +107,18 @@ def for_terminal(of: Page, color: bool) -> str:
     """Render a page for the terminal, with indented examples and highlighted headings."""
     bold, dim, code_style = ("1", "38;5;246", "36") if color else ("", "", "")
     title = f"{of.code}: {plain(of.title)}"
-    lines = [styled(title, bold), styled(_RULE * len(title), dim)]
+    lines = [apply_style(title, bold), apply_style(_RULE * len(title), dim)]
     in_example = False
     for line in ["", *of.text.splitlines()]:
         if line.startswith("```"):
             in_example = not in_example
             name = _LANGUAGE.sub("", line).strip("` ")
             if in_example and name:
-                lines += ["    " + styled(f"# {name}", dim)]
+                lines += ["    " + apply_style(f"# {name}", dim)]
         elif in_example:
-            lines.append(f"    {styled(line, code_style)}" if line else "")
+            lines.append(f"    {apply_style(line, code_style)}" if line else "")
         elif line.startswith("## "):
-            lines.append(styled(line.removeprefix("## "), bold))
+            lines.append(apply_style(line.removeprefix("## "), bold))
         else:
             lines.append(line)
     return "\n".join(lines) + "\n"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from functools import cache
 
-from meshc.diagnostics.suggest import change, normalized, suggestion_for
+from meshc.diagnostics.suggest import change, normalize_name, suggestion_for
 
 # Foreign name -> Mesh candidates. The first candidate that the module defines is suggested.
 _MEANINGS: dict[str, tuple[str, ...]] = {
@@ -188,7 +188,7 @@ _DESTRUCTURING_HELP = {
 
 @cache
 def _folded_meanings() -> dict[str, tuple[str, ...]]:
-    return {normalized(name): meant for name, meant in _MEANINGS.items()}
+    return {normalize_name(name): meant for name, meant in _MEANINGS.items()}
 
 
 @cache
@@ -198,7 +198,7 @@ def _table(text: str) -> dict[str, list[str]]:
     for line in text.strip().splitlines():
         ours, _, words = line.partition(": ")
         for word in words.split():
-            meant.setdefault(normalized(word), []).append(ours)
+            meant.setdefault(normalize_name(word), []).append(ours)
     return meant
 
 
@@ -207,13 +207,13 @@ def help_for_module(module: str, member: str, exists: Callable[[str], bool]) -> 
 
     `exists` tests whether the standard library defines a function.
     """
-    if normalized(module) in ("genserver", "agent"):
+    if normalize_name(module) in ("genserver", "agent"):
         return ["use a `service` for a stateful process"]
-    owners = _table(_MODULES).get(normalized(module), [])
+    owners = _table(_MODULES).get(normalize_name(module), [])
     if not owners:
         return []
     names = [f"{owner}.{member}" for owner in owners] + _table(_FUNCTION_ALIASES).get(
-        normalized(member), []
+        normalize_name(member), []
     )
     near = next((name for name in names if exists(name)), owners[0])
     return [suggestion_for(near)]
@@ -258,11 +258,11 @@ def help_for_member(
     elsewhere = _ELSEWHERE.get((owner, name))
     if elsewhere is not None:
         return [elsewhere]
-    called = _table(_FUNCTION_ALIASES).get(normalized(name), [])
+    called = _table(_FUNCTION_ALIASES).get(normalize_name(name), [])
     owner_aliases = [ours.partition(".")[2] for ours in called if ours.startswith(f"{owner}.")]
     for ours in (
         *owner_aliases,
-        *(_MEANINGS.get(name, ()) or _folded_meanings().get(normalized(name), ())),
+        *(_MEANINGS.get(name, ()) or _folded_meanings().get(normalize_name(name), ())),
     ):
         if ours in members and ours != name:
             return [change(f"did you mean `{prefix}{ours}`?", ours)]

@@ -14,19 +14,19 @@ def suggest(name: str, candidates: Iterable[str], limit: int = 2) -> str | None:
     """
     best: str | None = None
     furthest = min(limit, (len(name) + 1) // 3)
-    plain = normalized(name)
+    plain = normalize_name(name)
     letters = sorted(plain)
     rank = (furthest + 1, True)
     for candidate in candidates:
         if candidate == name:
             continue
-        if normalized(candidate) == plain:
+        if normalize_name(candidate) == plain:
             return candidate
         if abs(len(candidate) - len(name)) > rank[0]:
             continue
         distance = edit_distance(name, candidate)
         if distance <= furthest:
-            other = (distance, sorted(normalized(candidate)) != letters)
+            other = (distance, sorted(normalize_name(candidate)) != letters)
             if other < rank:
                 best, rank = candidate, other
     return best
@@ -60,7 +60,7 @@ def did_you_mean(name: str, candidates: Iterable[str]) -> list[str]:
     return [suggestion_for(near)] if near is not None else []
 
 
-def normalized(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Remove case and underscores, so that `camelCase` and `snake_case` names compare equal."""
     return name.replace("_", "").lower()
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source, Span
 from meshrt.system.redaction import hide_passwords
-from meshrt.system.terminal import cell_width, escape_controls, is_control, styled
+from meshrt.system.terminal import apply_style, cell_width, escape_controls, is_control
 
 _TAB = 4
 _BAR_WIDTH = 4  # Width of the column for multi-line labels.
@@ -207,7 +207,7 @@ class _Report:
             else:
                 bar = [(opened.style if opened else _PLAIN, "│   " if opened else "    ")]
         number = str(line).rjust(self.width)
-        coloured = _coloured(text, single, starting, closing)
+        coloured = _colour_segments(text, single, starting, closing)
         self.rows.append([(_MARGIN, f" {number} │ "), *bar, *coloured])
         continuing = starting or opened
         below: _Row = []
@@ -292,7 +292,7 @@ def _separate(labels: list[_Label]) -> None:
             busy_until = label.last
 
 
-def _coloured(
+def _colour_segments(
     text: str, single: list[_Label], starting: _Label | None, closing: _Label | None
 ) -> _Row:
     """Split a source line into segments of one colour each."""
@@ -315,7 +315,7 @@ def _coloured(
     return row
 
 
-def _written(row: _Row, color: bool) -> str:
+def _render_row(row: _Row, color: bool) -> str:
     row = [(style, escape_controls(text)) for style, text in row]
     if not color:
         return "".join(text for _, text in row)
@@ -325,7 +325,7 @@ def _written(row: _Row, color: bool) -> str:
             runs[-1] = (runs[-1][0], runs[-1][1] + text)
         elif text:
             runs.append((style, text))
-    return "".join(styled(text, style) for style, text in runs)
+    return "".join(apply_style(text, style) for style, text in runs)
 
 
 def render(diagnostic: Diagnostic, color: bool = False) -> str:
@@ -335,4 +335,4 @@ def render(diagnostic: Diagnostic, color: bool = False) -> str:
     that case it only determines the position in the header. The output contains SGR escape
     sequences only if `color` is true.
     """
-    return "\n".join(_written(row, color) for row in _Report(diagnostic).draw())
+    return "\n".join(_render_row(row, color) for row in _Report(diagnostic).draw())

@@ -1,4 +1,4 @@
-"""Whole-program effect analysis: suspension, brief handlers and portability.
+"""Whole-program effect analysis: suspension, inline handlers and portability.
 
 A function may suspend if its own code (excluding nested closures) receives a message or calls a
 function that may suspend. The analysis computes the least fixed point over the call graph.
@@ -8,8 +8,8 @@ uses any suspending function of that arity as a value (a closure, or a function 
 position). This is coarse but always safe. When non-suspending code calls a suspending value, the
 worker greenlet parks, so a function's colour affects only speed.
 
-A service handler is *brief* if neither it nor its callees can suspend, loop or park the process (as
-printing can). A caller may run a brief handler within its own time slice
+A service handler is *inline* if neither it nor its callees can suspend, loop or park the process
+(as printing can). A caller may run an inline handler within its own time slice
 (`meshrt.process.behaviours.service`). Callbacks from the standard library count as callees, such as
 a user-defined `Display` impl for a value of unknown type.
 
@@ -44,7 +44,7 @@ class Effects:
 
     Attributes:
         suspending: The units that may suspend.
-        brief: The service handlers that a caller may run itself.
+        inline_handlers: The service handlers that a caller may run itself.
         portable: The units that can run in another OS process. Empty if the program has no jobs.
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
@@ -60,7 +60,7 @@ class Effects:
     """
 
     suspending: set[Unit] = field(default_factory=set)
-    brief: set[tree.Handler] = field(default_factory=set)
+    inline_handlers: set[tree.Handler] = field(default_factory=set)
     portable: set[Unit] = field(default_factory=set)
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
@@ -78,7 +78,7 @@ class Effects:
 
     def library_suspends(self, function: LibraryFunction) -> bool:
         """Return whether calls to a standard library function may suspend in this program."""
-        return function.suspends and (self.uses_processes or function.alone is None)
+        return function.suspends and (self.uses_processes or function.blocking is None)
 
     def function_suspends(self, ref: FunctionRef) -> bool:
         return (ref.module, ref.name, ref.arity) in self.suspending
@@ -116,7 +116,7 @@ def analyse(modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = N
         if effects.library_suspends(ref.function):
             effects.value_arities.add(_library_arity(ref))
     _colour(program, effects)
-    effects.brief = _brief_handlers(program, modules, effects.suspending)
+    effects.inline_handlers = _inline_handlers(program, modules, effects.suspending)
     if program.uses_jobs:
         effects.portable = _portable(program, modules)
     return effects
@@ -197,18 +197,18 @@ def _colour(program: ProgramFacts, effects: Effects) -> None:
                 changed = True
 
 
-def _brief_handlers(
+def _inline_handlers(
     program: ProgramFacts, modules: list[TypedModule], suspending: set[Unit]
 ) -> set[tree.Handler]:
     """Return the service handlers that are guaranteed to finish quickly."""
     cache: dict[Unit, bool] = {}
     callbacks = _stdlib_callbacks(modules)
-    if not all(_is_brief(unit, program, suspending, cache, 0) for unit in callbacks):
+    if not all(_can_run_inline(unit, program, suspending, cache, 0) for unit in callbacks):
         # Some impl is slow, so any unit that may reach an impl through the standard library is too.
         for facts in program.facts.values():
             facts.is_slow |= facts.may_call_impls
         cache.clear()
-    return {h for h in program.handlers if _is_brief(h, program, suspending, cache, 0)}
+    return {h for h in program.handlers if _can_run_inline(h, program, suspending, cache, 0)}
 
 
 def _portable(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
@@ -259,24 +259,24 @@ def _stdlib_callbacks(modules: list[TypedModule]) -> list[Unit]:
 # Traits whose impls the standard library calls.
 _CALLBACK_TRAITS = BUILT_IN | {"Iterable", "Iterator"}
 
-# The maximum call depth of a brief unit.
+# The maximum call depth of an inline unit.
 _MAX_CALL_DEPTH = 50
 
 
-def _is_brief(
+def _can_run_inline(
     unit: Unit, program: ProgramFacts, suspending: set[Unit], cache: dict[Unit, bool], depth: int
 ) -> bool:
     """Return whether a unit finishes quickly for all arguments. `cache` memoizes the results."""
     cached = cache.get(unit)
     if cached is not None:
         return cached
-    # Assume the worst while visiting the unit, so that recursive functions are not brief.
+    # Assume the worst while visiting the unit, so that recursive functions are not inline.
     cache[unit] = False
     facts = program.facts.get(unit)
     if facts is None or facts.is_slow or unit in suspending or depth > _MAX_CALL_DEPTH:
         return False
     is_quick = all(
-        _is_brief(called, program, suspending, cache, depth + 1) for called in facts.calls
+        _can_run_inline(called, program, suspending, cache, depth + 1) for called in facts.calls
     )
     cache[unit] = is_quick
     return is_quick

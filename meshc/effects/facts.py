@@ -376,7 +376,7 @@ class Collector:
             facts.is_slow = True
             facts.value_calls.add(count)
         elif isinstance(ref, DynamicMethodRef):
-            self.look_up(ref, facts)
+            self.add_dispatch_targets(ref, facts)
             facts.is_slow = True
             if ref.traits:
                 facts.value_calls.add(ref.arity)
@@ -386,7 +386,7 @@ class Collector:
             facts.is_local = True
             self.needs_processes(facts)
         elif isinstance(ref, LibraryRef):
-            if ref.function.alone is None:
+            if ref.function.blocking is None:
                 facts.suspends |= ref.function.suspends
             else:
                 facts.suspends_with_processes = True
@@ -411,7 +411,7 @@ class Collector:
             facts.is_slow = True
             facts.is_local |= isinstance(ref, SupervisorRef)
 
-    def look_up(self, method: DynamicMethodRef, facts: Facts) -> None:
+    def add_dispatch_targets(self, method: DynamicMethodRef, facts: Facts) -> None:
         """Record the targets of a multi-trait method as values held by its dispatch table."""
         facts.may_call_impls |= method.otherwise is not None
         for ref in method.traits:
@@ -452,7 +452,7 @@ class Collector:
         elif isinstance(ref, TraitRef):
             self.add_value(program.dispatch(ref), ref.arity, facts)
         elif isinstance(ref, DynamicMethodRef):
-            self.look_up(ref, facts)
+            self.add_dispatch_targets(ref, facts)
             facts.is_slow = True
         elif isinstance(ref, LibraryRef):
             if ref.function.process:

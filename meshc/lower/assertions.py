@@ -22,7 +22,7 @@ from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.refs import LibraryRef, VariantRef, target_of
-from meshc.types.specialize import specialised
+from meshc.types.specialize import specialize_module
 from meshc.types.terms.term import TCon, TFun, TTuple, Type, children, prune
 from meshc.types.typed import TypedModule
 from meshrt.library.types import LIBRARY_TYPES
@@ -54,7 +54,7 @@ class Assertions:
         names: Globals,
     ) -> None:
         self._typed = typed
-        self._specialized = specialised(typed)
+        self._specialized = specialize_module(typed)
         self._ranges = ranges(self._specialized)
         self._python = python
         self._class_name = names.import_name("meshrt.testing.assertions", "Assertions")
@@ -80,7 +80,7 @@ class Assertions:
                     guards = [arm.guard for arm in arms if arm.guard is not None]
                     self._unchecked.update(part for guard in guards for part in descendants(guard))
 
-    def checked(self, value: ast.expr, node: tree.Node) -> ast.expr:
+    def check_value(self, value: ast.expr, node: tree.Node) -> ast.expr:
         """Return an expression that asserts the predictions for `node` and evaluates to `value`."""
         if isinstance(node, _LITERALS) or node in self._unchecked or node not in self._typed.types:
             return value
@@ -110,9 +110,9 @@ class Assertions:
             return []
         return [self._python.expression(self._call("check_exact", [dividend, divisor], node))]
 
-    def unmatched(self, subject: ast.expr, last_arm: tree.Node) -> ast.stmt:
+    def raise_unmatched(self, subject: ast.expr, last_arm: tree.Node) -> ast.stmt:
         """Return the statement that runs if no arm of an exhaustive match matches `subject`."""
-        return self._python.raise_(self._call("unmatched", [subject], last_arm))
+        return self._python.raise_(self._call("fail_unmatched", [subject], last_arm))
 
     def definition(self) -> ast.stmt:
         """Return the statement that creates the module's assertions. Call it after lowering."""

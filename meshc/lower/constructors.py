@@ -31,15 +31,15 @@ def constructors(module: ModuleContext) -> dict[str, Constructor]:
     """Return the constructors that a module can refer to, keyed by their Python names."""
     by_name = {ref.name: Constructor(ref, {"_0": ref.name}) for ref in (SOME, OK, ERR)}
     for source in (*module.others, module.typed.name):
-        for key, owner, slots in _declared(module.effects.modules[source]):
-            name = module.imported(source, key)
+        for key, owner, slots in _declared_constructors(module.effects.modules[source]):
+            name = module.imported_name(source, key)
             if name is not None:
                 labels = {slot: f"{name}.{slot}" if is_ else None for slot, is_ in slots.items()}
                 by_name[name] = Constructor(owner, labels)
     return by_name
 
 
-def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]]:
+def _declared_constructors(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]]:
     """Yield the structs and variants of a module, with a flag per slot that marks it as tracked."""
     for struct in typed.structs:
         info = typed.interface.types.get(struct.ref.name)

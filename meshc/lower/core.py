@@ -109,7 +109,7 @@ class ModuleContext:
     effects: Effects
     names: Globals
     python: AstBuilder
-    own: Exports
+    own_exports: Exports
     others: dict[str, Exports]
     constants: dict[str, tuple[str, ast.expr]]
     ranges: Ranges
@@ -167,7 +167,7 @@ class ModuleContext:
     def exports(self, module: str) -> Exports:
         """Return the Python names of the definitions in a project module."""
         if module == self.typed.name:
-            return self.own
+            return self.own_exports
         if module not in self.others:
             self.others[module] = self.planned.get(module) or plan(self.effects.modules[module])
         return self.others[module]
@@ -179,7 +179,7 @@ class ModuleContext:
             return name
         return self.names.import_name(python_name(module), name)
 
-    def imported(self, module: str, key: Key) -> str | None:
+    def imported_name(self, module: str, key: Key) -> str | None:
         """Return the global name of a definition, or None if it has not been imported."""
         name = self.exports(module).names[key]
         return (
@@ -191,7 +191,7 @@ class ModuleContext:
     def private_functions(self) -> dict[str, Function]:
         """Return the module's private functions, keyed by their Python names."""
         return {
-            self.own.names["fn", function.name, function.arity]: function
+            self.own_exports.names["fn", function.name, function.arity]: function
             for function in self.typed.functions
             if function.is_private
         }
@@ -209,7 +209,7 @@ class ModuleContext:
             and is_plain_key(type_.args[0], self.effects.modules)
         )
 
-    def reopened(self, function: ast.FunctionDef) -> Lowerer:
+    def reopen_function(self, function: ast.FunctionDef) -> Lowerer:
         """Return a `Lowerer` for adding code to a function that has already been lowered."""
         names = Locals(self.names, None)
         names.used = all_names(function)
@@ -297,7 +297,7 @@ class Lowerer:
         self.void = False
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
-        self.ending: Ending | None = None
+        self.try_failure_handler: Ending | None = None
         self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {})
 
     # -- expressions
@@ -315,13 +315,13 @@ class Lowerer:
             INTO_RULES[type(node)](self, node, Assign(name), out)
             result = self.py.name(name)
         if self.module.assertions is not None:
-            result = self.module.assertions.checked(result, node)
+            result = self.module.assertions.check_value(result, node)
         self.module.value_types[result] = self.types.get(node)
-        result = self.coerced(node, result)
+        result = self.apply_coercion(node, result)
         self.py.back(before)
         return result
 
-    def coerced(self, node: tree.Node, value: ast.expr) -> ast.expr:
+    def apply_coercion(self, node: tree.Node, value: ast.expr) -> ast.expr:
         """Apply the implicit conversion of `node`, if it has one, to its lowered `value`."""
         plan = self.module.typed.coercions.get(node)
         if plan is None:
@@ -397,9 +397,9 @@ class Lowerer:
         """Spill `values` to temporaries, replacing them in the list with names or constants."""
         for i, value in enumerate(values):
             if not is_stable(value):
-                values[i] = self.saved(value, out)
+                values[i] = self.spill(value, out)
 
-    def saved(self, value: ast.expr, out: Statements, hint: str = "value") -> ast.expr:
+    def spill(self, value: ast.expr, out: Statements, hint: str = "value") -> ast.expr:
         """Spill `value` to a temporary unless it is safe to evaluate repeatedly."""
         if is_stable(value):
             return value
@@ -409,7 +409,7 @@ class Lowerer:
         self.module.value_types[local] = self.type_of(value)
         return local
 
-    def named(self, value: ast.expr, hint: str = "value") -> tuple[ast.expr, ast.expr]:
+    def bind_for_reuse(self, value: ast.expr, hint: str = "value") -> tuple[ast.expr, ast.expr]:
         """Bind `value` with `:=` if necessary, so that one expression can use it several times.
 
         Return the node for the first use and the node for all later uses.
@@ -443,7 +443,7 @@ class Lowerer:
         """In a checked build, assert the types of the names that `binder` binds."""
         if self.module.assertions is not None:
             for name, pattern in self.module.assertions.bindings(binder):
-                value = self.module.assertions.checked(self.env[name].value, pattern)
+                value = self.module.assertions.check_value(self.env[name].value, pattern)
                 out.append(self.py.expression(value))
 
     def block_statements(self, block: tree.Block, dest: Destination) -> Statements:
@@ -478,7 +478,7 @@ class Lowerer:
         """Return whether a node is a map or set with native keys."""
         return self.module.has_plain_keys(self.type_of(table))
 
-    def keyed(self, value: ast.expr) -> ast.expr:
+    def tag_native_keys(self, value: ast.expr) -> ast.expr:
         """Tag a method call, subscript or `in` test if it operates on a table with native keys."""
         match value:
             case ast.Call(Operation(table) as method) if self.has_native_keys(table):
@@ -495,7 +495,7 @@ class Lowerer:
             self.module.native_constructors.add(value.func)
         return value
 
-    def passed(self, node: tree.Node) -> Sequence[Passed | None]:
+    def dictionary_arguments(self, node: tree.Node) -> Sequence[Passed | None]:
         """Return the dictionary arguments that `node` passes to the function it refers to."""
         return self.module.typed.dictionaries.get(node, ())
 
@@ -507,14 +507,14 @@ class Lowerer:
     def runtime(self, module: str, name: str) -> str:
         return self.module.runtime(module, name)
 
-    def inspected(self, function: str, values: list[ast.expr], kind: str | None) -> ast.expr:
+    def inspecting_call(self, function: str, values: list[ast.expr], kind: str | None) -> ast.expr:
         """Return a call to `display`, `equal` or `less` on values of the type named `kind`."""
         name = self.py.name(self.runtime("meshrt.values", function))
         return self.py.call(
             Inspecting(**vars(name)) if kind in ("List", "Map", "Set") else name, values
         )
 
-    def adopted(self, items: ast.expr) -> ast.expr:
+    def adopt_list(self, items: ast.expr) -> ast.expr:
         """Wrap a Python list in a Mesh list that takes ownership of it."""
         cls = self.py.name(self.runtime("meshrt.values.collections.list", "List"))
         return self.py.operation(cls, "adopt", [items])

@@ -56,7 +56,7 @@ from meshc.types.environment.refs import (
     VariantRef,
     target_of,
 )
-from meshc.types.specialize import specialised
+from meshc.types.specialize import specialize_module
 from meshc.types.terms.print import show_result, show_signature
 from meshc.types.typed import TypedModule
 from meshc.types.untyped_values import has_untyped_values
@@ -89,7 +89,7 @@ def lower(
         RecursionError: The code is nested beyond the interpreter's limit.
     """
     if "specialize" in enabled:
-        typed = specialised(typed)
+        typed = specialize_module(typed)
     bounds = ranges(typed) if "ranges" in enabled else Ranges()
     module_exports = plan(typed)
     python = AstBuilder(typed.source)
@@ -182,14 +182,14 @@ def _imports(module: ModuleContext, body: Statements) -> Statements:
     used = {n.id for statement in body for n in walk(statement) if isinstance(n, ast.Name)}
     return [
         module.python.import_from(source, name, alias)
-        for (source, name), alias in sorted(module.own.globals.imports.items())
+        for (source, name), alias in sorted(module.own_exports.globals.imports.items())
         if alias in used or not source.startswith("meshrt.")
     ]
 
 
 def _cycles(module: ModuleContext) -> list[Cycle]:
     """Return the module's groups of mutually tail-recursive functions and actors."""
-    typed, names = module.typed, module.own.names
+    typed, names = module.typed, module.own_exports.names
     bodies: dict[FunctionRef | ActorRef, list[tree.Block]] = {}
     called: dict[FunctionRef | ActorRef, str] = {}
     for function_ in (*typed.functions, *typed.methods):
@@ -203,7 +203,7 @@ def _cycles(module: ModuleContext) -> list[Cycle]:
         called[actor_ref] = names["actor", node.name]
 
     def means(callee: tree.Expr) -> FunctionRef | ActorRef | None:
-        ref = typed.named(callee)
+        ref = typed.name_target(callee)
         return ref if isinstance(ref, FunctionRef | ActorRef) else None
 
     module_cycles: list[Cycle] = []
@@ -327,7 +327,7 @@ def _initializer(module: ModuleContext) -> Statements:
         before = py.at(node.span)
         let(f, node, DISCARD, out)
         for name in bound_names(node.pattern, typed.refs):
-            python_name = module.own.names[("let", name)]
+            python_name = module.own_exports.names[("let", name)]
             names.append(python_name)
             if python_name != name:
                 renamed[python_name] = name

@@ -129,7 +129,7 @@ def inline_stdlib_call(
     if body is None or not f.module.is_enabled("inline-stdlib"):
         return None
     try:
-        value = _marked(f, _expression(f, body, values))
+        value = _tag_variants(f, _expression(f, body, values))
     except _NotInlinable:
         return None
     if value is not None and _source(body) is not None:
@@ -137,7 +137,7 @@ def inline_stdlib_call(
     return value
 
 
-def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
+def _tag_variants(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
     """Tag a choice between two variants as `EITHER`, and a payload read as a field."""
     match value:
         case ast.IfExp(_, then, orelse) if _variant(then) and _variant(orelse):
@@ -177,7 +177,7 @@ def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
         return items
     match iterable:
         case ast.Call(
-            ast.Name("stepped"),
+            ast.Name("lazy_step"),
             [ast.Call(ast.Name("Range"), bounds) as range_call, ast.Constant(int(by)) as step],
         ):
             if by > 0:
@@ -222,7 +222,7 @@ def _source(body: Body) -> ast.expr | None:
     match body.expression:
         case ast.Call(
             Operation(_, "adopt"),
-            [ast.Call(ast.Name("list" | "listed"), [source, *_])],
+            [ast.Call(ast.Name("list" | "build_list"), [source, *_])],
         ):
             return source
     return None
@@ -345,9 +345,8 @@ def _substitute(f: Lowerer, node: Any, substitution: Substitution) -> Any:
             raise _NotInlinable
         return f.py.name(f.runtime(_MODULES[node.id], node.id))
     if isinstance(node, ast.NamedExpr):
-        return f.py.walrus(
-            substitution[node.target.id].id, _substitute(f, node.value, substitution)
-        )  # type: ignore[union-attr]
+        target = substitution[node.target.id].id  # type: ignore[union-attr]
+        return f.py.walrus(target, _substitute(f, node.value, substitution))
     if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name):
         owner = substitution.get(node.value.id)
         if isinstance(owner, Variant) and node.attr == "_0":
@@ -386,7 +385,7 @@ def _substitute(f: Lowerer, node: Any, substitution: Substitution) -> Any:
         fields |= f.py.place
     # The operands may be Floats, whose ordering comparisons cannot be inverted because of NaN.
     placed: Any = _ORDERS.get(kind, kind)(**fields)
-    return f.keyed(placed)
+    return f.tag_native_keys(placed)
 
 
 def _fold_condition(test: ast.AST, substitution: Substitution) -> bool | None:

@@ -89,7 +89,10 @@ def _visit(
             other = resolved[name][0]
             if _identity(other) != _identity(requirement):
                 message = f"Dependency conflict: two packages are called `{name}`"
-                label = f"{_shown(requirement)}; in {other.manifest.text.path}: {_shown(other)}"
+                label = (
+                    f"{_format_requirement(requirement)}; "
+                    f"in {other.manifest.text.path}: {_format_requirement(other)}"
+                )
                 raise requirement.dependency_error(
                     message, label, "use the same source and revision in every manifest"
                 )
@@ -165,6 +168,6 @@ def _identity(requirement: Requirement) -> tuple[str, str, object]:
     return kind, source, requirement.dependency.revision
 
 
-def _shown(requirement: Requirement) -> str:
+def _format_requirement(requirement: Requirement) -> str:
     revision = requirement.dependency.revision
     return requirement.dependency.source + (f" ({' '.join(revision)})" if revision else "")

@@ -45,7 +45,7 @@ def package_directories(root: str) -> dict[str, str]:
         lock_entry = locked.get(dependency.name)
         if (
             lock_entry is None
-            or not lock_entry.answers(dependency)
+            or not lock_entry.satisfies(dependency)
             or lock_entry.revision != commit
         ):
             message = f"the package `{dependency.name}` is not installed at the required revision"

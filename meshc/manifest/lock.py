@@ -19,23 +19,23 @@ FORMAT = 1
 class Locked(NamedTuple):
     """One entry of the lock file.
 
-    `revision` is a commit hash, a version or `local`. `wanted` is the `rev`, `tag` or `branch` that
-    the manifest requested. `sha256` is the checksum of a published archive.
+    `revision` is a commit hash, a version or `local`. `requested_revision` is the `rev`, `tag` or
+    `branch` that the manifest requested. `sha256` is the checksum of a published archive.
     """
 
     name: str
     version: str
     source: str
     revision: str
-    wanted: tuple[str, str] | None = None
+    requested_revision: tuple[str, str] | None = None
     sha256: str | None = None
 
-    def answers(self, dependency: Dependency) -> bool:
+    def satisfies(self, dependency: Dependency) -> bool:
         """Return whether this entry satisfies a git dependency. A `rev` overrides the lock."""
         kind, name = dependency.revision or ("", "")
         return (
             (self.source == dependency.source or self.source == hide_passwords(dependency.source))
-            and self.wanted == dependency.revision
+            and self.requested_revision == dependency.revision
             and (self.revision == name if kind == "rev" else is_commit(self.revision))
         )
 
@@ -49,7 +49,7 @@ def read_lock(root: str) -> dict[str, Locked]:
     try:
         with open(path, "rb") as file:
             packages = tomllib.load(file).get("packages", [])
-        return {package["name"]: _locked(package) for package in packages}
+        return {package["name"]: _parse_entry(package) for package in packages}
     except FileNotFoundError:
         return {}
     except (OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError) as error:
@@ -57,7 +57,7 @@ def read_lock(root: str) -> dict[str, Locked]:
         raise ProjectError(f"Failed to read '{path}': {reason}; delete it") from None
 
 
-def _locked(package: dict[str, str]) -> Locked:
+def _parse_entry(package: dict[str, str]) -> Locked:
     requested_revision = next(((key, package[key]) for key in REVISIONS if key in package), None)
     name, source, revision = (package[key] for key in ("name", "source", "revision"))
     version = package.get("version", "")
@@ -74,7 +74,7 @@ def lock_text(packages: Iterable[Locked]) -> str:
     tables = []
     for package in sorted(packages):
         fields = package._asdict()
-        requested_revision = fields.pop("wanted")
+        requested_revision = fields.pop("requested_revision")
         fields |= dict([requested_revision] if requested_revision else [])
         # A JSON string is also a valid TOML string.
         lines = (

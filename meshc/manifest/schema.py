@@ -235,7 +235,9 @@ class _Reader:
             return value
         if value is not None:
             message = f"[package].{key} must be a string"
-            self._report(path, message, f"this is {_kind(value)}", _quoted(key, value), value=True)
+            self._report(
+                path, message, f"this is {_kind(value)}", _quoting_hint(key, value), value=True
+            )
         elif key in ("name", "version"):
             example = {"name": "shop", "version": "0.1.0"}[key]
             message = f"missing key [package].{key}"
@@ -311,9 +313,11 @@ class _Reader:
                 (*path, "branch"), message, "`tag` and `branch` cannot be used together", help_
             )
             return None
-        return self._checked(name, kind, table, path if isinstance(spec, str) else (*path, kind))
+        return self._validate_dependency(
+            name, kind, table, path if isinstance(spec, str) else (*path, kind)
+        )
 
-    def _checked(
+    def _validate_dependency(
         self, name: str, kind: str, table: dict[str, str], path: Path
     ) -> Dependency | None:
         """Return the dependency, or report an invalid version or commit hash and return None."""
@@ -346,7 +350,7 @@ def _normal_entrypoint(text: str) -> tuple[str, str]:
     return "", "/".join(segments)
 
 
-def _quoted(key: str, value: object) -> str:
+def _quoting_hint(key: str, value: object) -> str:
     plain = isinstance(value, int | float) and not isinstance(value, bool)
     return f'write `{key} = "{value if plain else "…"}"`'
 

@@ -35,7 +35,7 @@ def places(text: str) -> dict[Path, KeySpan]:
     """
     scanner = _Scanner(text)
     scanner.document()
-    return scanner.found
+    return scanner.spans
 
 
 class _Scanner:
@@ -44,7 +44,7 @@ class _Scanner:
     def __init__(self, text: str) -> None:
         self.text = text
         self.at = 0
-        self.found: dict[Path, KeySpan] = {}
+        self.spans: dict[Path, KeySpan] = {}
 
     def document(self) -> None:
         table: Path = ()
@@ -69,7 +69,7 @@ class _Scanner:
         The first `recorded_length` components of `path` are already recorded.
         """
         for length in range(recorded_length + 1, len(path) + 1):
-            self.found.setdefault(path[:length], KeySpan(key, value))
+            self.spans.setdefault(path[:length], KeySpan(key, value))
 
     def _key(self) -> tuple[Path, Span]:
         parts: list[str] = []

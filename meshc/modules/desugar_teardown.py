@@ -40,13 +40,13 @@ class Teardown:
         statements: The statements of the teardown.
         number: The nesting level of the group, which identifies the teardown within the test.
         body: The statements of the test.
-        known: The names that the enclosing setups bind.
+        setup_names: The names that the enclosing setups bind.
     """
 
     statements: _Statements
     number: int
     body: Sequence[tree.Statement]
-    known: Collection[str]
+    setup_names: Collection[str]
 
     def follows(self, span: tree.Span, statements: _Statements) -> _Statements:
         """Return `statements` wrapped in `test attempt`, followed by the teardown."""
@@ -64,13 +64,15 @@ class Teardown:
         `needed` holds those names, and `unbound` the ones that are not bound yet.
         """
         for at, statement in enumerate(statements, 1):
-            bound = needed.intersection(_bound(statement))
+            bound = needed.intersection(_names_bound_by(statement))
             if bound and statement in self.body:
                 rest = self._around(span, statements[at:], needed, unbound - bound)
                 attempt = _attempt(span, (*statements[:at], *rest))
-                return attempt, self._once(span, _without(self.statements, unbound - {*self.known}))
+                return attempt, self._once(
+                    span, _without(self.statements, unbound - {*self.setup_names})
+                )
         return _attempt(span, statements), self._once(
-            span, _without(self.statements, unbound - {*self.known})
+            span, _without(self.statements, unbound - {*self.setup_names})
         )
 
     def _once(self, span: tree.Span, statements: Iterable[tree.Statement]) -> tree.If:
@@ -83,14 +85,16 @@ class Teardown:
 
 def bound_by(statements: Iterable[tree.Statement]) -> set[str]:
     """Return the names that the statements bind."""
-    return {name for statement in statements for name in _bound(statement)}
+    return {name for statement in statements for name in _names_bound_by(statement)}
 
 
 def _attempt(span: tree.Span, statements: _Statements) -> tree.Call:
-    return tree.Call(span, tree.Name(span, ATTEMPT), (attempted(span, statements),), (), False)
+    return tree.Call(
+        span, tree.Name(span, ATTEMPT), (wrap_in_closure(span, statements),), (), False
+    )
 
 
-def attempted(span: tree.Span, statements: _Statements) -> tree.Closure:
+def wrap_in_closure(span: tree.Span, statements: _Statements) -> tree.Closure:
     """Wrap test statements in a closure for the test runtime to call."""
     clause = tree.Clause(span, (), None, tree.Block(span, statements))
     return tree.Closure(span, (clause,))
@@ -103,10 +107,10 @@ def _without(statements: _Statements, unbound: set[str]) -> Iterator[tree.Statem
         if unbound.isdisjoint(used_by((statement,))):
             yield statement
         else:
-            unbound.update(_bound(statement))
+            unbound.update(_names_bound_by(statement))
 
 
-def _bound(statement: tree.Statement) -> list[str]:
+def _names_bound_by(statement: tree.Statement) -> list[str]:
     if isinstance(statement, tree.Let):
         return bound_names(statement.pattern)
     return [statement.name] if isinstance(statement, tree.FunctionDef) else []

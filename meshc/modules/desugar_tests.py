@@ -25,7 +25,14 @@ from itertools import count
 from typing import Any, TypeGuard, TypeVar
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.modules.desugar_teardown import ATTEMPT, TEARING, Teardown, attempted, bound_by, used_by
+from meshc.modules.desugar_teardown import (
+    ATTEMPT,
+    TEARING,
+    Teardown,
+    bound_by,
+    used_by,
+    wrap_in_closure,
+)
 from meshc.modules.local_scopes import DEFINITIONS
 from meshc.source import Source
 from meshc.syntax import tree
@@ -90,7 +97,7 @@ def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, lis
         module = _with_sources(source, module)
     rest: list[tree.Statement] = []
     calls = list(_tests(module.items, [_Group(None, is_file=True)], rest, count()))
-    diagnostics = list(_misplaced(source, [*rest, *calls]))
+    diagnostics = list(_misplaced_block_errors(source, [*rest, *calls]))
     if diagnostics:
         rest = [_without_blocks(statement) for statement in rest]
         calls = [_without_blocks(call) for call in calls]
@@ -115,7 +122,9 @@ def listed_tests(source: Source, module: tree.Module) -> list[tuple[str, int]]:
     for call in _calls(_tests(module.items, [_Group(None, is_file=True)], [], count())):
         name = call.args[0]
         parts = name.parts if isinstance(name, tree.Interpolation) else (_literal(name),)
-        texts = (part if isinstance(part, str) else _shown(source, part) for part in parts)
+        texts = (
+            part if isinstance(part, str) else _interpolation_text(source, part) for part in parts
+        )
         tests.append(("".join(texts), source.position(call.span.start)[0]))
     return tests
 
@@ -134,7 +143,7 @@ def _literal(name: tree.Expr) -> str:
     return name.value
 
 
-def _shown(source: Source, part: tree.Expr) -> str:
+def _interpolation_text(source: Source, part: tree.Expr) -> str:
     return f"${{{source.text[part.span.start : part.span.end]}}}"
 
 
@@ -214,7 +223,7 @@ def _run(test: tree.TestBlock, groups: Sequence[_Group], number: int) -> tree.Ca
             statements = teardown.follows(test.span, statements)
         statements = (*deepcopy(group.before), *statements)
     place = tree.Int(test.span, number)
-    arguments = (_name(test, groups), attempted(test.span, statements), place)
+    arguments = (_name(test, groups), wrap_in_closure(test.span, statements), place)
     return tree.Call(test.span, tree.Name(test.span, _RUN), arguments, (), False)
 
 
@@ -290,7 +299,7 @@ def _own_main(source: Source, items: Iterable[tree.Statement]) -> Iterator[Diagn
             )
 
 
-def _misplaced(source: Source, nodes: Iterable[tree.Node]) -> Iterator[Diagnostic]:
+def _misplaced_block_errors(source: Source, nodes: Iterable[tree.Node]) -> Iterator[Diagnostic]:
     """Yield an error for each test or setup block inside a function or another test."""
     waiting = list(nodes)
     seen: set[tree.Span] = set()

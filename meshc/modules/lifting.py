@@ -48,7 +48,7 @@ from meshc.modules.local_scopes import (
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children, mapped, rebuilt
+from meshc.syntax.walk import children, map_nodes, rebuilt
 
 N = TypeVar("N", bound=tree.Node)
 
@@ -205,7 +205,7 @@ class _Lifter:
             value = self.visit(item.value, frame)
             pattern = self.global_pattern(item.pattern, frame, prefix)
             annotation = self.visit(item.annotation, frame)
-            return [self.changed(item, pattern=pattern, annotation=annotation, value=value)]
+            return [self.replace_fields(item, pattern=pattern, annotation=annotation, value=value)]
         outer = self.owner
         name = item.name if isinstance(item, _NAMED) else ""
         self.owner = prefix + (name or "block")
@@ -221,15 +221,15 @@ class _Lifter:
         """Rewrite the pattern of a file-level or module-level `let`, qualifying its names."""
         shadow = Frame(frame)
         visited: tree.Pattern = self.visit(pattern, shadow)
-        return self.prefixed(visited, prefix) if prefix else visited
+        return self.prefix_names(visited, prefix) if prefix else visited
 
-    def prefixed(self, node: Any, prefix: str) -> Any:
+    def prefix_names(self, node: Any, prefix: str) -> Any:
         if isinstance(node, tree.PName):
             return replace(node, name=prefix + node.name)
         if isinstance(node, tree.PAs):
-            inner = self.prefixed(node.pattern, prefix)
+            inner = self.prefix_names(node.pattern, prefix)
             return replace(node, pattern=inner, name=prefix + node.name)
-        return rebuilt(node, lambda child: self.prefixed(child, prefix))
+        return rebuilt(node, lambda child: self.prefix_names(child, prefix))
 
     # ------------------------------------------------------------ imports
 
@@ -238,7 +238,7 @@ class _Lifter:
         outermost = lookup_module(frame, item.path[0])
         module = outermost.find(item.path[1:]) if outermost is not None else None
         if module is None:
-            self.imports.append(self.changed(item, prefix=imports.scope.prefix))
+            self.imports.append(self.replace_fields(item, prefix=imports.scope.prefix))
             imports.add_file(item)
             return
         self.inline_imports.append((".".join(item.path), item.path_span))
@@ -313,12 +313,12 @@ class _Lifter:
             return rule(self, node, frame)
         return rebuilt(node, lambda child: self.visit(child, frame))
 
-    def changed(self, node: N, **facts: Any) -> N:
+    def replace_fields(self, node: N, **facts: Any) -> N:
         if all(getattr(node, name) is value for name, value in facts.items()):
             return node
         return replace(node, **facts)
 
-    def each(self, nodes: tuple[Any, ...], frame: Frame) -> tuple[Any, ...]:
+    def visit_all(self, nodes: tuple[Any, ...], frame: Frame) -> tuple[Any, ...]:
         new = tuple([self.visit(node, frame) for node in nodes])
         return nodes if all(map(is_, nodes, new)) else new
 
@@ -337,7 +337,7 @@ class _Lifter:
             return node
         return replace(node, statements=tuple(new))
 
-    def scoped(self, node: N, frame: Frame) -> N:
+    def visit_scope(self, node: N, frame: Frame) -> N:
         """Visit a node that opens a new scope."""
         inner = Frame(frame, type_params=getattr(node, "type_params", ()))
         return rebuilt(node, lambda child: self.visit(child, inner))
@@ -346,13 +346,13 @@ class _Lifter:
         value = self.visit(node.value, frame)
         annotation = self.visit(node.annotation, frame)
         pattern = self.visit(node.pattern, frame)
-        return self.changed(node, pattern=pattern, annotation=annotation, value=value)
+        return self.replace_fields(node, pattern=pattern, annotation=annotation, value=value)
 
     def for_(self, node: tree.For, frame: Frame) -> tree.For:
         iterable = self.visit(node.iterable, frame)
         inner = Frame(frame)
         inner.names.update(node.names)
-        return self.changed(
+        return self.replace_fields(
             node,
             pattern=self.visit(node.pattern, inner),
             iterable=iterable,
@@ -362,55 +362,56 @@ class _Lifter:
 
     def handler(self, node: tree.Handler, frame: Frame) -> tree.Handler:
         inner = Frame(frame)
-        return self.changed(
+        return self.replace_fields(
             node,
             state=self.visit(node.state, inner),
-            params=self.each(node.params, inner),
+            params=self.visit_all(node.params, inner),
             result=self.visit(node.result, inner),
             body=self.visit(node.body, inner),
         )
 
     def service(self, node: tree.ServiceDef, frame: Frame) -> tree.ServiceDef:
         inner = Frame(frame, barrier=True)
-        return self.changed(
+        return self.replace_fields(
             node,
-            functions=self.each(node.functions, inner),
-            handlers=self.each(node.handlers, inner),
+            functions=self.visit_all(node.functions, inner),
+            handlers=self.visit_all(node.handlers, inner),
             messages=self.visit(node.messages, inner),
             terminate=self.visit(node.terminate, inner),
         )
 
     def supervisor(self, node: tree.SupervisorDef, frame: Frame) -> tree.SupervisorDef:
         inner = Frame(frame)
-        params = self.each(node.params, inner)
+        params = self.visit_all(node.params, inner)
         # Only `start` is an expression. The other settings do not refer to definitions.
         children_ = tuple(
-            self.changed(child, start=self.visit(child.start, inner)) for child in node.children
+            self.replace_fields(child, start=self.visit(child.start, inner))
+            for child in node.children
         )
         return replace(node, params=params, children=children_)
 
     def impl(self, node: tree.ImplDef, frame: Frame) -> tree.ImplDef:
         inner = Frame(frame, barrier=True)
-        return self.changed(
+        return self.replace_fields(
             node,
             trait=self.type_path(node.trait, node.span, frame),
-            trait_args=self.each(node.trait_args, inner),
+            trait_args=self.visit_all(node.trait_args, inner),
             target=self.type_path(node.target, node.span, frame),
-            target_args=self.each(node.target_args, inner),
-            bounds=self.each(node.bounds, inner),
-            associated=mapped(node.associated, lambda child: self.visit(child, inner)),
-            methods=self.each(node.methods, inner),
+            target_args=self.visit_all(node.target_args, inner),
+            bounds=self.visit_all(node.bounds, inner),
+            associated=map_nodes(node.associated, lambda child: self.visit(child, inner)),
+            methods=self.visit_all(node.methods, inner),
         )
 
     # -- types
 
     def type_name(self, node: tree.TypeName, frame: Frame) -> tree.TypeName:
         path = self.type_path(node.path, node.span, frame)
-        args = self.each(node.args, frame)
+        args = self.visit_all(node.args, frame)
         takes_service = path in (("Pid",), ("Name",), ("Group",))
         if takes_service and len(args) == 1 and isinstance(args[0], tree.TypeName):
-            args = (self.changed(args[0], path=self.service_path(args[0].path, frame)),)
-        return self.changed(node, path=path, args=args)
+            args = (self.replace_fields(args[0], path=self.service_path(args[0].path, frame)),)
+        return self.replace_fields(node, path=path, args=args)
 
     def service_path(self, path: tuple[str, ...], frame: Frame) -> tuple[str, ...]:
         """Return the lifted name of the service in `Pid<path>`, or `path` if it is not one."""
@@ -423,8 +424,8 @@ class _Lifter:
             member = module.values.get(path[-1]) if module is not None else None
         return path if member is None else (member.name,)
 
-    def bound(self, node: tree.Bound, frame: Frame) -> tree.Bound:
-        return self.changed(node, trait=self.type_path(node.trait, node.span, frame))
+    def visit_bound(self, node: tree.Bound, frame: Frame) -> tree.Bound:
+        return self.replace_fields(node, trait=self.type_path(node.trait, node.span, frame))
 
     def type_path(self, path: tuple[str, ...], span: Span, frame: Frame) -> tuple[str, ...]:
         if len(path) == 1:
@@ -473,7 +474,7 @@ class _Lifter:
     def pattern_as(self, node: tree.PAs, frame: Frame) -> tree.PAs:
         pattern = self.visit(node.pattern, frame)
         frame.names.add(node.name)
-        return self.changed(node, pattern=pattern)
+        return self.replace_fields(node, pattern=pattern)
 
     def constructor(self, node: tree.PConstructor, frame: Frame) -> tree.PConstructor:
         qualifier = node.qualifier
@@ -492,13 +493,13 @@ class _Lifter:
                 if len(path) == 1 and lifted == path:
                     lifted = (lookup_qualifier(frame, qualifier),)
                 qualifier = ".".join(lifted)
-        args = self.each(node.args, frame) if node.args is not None else None
-        return self.changed(node, qualifier=qualifier, args=args)
+        args = self.visit_all(node.args, frame) if node.args is not None else None
+        return self.replace_fields(node, qualifier=qualifier, args=args)
 
     def pattern_struct(self, node: tree.PStruct, frame: Frame) -> tree.PStruct:
         path = self.type_path(node.path, node.span, frame)
-        parts = mapped(node.fields, lambda child: self.visit(child, frame))
-        return self.changed(node, path=path, fields=parts)
+        parts = map_nodes(node.fields, lambda child: self.visit(child, frame))
+        return self.replace_fields(node, path=path, fields=parts)
 
     # -- expressions
 
@@ -547,7 +548,7 @@ class _Lifter:
     def member_access(self, node: tree.Field, frame: Frame) -> tree.Expr:
         module = self.module_of(node.object, frame)
         if module is None or node.name in module.modules:
-            return self.changed(node, object=self.visit(node.object, frame))
+            return self.replace_fields(node, object=self.visit(node.object, frame))
         spaces: tuple[Space, ...] = ("value", "variant", "type")
         for space in spaces:
             member = module.table(space).get(node.name)
@@ -574,8 +575,8 @@ class _Lifter:
             name = tree.Name(name.span, path[0])
             for member in path[1:]:
                 name = tree.Field(name.span, name, member, name.span)
-        values = mapped(node.fields, lambda child: self.visit(child, frame))
-        return self.changed(node, name=name, fields=values)
+        values = map_nodes(node.fields, lambda child: self.visit(child, frame))
+        return self.replace_fields(node, name=name, fields=values)
 
     def module_of(self, node: tree.Expr, frame: Frame) -> LocalScope | None:
         """Return the inline module that the expression before a dot refers to, or None."""
@@ -651,25 +652,25 @@ def _is_library_function(module: str, name: str) -> bool:
 
 _Lifter.rules = {
     tree.Block: _Lifter.block,
-    tree.FunctionDef: _Lifter.scoped,
-    tree.Clause: _Lifter.scoped,
-    tree.Arm: _Lifter.scoped,
-    tree.StructDef: _Lifter.scoped,
-    tree.SumDef: _Lifter.scoped,
-    tree.AliasDef: _Lifter.scoped,
-    tree.InterfaceDef: _Lifter.scoped,
-    tree.MethodSignature: _Lifter.scoped,
-    tree.ActorDef: _Lifter.scoped,
+    tree.FunctionDef: _Lifter.visit_scope,
+    tree.Clause: _Lifter.visit_scope,
+    tree.Arm: _Lifter.visit_scope,
+    tree.StructDef: _Lifter.visit_scope,
+    tree.SumDef: _Lifter.visit_scope,
+    tree.AliasDef: _Lifter.visit_scope,
+    tree.InterfaceDef: _Lifter.visit_scope,
+    tree.MethodSignature: _Lifter.visit_scope,
+    tree.ActorDef: _Lifter.visit_scope,
     tree.ServiceDef: _Lifter.service,
     tree.SupervisorDef: _Lifter.supervisor,
     tree.ImplDef: _Lifter.impl,
     tree.Handler: _Lifter.handler,
-    tree.Messages: _Lifter.scoped,
-    tree.Terminate: _Lifter.scoped,
+    tree.Messages: _Lifter.visit_scope,
+    tree.Terminate: _Lifter.visit_scope,
     tree.Let: _Lifter.let,
     tree.For: _Lifter.for_,
     tree.TypeName: _Lifter.type_name,
-    tree.Bound: _Lifter.bound,
+    tree.Bound: _Lifter.visit_bound,
     tree.PName: _Lifter.pattern_name,
     tree.PAs: _Lifter.pattern_as,
     tree.PConstructor: _Lifter.constructor,

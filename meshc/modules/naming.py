@@ -35,13 +35,13 @@ def python_name(mesh_name: str) -> str:
     `Stock.PriceList` becomes `mesh.stock__price_list`, which is a direct child of `mesh` (see
     `meshrt.module_aliases`). The last component is always an identifier and never a keyword.
     """
-    words = "".join(map(_escaped, re.sub(r"(?<=[^.])(?=[A-Z])", "_", mesh_name).lower()))
+    words = "".join(map(_escape_character, re.sub(r"(?<=[^.])(?=[A-Z])", "_", mesh_name).lower()))
     if not words.isidentifier() or mesh_name[:1].islower():
         words = f"_{words}"
     return f"mesh.{words}_" if iskeyword(words) else f"mesh.{words}"
 
 
-def _escaped(character: str) -> str:
+def _escape_character(character: str) -> str:
     if character == ".":
         return SEPARATOR
     return character if f"_{character}".isidentifier() else f"_{ord(character):x}_"

@@ -34,8 +34,9 @@ class ProjectModule:
 
     `path_name` is derived from the file's path, and is the name that imports use. `name` is the
     name under which the module is compiled. The entry module is always compiled as `Main`, so the
-    two differ only if the entry file is not the root's `main.mpl`. `written` is the AST before test
-    desugaring and lifting, and `tree` is the AST after them. `package` is None in the project.
+    two differ only if the entry file is not the root's `main.mpl`. `original_tree` is the AST
+    before test desugaring and lifting, and `tree` is the AST after them. `package` is None in the
+    project.
     """
 
     name: str
@@ -45,7 +46,7 @@ class ProjectModule:
     tree: Module
     entry: bool
     diagnostics: list[Diagnostic] = field(default_factory=list)
-    written: Module | None = None
+    original_tree: Module | None = None
     package: Package | None = None
     is_repl_input: bool = False
 
@@ -109,7 +110,7 @@ def parse_module(
     `item_cache` is the cache for incremental parsing (see `meshc.syntax.parse`).
     """
     try:
-        source = decode_source(file.data, file.shown)
+        source = decode_source(file.data, file.display_path)
     except SourceError as error:
         raise ProjectError(str(error)) from None
     source_tree, diagnostics = parse(source, item_cache)

@@ -22,5 +22,5 @@ def dict_update(f: Lowerer, operation: str, entries: ast.expr, args: list[ast.ex
     out: Statements = []
     is_fixed = is_unobservable(key) and not contains([key], (ast.Attribute, ast.Call, ast.UnaryOp))
     if contains_walrus(key) or not (is_fixed or isinstance(args[1], ast.Name | ast.Constant)):
-        key = f.saved(key, out, "key")
+        key = f.spill(key, out, "key")
     return [*out, py.assign_item(entries, key, args[1])]

@@ -23,7 +23,7 @@ from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import Changing, Method
 from meshc.lower.pyast.queries import contains_walrus, is_unobservable, loaded_names
 from meshc.lower.pyast.rewriting import (
-    assigned,
+    as_assignment,
     contains,
     mentions,
     replace,
@@ -60,7 +60,7 @@ def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
         if any(isinstance(n, _COMPREHENSIONS) for n in nodes) and not any(
             map(_outlives_failures, nodes)
         ):
-            writer = _Rewriter(module.reopened(function), nodes)
+            writer = _Rewriter(module.reopen_function(function), nodes)
             function.body = writer.block(function.body, 0, is_repeated=name in repeated)
 
 
@@ -117,7 +117,7 @@ class _Rewriter:
             out += self.block(
                 [_as_loops(py, comprehension.generators, step)], depth, is_repeated=True
             )
-            if start is None or (fused is value and (assigned(node) or [""])[0] == name):
+            if start is None or (fused is value and (as_assignment(node) or [""])[0] == name):
                 return
             node = replace(node, **{head: _with_part(value, fused, py.name(name))})
         out.append(node)
@@ -148,7 +148,7 @@ class _Rewriter:
         the loop extends an existing list.
         """
         py = self._py
-        pair = None if statement is None else assigned(statement)
+        pair = None if statement is None else as_assignment(statement)
 
         def variable(hint: str) -> str:
             return (
@@ -164,7 +164,7 @@ class _Rewriter:
             if contains_walrus(key) or not (
                 is_unobservable(key) or is_unobservable(comprehension.value)
             ):
-                key = self._f.saved(key, steps, "key")
+                key = self._f.spill(key, steps, "key")
             return (
                 name,
                 py.dict_(),

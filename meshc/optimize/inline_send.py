@@ -28,7 +28,9 @@ def inline_sends(module: ModuleContext, body: Statements) -> None:
     if module.effects.uses_processes:
         for function in body:
             if isinstance(function, ast.FunctionDef) and contains([function], (Sending,)):
-                function.body = _block(module.reopened(function), function.body, in_busy_loop=False)
+                function.body = _block(
+                    module.reopen_function(function), function.body, in_busy_loop=False
+                )
 
 
 def _block(f: Lowerer, body: Statements, *, in_busy_loop: bool) -> Statements:
@@ -44,7 +46,7 @@ def _block(f: Lowerer, body: Statements, *, in_busy_loop: bool) -> Statements:
                 out.append(replace(node, **blocks))
             case ast.Expr(ast.Call(Sending(ast.Name() as pid), [message])) if in_busy_loop:
                 before = f.py.move_to(node)
-                _send(f, pid, f.saved(message, out, "message"), out)
+                _send(f, pid, f.spill(message, out, "message"), out)
                 f.py.back(before)
             case _:
                 out.append(node)

@@ -17,7 +17,7 @@ from collections import Counter
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.pyast.facts import Method
 from meshc.lower.pyast.liveness import live_before
-from meshc.lower.pyast.rewriting import assigned, is_name, replace
+from meshc.lower.pyast.rewriting import as_assignment, is_name, replace
 from meshc.lower.pyast.walking import walk
 
 _LAZY = {"split_at_whitespace": "each_word", "split_at_lines": "each_line"}
@@ -53,7 +53,7 @@ def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> N
         # A variable that is live on entry is read before it is assigned, so perhaps more than once.
         iterated -= live_before(block)
     for at, statement in enumerate(block):
-        pair = assigned(statement)
+        pair = as_assignment(statement)
         if pair is not None and pair[0] in iterated:
             block[at] = replace(statement, value=_lazy(module, pair[1]) or pair[1])
 

@@ -34,7 +34,7 @@ from meshc.lower.pyast.facts import (
 from meshc.lower.pyast.liveness import live_before
 from meshc.lower.pyast.rewriting import (
     N,
-    assigned,
+    as_assignment,
     exits,
     is_name,
     mentions,
@@ -48,10 +48,10 @@ from meshc.optimize.dict_updates import dict_update
 from meshc.types.environment.refs import StructRef
 
 _CLOSING = {
-    "append": "extended",
-    "append_in_place": "extended_in_place",
-    "prepend": "prepended",
-    "prepend_in_place": "prepended_in_place",
+    "append": "append_all",
+    "append_in_place": "append_all_in_place",
+    "prepend": "prepend_all",
+    "prepend_in_place": "prepend_all_in_place",
 }
 """The operations that add one item to a list, and those that add a Python list of such items."""
 
@@ -73,7 +73,7 @@ def localize_loop_variables(module: ModuleContext, body: Statements) -> None:
             if isinstance(function, ast.FunctionDef) and not function.decorator_list:
                 for at, loop in enumerate(function.body):
                     if isinstance(loop, TailLoop):
-                        f = module.reopened(top)
+                        f = module.reopen_function(top)
                         before = f.py.move_to(loop)
                         function.body[at : at + 1] = _rewrite(f, function, loop, classes)
                         f.py.back(before)
@@ -196,11 +196,11 @@ class _Representation:
             case ast.Assign([target], value) if is_name(target, self.name):
                 return self.update(value)
             case ast.If() | ast.For() | ast.While():
-                head = self.translated(replace(node, body=[], orelse=[]))
+                head = self.translate_uses(replace(node, body=[], orelse=[]))
                 return [replace(head, body=self.block(node.body), orelse=self.block(node.orelse))]
-        return [self.translated(node)]
+        return [self.translate_uses(node)]
 
-    def translated(self, node: N) -> N:
+    def translate_uses(self, node: N) -> N:
         """Translate the uses of the variable in `node`. Raises `_Escapes`."""
 
         def rule(part: ast.AST) -> ast.AST | None:
@@ -238,7 +238,7 @@ class _Fields(_Representation):
     def update(self, value: ast.expr) -> Statements:
         if not (isinstance(value, ast.Call) and is_name(value.func, self._cls)):
             raise _Escapes
-        values = [*map(self.translated, value.args)]
+        values = [*map(self.translate_uses, value.args)]
         return assign_in_parallel(self.f, [*self._variables.values()], values)
 
     def read(self, node: ast.AST) -> ast.expr | None:
@@ -278,7 +278,7 @@ class _AddedItems(_Representation):
         match value:
             case ast.Call(Operation(items, self._operation), [item]) if is_name(items, self.name):
                 added = self.py.name(self._added)
-                return [self.py.change(added, "append", [self.translated(item)])]
+                return [self.py.change(added, "append", [self.translate_uses(item)])]
         raise _Escapes
 
 
@@ -294,7 +294,7 @@ class _Dict(_Representation):
 
     def close(self) -> ast.expr:
         cls = self.f.runtime(f"meshrt.values.collections.{self._kind.lower()}", self._kind)
-        return self.py.operation(self.py.name(cls), "closed", [self.py.name(self.name)])
+        return self.py.operation(self.py.name(cls), "from_transient", [self.py.name(self.name)])
 
     def form(self) -> tuple[str, ...]:
         return "dict", self._kind
@@ -304,7 +304,7 @@ class _Dict(_Representation):
             case ast.Call(KeyedOperation(table, operation), args) if (
                 operation in _TABLES and is_name(table, self.name)
             ):
-                return dict_update(self.f, operation, table, [*map(self.translated, args)])
+                return dict_update(self.f, operation, table, [*map(self.translate_uses, args)])
         raise _Escapes
 
     def read(self, node: ast.AST) -> ast.expr | None:
@@ -312,10 +312,12 @@ class _Dict(_Representation):
             case ast.Call(ast.Name("len"), [table]) if is_name(table, self.name):
                 return node
             case ast.Call(KeyedOperation(table, "get"), args) if self._is_table(table):
-                return self.py.method(self.py.name(self.name), "get", [*map(self.translated, args)])
+                return self.py.method(
+                    self.py.name(self.name), "get", [*map(self.translate_uses, args)]
+                )
             case ast.Compare(key, [KeyIn() | KeyNotIn()], [table]) if self._is_table(table):
                 dict_variable = self.py.name(self.name)
-                return replace(node, left=self.translated(key), comparators=[dict_variable])
+                return replace(node, left=self.translate_uses(key), comparators=[dict_variable])
         return None
 
     def _is_table(self, node: ast.expr) -> bool:
@@ -386,7 +388,7 @@ class _Traversal:
         the new statements, and those variables after `body`, or None if its end is unreachable."""
         out: Statements = []
         for node in body:
-            pair = assigned(node)
+            pair = as_assignment(node)
             if pair is not None and self._is_tail(pair[1], tails):
                 self._removed.add(pair[0])
                 tails |= {pair[0]}

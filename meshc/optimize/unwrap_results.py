@@ -46,13 +46,13 @@ def unwrap_results(module: ModuleContext, body: Statements) -> None:
     for node in body if bare else ():
         for name in _used_otherwise(node):
             bare.pop(name, None)
-    bare = {name: bare[name] for name in _destructured(functions, bare)} if bare else {}
+    bare = {name: bare[name] for name in _destructured_functions(functions, bare)} if bare else {}
     for function in functions:
         if function.name in bare or any(
             isinstance(node, ast.Name) and (node.id in bare or isinstance(node, DISTINCT))
             for node in walk(function)
         ):
-            writer = _Rewriter(module.reopened(function), bare, function)
+            writer = _Rewriter(module.reopen_function(function), bare, function)
             function.body = writer.block(function.body)
 
 
@@ -86,7 +86,7 @@ def _used_otherwise(node: ast.stmt) -> set[str]:
     return {name for name, count in uses.items() if count}
 
 
-def _called(value: ast.AST | None) -> str:
+def _callee_name(value: ast.AST | None) -> str:
     """Return the callee's name if `value` is a direct call, otherwise an empty string."""
     match value:
         case ast.Call(ast.Name(name)) | ast.YieldFrom(ast.Call(ast.Name(name))):
@@ -129,7 +129,7 @@ def _sources(value: ast.expr) -> set[str]:
             return {_HERE}
         case ast.Name("NONE"):
             return {_HERE}
-    return {_called(value)}
+    return {_callee_name(value)}
 
 
 def _common_kind(sources: set[str], bare: Kinds) -> str:
@@ -144,7 +144,7 @@ def _variable(value: ast.expr) -> str:
     return named.id if isinstance(named, ast.Name) else ""
 
 
-def _destructured(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
+def _destructured_functions(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
     """Return the functions whose results are destructured, directly or after being returned."""
     by_name = {function.name: function for function in functions}
     waiting = [
@@ -155,11 +155,11 @@ def _destructured(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
         if name in bare and name not in destructured:
             destructured.add(name)
             ends = (node for node in walk(by_name[name]) if isinstance(node, ast.Return))
-            waiting += [other for end in ends if (other := _called(end.value)) in bare]
+            waiting += [other for end in ends if (other := _callee_name(end.value)) in bare]
     return destructured
 
 
-def _shortened(value: ast.expr) -> ast.expr:
+def _simplify_lookup(value: ast.expr) -> ast.expr:
     """Simplify a lookup that maps `ABSENT` to `NONE` to `entries.get(key, NONE)`."""
     match value:
         case ast.IfExp(
@@ -181,7 +181,7 @@ class _Rewriter:
     def __init__(self, f: Lowerer, bare: Kinds, function: ast.FunctionDef) -> None:
         self._f = f
         self._bare = bare
-        self._own = bare.get(function.name)
+        self._result_kind = bare.get(function.name)
         self._holders = {
             name: _common_kind(of, bare) for name, of in _holders(function, bare).items()
         }
@@ -195,46 +195,46 @@ class _Rewriter:
             match node:
                 case ast.Return(ast.expr() as value) if not out and is_name(value, failed):
                     out.append(node)
-                case ast.Return(ast.expr() as value) if self._own:
-                    out.append(py.return_(self._unwrapped(value)))
+                case ast.Return(ast.expr() as value) if self._result_kind:
+                    out.append(py.return_(self._rewrite_unwrapped(value)))
                 case ast.If(test, then, orelse):
                     tested = variant_test(test)
                     then = self.block(
                         then, _variable(tested[0]) if tested and not tested[1] else ""
                     )
-                    out.append(py.if_(self._wrapped(test), then, self.block(orelse)))
+                    out.append(py.if_(self._rewrite_wrapped(test), then, self.block(orelse)))
                 case ast.For() | ast.While() | ast.Try():
-                    head = self._wrapped(replace(node, body=[]))
+                    head = self._rewrite_wrapped(replace(node, body=[]))
                     out.append(replace(head, body=self.block(node.body)))
                 case _:
-                    out.append(self._wrapped(node))
+                    out.append(self._rewrite_wrapped(node))
             py.back(before)
         return out
 
     def _kind(self, value: ast.expr) -> str | None:
         """Return "Option" or "Result" if `value` is in bare form, otherwise None."""
-        return self._bare.get(_called(value)) or self._holders.get(_variable(value))
+        return self._bare.get(_callee_name(value)) or self._holders.get(_variable(value))
 
     def _keep_bare(self, value: ast.expr) -> ast.expr:
         if isinstance(value, ast.NamedExpr):
-            return replace(value, value=self._unwrapped(value.value))
+            return replace(value, value=self._rewrite_unwrapped(value.value))
         if isinstance(value, ast.YieldFrom):
             return replace(value, value=self._keep_bare(value.value))
-        return with_parts(value, self._wrapped)
+        return with_parts(value, self._rewrite_wrapped)
 
-    def _unwrapped(self, value: ast.expr) -> ast.expr:
+    def _rewrite_unwrapped(self, value: ast.expr) -> ast.expr:
         py = self._f.py
         if self._kind(value):
             return self._keep_bare(value)
         if isinstance(value, ast.IfExp):
-            branches = self._unwrapped(value.body), self._unwrapped(value.orelse)
-            return _shortened(py.choose(self._wrapped(value.test), *branches))
-        value = self._wrapped(value)
+            branches = self._rewrite_unwrapped(value.body), self._rewrite_unwrapped(value.orelse)
+            return _simplify_lookup(py.choose(self._rewrite_wrapped(value.test), *branches))
+        value = self._rewrite_wrapped(value)
         is_success = succeeds(value)
         if is_success is not None:
             return value.args[0] if is_success and isinstance(value, ast.Call) else value
-        first, again = self._f.named(value, "outcome")
-        return py.choose(self._fails(first, self._own), again, py.attribute(again, "_0"))
+        first, again = self._f.bind_for_reuse(value, "outcome")
+        return py.choose(self._fails(first, self._result_kind), again, py.attribute(again, "_0"))
 
     def _fails(self, value: ast.expr, kind: str | None) -> ast.expr:
         f = self._f
@@ -242,10 +242,10 @@ class _Rewriter:
             return f.py.compare(value, "is", f.py.name(f.runtime("meshrt.values", "NONE")))
         return f.py.class_is(value, f.runtime("meshrt.values", "Err"))
 
-    def _wrapped(self, node: N) -> N:
+    def _rewrite_wrapped(self, node: N) -> N:
         """Rewrite a node so that it still evaluates to its original, wrapped value."""
         if isinstance(node, ast.Assign) and _variable(node.targets[0]) in self._holders:
-            return replace(node, value=self._unwrapped(node.value))
+            return replace(node, value=self._rewrite_unwrapped(node.value))
         if isinstance(node, ast.Lambda | ast.FunctionDef):
             return node
         new_node = None
@@ -253,7 +253,7 @@ class _Rewriter:
             before = self._f.py.move_to(node)
             new_node = self._use(node)
             self._f.py.back(before)
-        return new_node or with_parts(node, self._wrapped)  # type: ignore[return-value]
+        return new_node or with_parts(node, self._rewrite_wrapped)  # type: ignore[return-value]
 
     def _use(self, node: ast.expr) -> ast.expr | None:
         """Rewrite a use of a bare value, or return None if `node` is not such a use."""
@@ -261,7 +261,7 @@ class _Rewriter:
         tested = variant_test(node)
         if tested is not None and (kind := self._kind(tested[0])):
             fails = self._fails(self._keep_bare(tested[0]), kind)
-            return py.negated(fails) if tested[1] else fails
+            return py.negate(fails) if tested[1] else fails
         if isinstance(node, ast.Attribute) and node.attr == "_0":
             kind = self._kind(node.value)
             owner = node.owner if isinstance(node, Field) else None

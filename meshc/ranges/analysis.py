@@ -81,7 +81,7 @@ class _Function:
 
 def ranges(module: TypedModule) -> Ranges:
     """Compute the intervals of a module's expressions."""
-    return _Analysis(module).solved()
+    return _Analysis(module).solve()
 
 
 class _Analysis:
@@ -184,7 +184,7 @@ class _Analysis:
 
     # -- solving
 
-    def solved(self) -> Ranges:
+    def solve(self) -> Ranges:
         """Solve the equations and collect the recorded intervals."""
         self._ascend(self._units)
         unused = [unit for unit in self._units if self._is_unused(unit)]
@@ -280,11 +280,11 @@ class _Analysis:
         estimate = self._unknowns.read(self._unknowns.number(name), None, self._current)
         return estimate and AbstractValue(*estimate.interval)
 
-    def returned(self, value: Value) -> None:
+    def record_return(self, value: Value) -> None:
         if self._current.key is not None:
             self._bind(self._current.result, value)
 
-    def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
+    def record_call(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
         function = self._functions[key]
         unit = function.outer
         if key == self._current.key and function.inner is not None:

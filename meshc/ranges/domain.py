@@ -222,11 +222,11 @@ def _quotient(low: int, high: int, left: AbstractValue, divisor: int) -> Abstrac
         if len(of.terms) > divisor or not fits(of.interval()):
             return AbstractValue(low, high)
         constant = min(0, of.low), max(0, of.high)
-        sums += [_clipped(Sum((term,), *constant), low, high) for term in of.terms] or [of]
+        sums += [_clip_sum(Sum((term,), *constant), low, high) for term in of.terms] or [of]
     return _within(low, high, _merge_sums(sums))
 
 
-def _clipped(of: Sum, low: int, high: int) -> Sum:
+def _clip_sum(of: Sum, low: int, high: int) -> Sum:
     """Tighten a single-term sum, given that its value lies in `low..high`."""
     (term,) = of.terms
     first, last = low - of.high, high - of.low
@@ -244,7 +244,7 @@ def _between_zero(value: AbstractValue) -> tuple[Sum, ...] | None:
     return _merge_sums([Sum((), 0, 0), *value.sums])
 
 
-def refined(value: AbstractValue, interval: Interval) -> AbstractValue:
+def refine_value(value: AbstractValue, interval: Interval) -> AbstractValue:
     """Refine a value with the knowledge that it lies in `interval`."""
     low, high = interval
     if value.sums is None or len(value.sums) != 1:

@@ -32,7 +32,7 @@ from __future__ import annotations
 from collections.abc import Hashable
 
 from meshc.ranges.domain import AbstractValue, Sum, Value, of_unknown
-from meshc.ranges.intervals import EMPTY, FULL, Interval, fits, meet, widened
+from meshc.ranges.intervals import EMPTY, FULL, Interval, fits, meet, widen_interval
 from meshc.types.declarations.call_graph import strongly_connected_components
 
 MAX_STEPS = 2**52
@@ -137,13 +137,13 @@ class Unknowns:
                 continue
             self._growth[unknown] += 1
             growth = self._growth[unknown]
-            closed = self._closed(unknown)
+            closed = self._closed_form_bounds(unknown)
             if closed is not None and fits(closed) and growth < _CLOSED_FORM_LIMIT:
                 self._extend_group(unknown, closed)
             elif growth > _GROWTH_LIMIT or len(self._others(unknown)) > _LARGE_GROUP:
                 self._extend_group(unknown, FULL)
             else:
-                wide = widened(interval, (low, high))
+                wide = widen_interval(interval, (low, high))
                 assert wide is not None
                 self._change(unknown, wide)
 
@@ -182,14 +182,14 @@ class Unknowns:
             return self.intervals[unknown]
         low = min(v.low for contribution in contributions.values() for v in contribution)
         high = max(v.high for contribution in contributions.values() for v in contribution)
-        closed = self._closed(unknown)
+        closed = self._closed_form_bounds(unknown)
         if closed is None or not fits(closed):
             return low, high
         return meet((low, high), closed) or (low, high)
 
     # -- closed forms
 
-    def _closed(self, unknown: int) -> Interval | None:
+    def _closed_form_bounds(self, unknown: int) -> Interval | None:
         """Return the closed-form bounds of an unknown's group, or None if no rule applies."""
         if self._group_of is None or len(self._group_of) < len(self.intervals):
             self._find_groups()

@@ -23,10 +23,10 @@ from meshc.ranges.domain import (
     join,
     negative,
     number,
-    refined,
+    refine_value,
 )
 from meshc.ranges.equations import MAX_ELEMENTS, MAX_STEPS
-from meshc.ranges.intervals import FULL, SIZE, Interval, compared
+from meshc.ranges.intervals import FULL, SIZE, Interval, restrict_interval
 from meshc.ranges.stdlib_summaries import (
     CALLBACKS,
     RESULTS,
@@ -82,13 +82,13 @@ class Solver(Protocol):
     def key(self, ref: Ref | None) -> Key | None:
         """Return the key of `ref` if it is an analysed function of this module, otherwise None."""
 
-    def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
+    def record_call(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
         """Record a call with the arguments `values`, and return its abstract result."""
 
     def top_level(self, name: str) -> Value:
         """Return the abstract value of a top-level `let` of this module."""
 
-    def returned(self, value: Value) -> None:
+    def record_return(self, value: Value) -> None:
         """Record that the current function returns `value` early."""
 
     def accumulator(self, site: tree.Node, value: Value, inside: object) -> Value:
@@ -160,14 +160,14 @@ class Interpreter:
 
     def value(self, node: tree.Node, env: Env) -> Value:
         """Evaluate an expression or block, and record its interval and its calls."""
-        result = _RULES.get(type(node), Interpreter._unmodelled)(self, node, env)
+        result = _RULES.get(type(node), Interpreter._evaluate_unmodelled)(self, node, env)
         if result is not None:
             if result.low > result.high and self.is_int(node):
                 return None
             self.notes.note(node, result.low, result.high)
         return result
 
-    def _unmodelled(self, node: tree.Node, env: Env) -> Value:
+    def _evaluate_unmodelled(self, node: tree.Node, env: Env) -> Value:
         """Record the calls inside a node that may bind any name and evaluate any of its parts."""
         return self._opaque(node, {})
 
@@ -357,7 +357,7 @@ class Interpreter:
             if arm.guard is not None:
                 self.value(arm.guard, inside)
                 if plain and arm.pattern not in self.refs:
-                    subject = self._failed(arm, name, subject, inside, env)
+                    subject = self._assume_guard_failed(arm, name, subject, inside, env)
                 chosen = self.assume(arm.guard, inside, True)
             else:
                 subject = self.without(subject, arm.pattern)
@@ -367,7 +367,7 @@ class Interpreter:
                 result = join(result, self.value(arm.body, inside))
         return result
 
-    def _failed(
+    def _assume_guard_failed(
         self, arm: tree.Arm, name: str | None, subject: AbstractValue, inside: Env, env: Env
     ) -> Value:
         """Refine `env` after an irrefutable arm's guard fails. Return the refined subject.
@@ -452,7 +452,7 @@ class Interpreter:
             self.inner(clause, env)
         return ANYTHING
 
-    def _nested(self, node: tree.FunctionDef, env: Env) -> Value:
+    def _nested_function(self, node: tree.FunctionDef, env: Env) -> Value:
         inside = dict(env)
         _forget(node.name, inside)
         self.inner(node.clause, inside)
@@ -517,8 +517,8 @@ class Interpreter:
         literal = pattern.value
         if not isinstance(literal, int) or isinstance(literal, bool):
             return value
-        left = compared("!=", value.interval, (literal, literal))
-        return None if left is None else refined(value, left)
+        left = restrict_interval("!=", value.interval, (literal, literal))
+        return None if left is None else refine_value(value, left)
 
     # -- conditions
 
@@ -553,13 +553,13 @@ class Interpreter:
 
     @staticmethod
     def _compare(node: tree.Expr, op: str, of: Interval, other: Interval, env: Env) -> bool:
-        interval = compared(op, of, other)
+        interval = restrict_interval(op, of, other)
         if interval is None:
             return False
         if isinstance(node, tree.Name):
             binding = env.get(node.name)
             env[node.name] = (
-                AbstractValue(*interval) if binding is None else refined(binding, interval)
+                AbstractValue(*interval) if binding is None else refine_value(binding, interval)
             )
         elif op == "==" and other == (0, 0) and isinstance(node, tree.Binary):
             of_name = node.op == "%" and isinstance(node.left, tree.Name)
@@ -586,7 +586,7 @@ class Interpreter:
             return None
         return contents(value) if self.may_hold_ints(node) else NOTHING
 
-    def called(self, node: tree.Call | tree.Pipe, env: Env) -> Value:
+    def evaluate_call(self, node: tree.Call | tree.Pipe, env: Env) -> Value:
         """Evaluate a call or pipe."""
         ref, args = self.module.application(node)
         if ref is None:
@@ -602,7 +602,7 @@ class Interpreter:
             return None
         key = self.solver.key(ref)
         if key is not None:
-            return self.solver.passed(key, node, reachable)
+            return self.solver.record_call(key, node, reachable)
         return ANYTHING
 
     def _library(self, node: tree.Node, name: str, args: list[tree.Expr], env: Env) -> Value:
@@ -660,10 +660,10 @@ class Interpreter:
             step = self.solver.accumulator(node, start, function)
             if step is not None:
                 self.solver.accumulator(
-                    node, self._applied(node, function, [step, items], env), function
+                    node, self._apply_callback(node, function, [step, items], env), function
                 )
             return self.solver.accumulator(node, None, node)
-        result = self._applied(node, function, [items] * takes.items, env)
+        result = self._apply_callback(node, function, [items] * takes.items, env)
         if takes.returns == "items":
             return items
         results = join(NOTHING, None if result is None else contents(result))
@@ -673,7 +673,7 @@ class Interpreter:
             return join(items, results)
         return ANYTHING
 
-    def _applied(
+    def _apply_callback(
         self, node: tree.Node, function: tree.Expr, values: list[AbstractValue], env: Env
     ) -> Value:
         """Evaluate one invocation of a callback by the standard library call `node`."""
@@ -683,7 +683,7 @@ class Interpreter:
         assert key is not None and key[1] == len(values)
         self.notes.note(function, *FULL)
         # Drop the site from the result, because all invocations of the callback would share it.
-        result = self.solver.passed(key, node, values)
+        result = self.solver.record_call(key, node, values)
         return None if result is None else contents(result)
 
     def leave(self, value: Value) -> None:
@@ -691,7 +691,7 @@ class Interpreter:
         if self._closures:
             self._closures[-1].append(value)
         else:
-            self.solver.returned(value)
+            self.solver.record_return(value)
 
     def _closure_of(self, closure: tree.Closure, values: list[AbstractValue], env: Env) -> Value:
         """Evaluate a closure that is called with `values` while the enclosing code is running."""
@@ -802,8 +802,8 @@ _RULES: dict[type, _Rule] = {
     tree.Index: Interpreter._index,
     tree.Field: Interpreter._field,
     tree.Try: Interpreter._try,
-    tree.Call: Interpreter.called,
-    tree.Pipe: Interpreter.called,
+    tree.Call: Interpreter.evaluate_call,
+    tree.Pipe: Interpreter.evaluate_call,
     tree.Block: Interpreter._block,
     tree.Let: Interpreter._let,
     tree.Return: Interpreter._return,
@@ -815,5 +815,5 @@ _RULES: dict[type, _Rule] = {
     tree.While: Interpreter._while,
     tree.For: Interpreter._for,
     tree.Closure: Interpreter._closure,
-    tree.FunctionDef: Interpreter._nested,
+    tree.FunctionDef: Interpreter._nested_function,
 }

@@ -57,7 +57,7 @@ _UPPER = (-1, *_THRESHOLDS, INT_MAX)
 _LOWER = (*(-n for n in reversed(_THRESHOLDS)), 1)
 
 
-def widened(before: Interval | None, grown: Interval | None) -> Interval | None:
+def widen_interval(before: Interval | None, grown: Interval | None) -> Interval | None:
     """Widen with thresholds: move each bound that grew since `before` to the next threshold."""
     if before is None or grown is None:
         return grown
@@ -69,7 +69,7 @@ def widened(before: Interval | None, grown: Interval | None) -> Interval | None:
     return low, high
 
 
-def compared(op: str, of: Interval, other: Interval) -> Interval | None:
+def restrict_interval(op: str, of: Interval, other: Interval) -> Interval | None:
     """Restrict `of` to the numbers `x` with `x op y` for some `y` in `other`. None means empty."""
     low, high = of
     if op == "<":

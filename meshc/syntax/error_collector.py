@@ -18,7 +18,7 @@ class SyntaxErrors:
 
     def __init__(self, source: Source) -> None:
         self.source = source
-        self.found: list[Diagnostic] = []
+        self.reported: list[Diagnostic] = []
         # The offset at which the lexer stopped, if the rest of the file may be inside a string.
         self.unread_from: int | None = None
 
@@ -39,7 +39,7 @@ class SyntaxErrors:
         `(start, end, text)`. `help` and `note` are printed below the source excerpt.
         """
         labels = [Label(Span(opener[0], opener[1]), opener[2])] if opener else []
-        self.found.append(
+        self.reported.append(
             Diagnostic(
                 CODE,
                 PREFIX + message,
@@ -57,7 +57,7 @@ class SyntaxErrors:
         """Return at most `MAX_ERRORS` errors, sorted by position, with one per position."""
         seen: set[int] = set()
         result = []
-        for diagnostic in sorted(self.found, key=lambda d: d.span):
+        for diagnostic in sorted(self.reported, key=lambda d: d.span):
             if diagnostic.span.start not in seen:
                 seen.add(diagnostic.span.start)
                 result.append(diagnostic)
@@ -65,7 +65,7 @@ class SyntaxErrors:
 
     def discard_from(self, offset: int) -> None:
         """Discard the errors at or after `offset`, because that source will be scanned again."""
-        self.found = [d for d in self.found if d.span.start < offset]
+        self.reported = [d for d in self.reported if d.span.start < offset]
 
 
 def unread(source: Source) -> Module:

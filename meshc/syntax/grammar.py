@@ -28,7 +28,7 @@ from meshc.cache_directory import cache_directory
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import CODE, regex_class
 from meshrt.system.atomic_files import write_atomically
-from meshrt.system.ownership import is_own
+from meshrt.system.ownership import is_trusted_owner
 
 _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
 # The user who creates the cache may not be the only user of this installation.
@@ -174,7 +174,7 @@ def _load(name: str) -> Any:
         path = os.path.join(directory, file_name)
         try:
             with open(path, "rb") as file:
-                if not is_own(os.fstat(file.fileno())):
+                if not is_trusted_owner(os.fstat(file.fileno())):
                     continue  # A pickle can run code, so trust only files of this user or root.
                 rules = pickle.load(file)
             if "chunk" in rules:

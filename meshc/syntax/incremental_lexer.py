@@ -44,20 +44,20 @@ def rescan(old: str, old_scan: Scan, text: str, problems: SyntaxErrors) -> Scan:
     part = text[start : old_scan.starts[last] + moved]
     part_errors = SyntaxErrors(Source(problems.source.path, part))
     kinds, starts, ends = scan(part, part_errors)
-    if part_errors.found:
+    if part_errors.reported:
         return scan(text, problems)
     return Scan(
         old_scan.kinds[:first] + kinds[:-1] + old_scan.kinds[last:],
         old_scan.starts[:first]
         + [at + start for at in starts[:-1]]
-        + _moved(old_scan.starts, last, moved),
+        + _shift_offsets(old_scan.starts, last, moved),
         old_scan.ends[:first]
         + [at + start for at in ends[:-1]]
-        + _moved(old_scan.ends, last, moved),
+        + _shift_offsets(old_scan.ends, last, moved),
     )
 
 
-def _moved(offsets: list[int], first: int, by: int) -> list[int]:
+def _shift_offsets(offsets: list[int], first: int, by: int) -> list[int]:
     return [at + by for at in offsets[first:]] if by else offsets[first:]
 
 

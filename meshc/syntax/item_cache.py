@@ -91,7 +91,7 @@ class ItemCache:
             from meshc.syntax.incremental_lexer import rescan
 
             self.scanned = rescan(self._text, self.scanned, text, problems)
-        is_reusable = not problems.found and not is_test_file(source.path)
+        is_reusable = not problems.reported and not is_test_file(source.path)
         self._text = text if is_reusable else None
         return self.scanned
 

@@ -38,7 +38,7 @@ class Reuse:
     """
 
     def __init__(self, cached_layout: KnownLayout, text: str, scan: Scan) -> None:
-        self._known = cached_layout
+        self._previous = cached_layout
         self._scan = scan
         same = common_prefix_length(cached_layout.text, text)
         limit = min(len(text), len(cached_layout.text)) - same
@@ -49,16 +49,18 @@ class Reuse:
         self._by_read = {boundary.read: boundary for boundary in cached_layout.boundaries}
         blamed = cached_layout.tokens.blamed
         self._last_blamed = max(blamed, default=-1)
-        self.boundaries = self._unchanged(
+        self.boundaries = self._unchanged_boundaries(
             same, min(blamed, default=len(cached_layout.tokens.kinds))
         )
         self.begin = self.boundaries[-1] if self.boundaries else ItemBoundary(0, 0, 0)
 
-    def _unchanged(self, same: int, blamed: int) -> list[ItemBoundary]:
+    def _unchanged_boundaries(self, same: int, blamed: int) -> list[ItemBoundary]:
         """Return the boundaries that precede both the first change and the first error."""
-        old, new = self._known.scan, self._scan
+        old, new = self._previous.scan, self._scan
         read = bisect_left(old.ends, same) - _LOOKAHEAD
-        boundaries = [p for p in self._known.boundaries if p.read <= read and p.written <= blamed]
+        boundaries = [
+            p for p in self._previous.boundaries if p.read <= read and p.output_count <= blamed
+        ]
         end = boundaries[-1].read + _LOOKAHEAD if boundaries else 0
         # The extent of an unterminated string depends on the source after it.
         is_same = old.kinds[:end] == new.kinds[:end] and old.ends[:end] == new.ends[:end]
@@ -66,7 +68,7 @@ class Reuse:
 
     def before(self) -> tuple[list[str], list[int], list[int], list[tuple[int, int]], list[int]]:
         """Return the output tokens, items and depths before `begin`."""
-        tokens, (_, output_count, items) = self._known.tokens, self.begin
+        tokens, (_, output_count, items) = self._previous.tokens, self.begin
         return (
             list(tokens.kinds[:output_count]),
             tokens.starts[:output_count],
@@ -80,12 +82,16 @@ class Reuse:
         if self._scan.starts[boundary.read] <= self._rest_from:
             return None
         same = self._by_read.get(boundary.read - self._token_shift)
-        if same is None or same.written <= self._last_blamed:
+        if same is None or same.output_count <= self._last_blamed:
             return None
-        cached_layout, by, more = self._known, self._offset_shift, boundary.written - same.written
+        cached_layout, by, more = (
+            self._previous,
+            self._offset_shift,
+            boundary.output_count - same.output_count,
+        )
         if cached_layout.scan.kinds[same.read :] != self._scan.kinds[boundary.read :]:
             return None
-        tokens, start = cached_layout.tokens, same.written
+        tokens, start = cached_layout.tokens, same.output_count
         items = boundary.items - same.items
         boundaries = [
             ItemBoundary(read + self._token_shift, output_count + more, done + items)

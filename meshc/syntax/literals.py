@@ -96,7 +96,7 @@ def _decode(match: re.Match[str]) -> str:
     return SIMPLE_ESCAPES.get(escape, escape[1:])
 
 
-def unquoted(token: str) -> tuple[str, bool]:
+def strip_quotes(token: str) -> tuple[str, bool]:
     """Return a string token's text without its quotes, and whether it is a heredoc."""
     if token.startswith('"""') and token.endswith('"""') and len(token) >= 6:
         return token[3:-3], True

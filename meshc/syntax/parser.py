@@ -49,7 +49,7 @@ def parse_concrete(source: Source) -> ConcreteTree | None:
         parsed = _parse_valid(source, tokens, problems, chunks)
     except (TooDeep, RecursionError):
         return None
-    return None if parsed is None or problems.found else ConcreteTree(*parsed, chunks)
+    return None if parsed is None or problems.reported else ConcreteTree(*parsed, chunks)
 
 
 @recursion_limit(TREE_LIMIT)
@@ -61,7 +61,7 @@ def parse_source(
     try:
         tokens, structure = _laid_out(source, problems, item_cache)
         parsed = _parse_valid(source, tokens, problems, item_cache=item_cache)
-        if parsed is None or problems.found:
+        if parsed is None or problems.reported:
             from meshc.syntax.recovery.reparse import parse_broken
 
             return parse_broken(source, structure, item_cache)
@@ -98,7 +98,7 @@ def _parse_valid(
     of memory, so they are retained only if the caller passes a `chunks` list.
     """
     text = source.text
-    if problems.found:
+    if problems.reported:
         return None
     builder = TreeBuilder(text, tokens.kinds, tokens.starts, tokens.ends, problems)
     chunk = grammar.lean_rules()["chunk"].match_core
@@ -117,7 +117,7 @@ def _parse_valid(
             return None
         item_statements = build_statements(builder, start, node.children).statements
         statements += item_statements
-        if item_cache is not None and not problems.found:
+        if item_cache is not None and not problems.reported:
             item_cache.put(key, tokens.starts[start], item_statements)
         if chunks is not None:
             chunks.append(node)

@@ -142,8 +142,8 @@ def pretty(kind: str) -> str:
 
 def regex_class(names: str) -> str:
     """Return a regex character class that matches any of the named kinds."""
-    return "[" + "".join(_escaped(CODE[name]) for name in names.split()) + "]"
+    return "[" + "".join(_escape_char(CODE[name]) for name in names.split()) + "]"
 
 
-def _escaped(char: str) -> str:
+def _escape_char(char: str) -> str:
     return char if char.isalnum() or char == "_" else "\\" + char

@@ -35,5 +35,5 @@ class ItemBoundary(NamedTuple):
     """An item boundary, as the number of input tokens, output tokens and items before it."""
 
     read: int
-    written: int
+    output_count: int
     items: int

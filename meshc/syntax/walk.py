@@ -62,17 +62,17 @@ def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
     facts: dict[str, Any] = {}
     for spec in fields(node):
         value = getattr(node, spec.name)
-        new = mapped(value, change)
+        new = map_nodes(value, change)
         if new is not value:
             facts[spec.name] = new
     return replace(node, **facts) if facts else node
 
 
-def mapped(value: Any, change: Callable[[Any], Any]) -> Any:
+def map_nodes(value: Any, change: Callable[[Any], Any]) -> Any:
     """Apply `change` to the nodes in a field value, including those in nested tuples."""
     if isinstance(value, tree.Node):
         return change(value)
     if value.__class__ is tuple:
-        new = tuple([mapped(part, change) for part in value])
+        new = tuple([map_nodes(part, change) for part in value])
         return value if all(map(is_, value, new)) else new
     return value

@@ -68,8 +68,8 @@ class _Known:
 class _Group:
     roots: tuple[tree.Node, ...]
     needs: tuple[object, ...]
-    shown: list[str]
-    known: list[_Known]
+    fingerprints: list[str]
+    results: list[_Known]
     tables: dict[str, dict[Any, Any]] = field(default_factory=dict)
     sets: dict[str, set[Any]] = field(default_factory=dict)
     names: set[str] | None = None
@@ -102,7 +102,7 @@ class InferenceCache:
         self._pending: list[_Group] = []
         self._types: list[dict[Any, Any]] = []
         self._mentions: dict[tree.Node, set[Mention]] = {}
-        self._shown: dict[int, object] = {}
+        self._fingerprints: dict[int, object] = {}
         self._methods: tuple[object, ...] = ()
         self.taken = 0
 
@@ -126,14 +126,14 @@ class InferenceCache:
             }
         self._last = self.environment, others
         self._names = types, self.imported
-        self._pending, self._types, self._shown = [], [], {}
+        self._pending, self._types, self._fingerprints = [], [], {}
         self._methods = ()
         self.taken = 0
         bodies = self._mentions
         self._mentions = {}
         self._earlier = bodies
 
-    def mentioned(self, roots: Sequence[tree.Node]) -> set[Mention]:
+    def free_names(self, roots: Sequence[tree.Node]) -> set[Mention]:
         """Return the free names in a declaration, cached per AST node."""
         free_names: set[Mention] = set()
         for root in roots:
@@ -162,33 +162,35 @@ class InferenceCache:
         subjects = [member for member in members if isinstance(member, Subject)]
         if len(subjects) < len(members):
             infer()
-            self._shown.update((number, object()) for number in numbers)
+            self._fingerprints.update((number, object()) for number in numbers)
             # Operators and bounds depend on the inferred bounds of an impl without naming it.
-            generic = (impl for impl in cx.world.own.impls if impl.variables)
+            generic = (impl for impl in cx.world.current.impls if impl.variables)
             methods = {overload for impl in generic for overload in impl.overloads()}
             inferred = (getattr(member, "subject", None) for member in members)
-            self._methods += tuple(_shown(method) for method in inferred if method in methods)
+            self._methods += tuple(
+                _type_fingerprint(method) for method in inferred if method in methods
+            )
             return
         roots = tuple(root for subject in subjects for root in _roots(subject))
         needs = (
             self._methods,
-            *(self._shown.get(number) for number in outer),
+            *(self._fingerprints.get(number) for number in outer),
             *(getattr(subject, "has_scattered_clauses", False) for subject in subjects),
         )
         group = self._groups.get(roots[0]) if roots else None
         if group is not None and group.roots == roots and group.needs == needs:
             self._restore(cx, group, subjects)
         else:
-            reported = _reported(cx)
+            reported = _uncached_counts(cx)
             infer()
             group = _cache_entry(roots, needs, subjects)
-            if group is not None and reported == _reported(cx):
+            if group is not None and reported == _uncached_counts(cx):
                 self._pending.append(group)
         if group is None:
-            fingerprints: list[object] = [_shown(subject) for subject in subjects]
+            fingerprints: list[object] = [_type_fingerprint(subject) for subject in subjects]
         else:
-            fingerprints = [*group.shown]
-        self._shown.update(zip(numbers, fingerprints, strict=True))
+            fingerprints = [*group.fingerprints]
+        self._fingerprints.update(zip(numbers, fingerprints, strict=True))
 
     def _restore(self, cx: Context, group: _Group, subjects: Sequence[Subject]) -> None:
         self.taken += 1
@@ -203,13 +205,13 @@ class InferenceCache:
             getattr(typed, name).update(nodes)
         starts = [root.span.start for root in group.roots]
 
-        def moved(place: _Place) -> Span:
+        def to_span(place: _Place) -> Span:
             start = starts[place[0]]
             return Span(start + place[1], start + place[2])
 
-        for subject, cached in zip(subjects, group.known, strict=True):
+        for subject, cached in zip(subjects, group.results, strict=True):
             for variable, place in cached.reasons:
-                variable.why = moved(place)
+                variable.bound_at = to_span(place)
             if isinstance(subject, ServiceInfo):
                 for client, type_ in zip(subject.clients.values(), cached.types, strict=True):
                     client.type = type_
@@ -218,7 +220,7 @@ class InferenceCache:
             if isinstance(subject, Overload):
                 subject.dictionaries = cached.dictionaries
                 subject.because = tuple(
-                    moved(place) if place is not None else None for place in cached.because
+                    to_span(place) if place is not None else None for place in cached.because
                 )
 
     def end(self, cx: Context) -> None:
@@ -267,7 +269,7 @@ def _below(roots: Iterable[tree.Node]) -> list[tree.Node]:
     return nodes
 
 
-def _shown(subject: Subject) -> object:
+def _type_fingerprint(subject: Subject) -> object:
     """Return a fingerprint of a declaration's type as its users see it.
 
     If later uses can refine the type, return a unique object, which never compares equal.
@@ -299,7 +301,7 @@ def _cache_entry(
     roots: tuple[tree.Node, ...], needs: tuple[object, ...], subjects: Sequence[Subject]
 ) -> _Group | None:
     """Return the cache entry for a newly inferred group, or None if it is not cacheable."""
-    fingerprints = [_shown(subject) for subject in subjects]
+    fingerprints = [_type_fingerprint(subject) for subject in subjects]
     texts = [text for text in fingerprints if isinstance(text, str)]
     if len(texts) < len(fingerprints) or any(
         isinstance(s, ServiceInfo) and s.entity for s in subjects
@@ -320,9 +322,9 @@ def _cache_entry(
         if any(not bound.is_weak for scheme in schemes for _, bound in scheme.bounds):
             return None
         reasons = []
-        for variable in _decided(types):
-            assert variable.why is not None
-            where = place(variable.why)
+        for variable in _variables_with_spans(types):
+            assert variable.bound_at is not None
+            where = place(variable.bound_at)
             if where is None:
                 return None
             reasons.append((variable, where))
@@ -337,7 +339,7 @@ def _cache_entry(
     return _Group(roots, needs, texts, cached_subjects)
 
 
-def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
+def _variables_with_spans(types: Sequence[Scheme | Type]) -> list[TVar]:
     """Return the variables in `types` that record the span that bound them."""
     variables: dict[TVar, None] = {}
     seen: set[int] = set()
@@ -348,7 +350,7 @@ def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
             continue
         seen.add(id(type_))
         if isinstance(type_, TVar):
-            if type_.why is not None:
+            if type_.bound_at is not None:
                 variables[type_] = None
             if type_.ref is not None:
                 stack.append(type_.ref)
@@ -357,7 +359,7 @@ def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
     return list(variables)
 
 
-def _reported(cx: Context) -> tuple[int, ...]:
+def _uncached_counts(cx: Context) -> tuple[int, ...]:
     """Return the sizes of the results that the cache does not restore."""
     evidence = len(cx.missing_evidence), len(cx.pending_evidence)
     return cx.errors, len(cx.diagnostics), len(cx.selections), *evidence

@@ -33,16 +33,16 @@ _BUILT_IN = frozenset(
 )
 
 
-def specialised(typed: TypedModule) -> TypedModule:
+def specialize_module(typed: TypedModule) -> TypedModule:
     """Return a shallow copy of the module with its private functions' types specialized."""
-    substitution = _known(typed, _candidates(typed))
+    substitution = _uniform_substitution(typed, _candidates(typed))
     types = typed.types
     if substitution:
         types = {node: substitute(type_, substitution) for node, type_ in types.items()}
-    return replace(typed, types=types, refs=typed.refs | dict(_decided(typed.refs, types)))
+    return replace(typed, types=types, refs=typed.refs | dict(_static_targets(typed.refs, types)))
 
 
-def _decided(
+def _static_targets(
     refs: Mapping[tree.Node, Ref], types: Mapping[tree.Node, Type]
 ) -> Iterator[tuple[tree.Node, Ref]]:
     """Yield static targets for dynamically dispatched methods whose receiver type is now known."""
@@ -99,7 +99,7 @@ def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
     return isinstance(type_, TTuple | TFun)
 
 
-def _known(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
+def _uniform_substitution(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
     """Return a substitution for the `candidates` that have the same built-in type in every use."""
     substitution: dict[TVar, Type] = {}
     while candidates:

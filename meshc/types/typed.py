@@ -215,7 +215,7 @@ class TypedModule:
             return self.conversions.get(node)
         return target_of(self.refs.get(node))
 
-    def named(self, node: syntax.Node) -> Ref | None:
+    def name_target(self, node: syntax.Node) -> Ref | None:
         """Return the target of a name, or None for any other expression.
 
         Use this for a callee: in `(a + b)(x)`, the target of `+` only computes the function.
@@ -237,7 +237,7 @@ class TypedModule:
         if isinstance(ref, MethodRef):
             assert isinstance(callee, syntax.Field)
             return ref.target, [callee.object, *arguments]
-        return self.named(callee), arguments
+        return self.name_target(callee), arguments
 
 
 RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]

@@ -60,7 +60,7 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> Instant:
 
 
 def _read_code(text: str, at: int, code: str, short: bool, fields: dict[str, Any]) -> int:
-    """Parse one directive at index `at` into `fields`. Return the end index, or -1 on a mismatch."""
+    """Parse one directive at `at` into `fields`. Return the end index, or -1 on a mismatch."""
     if code in NUMBERS:
         return _read_number(text, at, code, short, fields)
     if code in _NAMES:

@@ -10,7 +10,7 @@ from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.continuity.event_log import events_as_json
-from meshrt.continuity.record import LOST, REJECTED, RUNNING, Record, undefined
+from meshrt.continuity.record import LOST, REJECTED, RUNNING, Record, undefined_work_error
 from meshrt.continuity.workers import Workers, await_main
 from meshrt.entities.definition import CALL_TIMEOUT
 from meshrt.entities.errors import EntityCallFailed
@@ -130,7 +130,7 @@ def submit_work(me: Process, work: str, key: str, payload: str) -> Later:
     if error := _size_error(key, "payload", payload):
         return error
     if not work or len(work) > MAX_NAME:
-        return Err(undefined(work))
+        return Err(undefined_work_error(work))
     workers.gate.send(None)
     _, limit = DECLARED.works.get(work, (0, 2))
     digest = sha256(f"{work}\0{payload}".encode("utf-8", "replace")).hexdigest()
@@ -153,7 +153,7 @@ def _decide(me: Process, key: str, new: Record) -> Later:
         return reply
     outcome, record, owner = reply
     if outcome == "undefined":
-        return Err(undefined(new.work))
+        return Err(undefined_work_error(new.work))
     return Ok(ContinuitySubmitDecision(outcome, _public(key, record, owner)))
 
 
@@ -222,7 +222,7 @@ def _health() -> str:
 def _public(key: str, record: Record, owner: str) -> ContinuityRecord:
     """Convert a record that the node `owner` manages to the form that programs see."""
     phases = ("submitted", "pending")
-    if record.finished:
+    if record.is_finished:
         phases = ("rejected", "rejected") if record.error else ("completed", "succeeded")
     stored = {LOST: "owner_lost", REJECTED: "rejected"}.get(record.phase, "mirrored")
     return ContinuityRecord(

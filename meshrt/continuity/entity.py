@@ -172,7 +172,7 @@ _HANDLERS: Final[dict[str, Callable[..., tuple[State, State]]]] = {
 def _check(_me: object, state: State) -> State:
     """Handle the record's timer."""
     record = _record(state)
-    if record is None or record.finished:
+    if record is None or record.is_finished:
         current_turn("check").delete()
         return state
     members = current_driver().host.membership.members
@@ -208,7 +208,7 @@ def _log(key: str, record: Record) -> None:
     attempt, error = record.attempt_id, record.error
     log_event(_TRANSITIONS[record.phase], key, attempt_id=attempt, node=record.node, error=error)
     # No process has crashed in these cases, so there is no other report.
-    if error in (NO_CONNECTION, rules.undefined(record.work)):
+    if error in (NO_CONNECTION, rules.undefined_work_error(record.work)):
         log.write(
             "error",
             f"the clustered work `{key}` was rejected: {error}",
@@ -220,10 +220,10 @@ def _schedule(record: Record) -> None:
     """Set the record's timer, and offer a waiting attempt to a node."""
     lease = round(current_driver().host.settings.lease * 1000)
     delay = min(lease // 2, CHECK_INTERVAL)
-    if record.finished and record.life:
+    if record.is_finished and record.life:
         current_turn("check").cancel("check")
         return
-    if record.finished:
+    if record.is_finished:
         delay = CLUSTER_RETENTION_MS.get()
     elif record.phase == LOST:
         # The wait began with the eviction, which is usually earlier than this check.

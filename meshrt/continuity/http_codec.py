@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from meshrt.values import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import BadRequest, Head, Request, Target
-from meshrt.web.http.response import Deferred, Response, encoded
+from meshrt.web.http.response import Deferred, Response, encode_text
 from meshrt.web.http.response_writer import rejection
 
 if TYPE_CHECKING:
@@ -45,7 +45,9 @@ def request_of(values: Any) -> Request:
 
 
 @preemptible_in_callback
-def answer(me: Process, handler: Callable[..., Any], values: Any) -> Generator[Any, Any, Any]:
+def handle_request(
+    me: Process, handler: Callable[..., Any], values: Any
+) -> Generator[Any, Any, Any]:
     """Return the response of `handler(me, request)` to the result of `request_to_wire`."""
     try:
         response = handler(me, request_of(values))
@@ -59,16 +61,16 @@ def response_to_wire(response: Response) -> tuple[Any, ...]:
     if isinstance(response, Deferred):
         raise Panic("HTTP.clustered: a file or a stream cannot be sent to another node")
     for text in (response.body, *chain.from_iterable(response.fields)):
-        encoded(text)
+        encode_text(text)
     return response.status, response.body, response.fields
 
 
 def response_of(values: Any, key: str) -> Response:
     """Rebuild the response to the request `key` from the result of `response_to_wire`."""
     status, body, fields = values
-    return Response(status, body, (*fields, named(key)))
+    return Response(status, body, (*fields, request_key_header(key)))
 
 
-def named(key: str) -> tuple[str, str]:
+def request_key_header(key: str) -> tuple[str, str]:
     """Return the response header that carries the request's key."""
     return "X-Mesh-Continuity-Request-Key", key

@@ -58,7 +58,7 @@ class Record(NamedTuple):
         return f"{self.attempt}/{self.origin}"
 
     @property
-    def finished(self) -> bool:
+    def is_finished(self) -> bool:
         """Whether the work has completed or has been rejected."""
         return self.phase >= REJECTED
 
@@ -71,11 +71,11 @@ def submit(stored: Record | None, new: Record) -> tuple[Record, str]:
         # The submitter has not received the first reply.
         return stored, "accepted"
     is_new_life = stored.life != new.life and stored.life and new.life
-    if stored.phase == REJECTED or (stored.finished and is_new_life):
+    if stored.phase == REJECTED or (stored.is_finished and is_new_life):
         return new, "accepted"
     if stored.digest != new.digest:
         return stored, "conflict"
-    if new.life and not stored.finished:
+    if new.life and not stored.is_finished:
         # A node that starts runs a failed startup function again. It may start before the failure
         # is detected, so it renews the attempts.
         left = new.limit if is_new_life else max(stored.left, new.limit - 1)
@@ -96,7 +96,7 @@ def finish(record: Record, attempt: str, error: str) -> Record:
     """Record the result of an attempt, if it is current. An empty `error` means success."""
     if record.attempt_id != attempt or record.phase not in (RUNNING, LOST):
         return record
-    return _finished(record, error)
+    return _finish_record(record, error)
 
 
 def release(record: Record, attempt: str, has_run: bool, now: int) -> Record:
@@ -116,25 +116,29 @@ def check(
     """
     is_overdue = now - record.since > retention
     if record.phase == WAITING:
-        return record if is_hosted or not is_overdue else _finished(record, undefined(record.work))
+        return (
+            record
+            if is_hosted or not is_overdue
+            else _finish_record(record, undefined_work_error(record.work))
+        )
     if record.member not in members:
         return _retry(record, now) if record.phase == LOST else record._replace(phase=LOST)
     if is_overdue and not record.work:
-        return _finished(record, "expired")
+        return _finish_record(record, "expired")
     # A record is lost by mistake if its owner had not seen the executor join.
     return record._replace(phase=RUNNING) if record.phase == LOST else record
 
 
-def undefined(work: str) -> str:
+def undefined_work_error(work: str) -> str:
     """Return the error for work that no node can run."""
     return f"no node defines {work}"
 
 
 def _retry(record: Record, now: int) -> Record:
     if record.left <= 0:
-        return _finished(record, NO_CONNECTION)
+        return _finish_record(record, NO_CONNECTION)
     return record._replace(phase=WAITING, attempt=record.attempt + 1, member=0, node="", since=now)
 
 
-def _finished(record: Record, error: str) -> Record:
+def _finish_record(record: Record, error: str) -> Record:
     return record._replace(phase=REJECTED if error else COMPLETED, error=error, payload="")

@@ -16,7 +16,7 @@ from meshrt.continuity import http_codec
 from meshrt.continuity.event_log import events_as_json, log_event
 from meshrt.node import api
 from meshrt.node.admin_server import QUERY_HANDLERS
-from meshrt.node.placement import ranked
+from meshrt.node.placement import rank_nodes
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.reason import PROGRAM_END, SHUTDOWN
@@ -52,20 +52,20 @@ _offers: Final[dict[str, Process]] = per_run({})
 _handling: Final[dict[Process, None]] = per_run({})
 
 
-def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
+def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap `handler` as a clustered route that tries at most `count` nodes.
 
     Other nodes identify the handler by `name`.
     """
 
     @preemptible_in_callback
-    def answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
+    def handle_request(me: Process, request: Request) -> Generator[Any, Any, Any]:
         if _peers(name):
             return (yield from _forward(me, name, count, request))
         return (yield from call(me, handler, request))
 
-    answer.clustered_name = name  # type: ignore[attr-defined]
-    return Suspending(answer)
+    handle_request.clustered_name = name  # type: ignore[attr-defined]
+    return Suspending(handle_request)
 
 
 def _global_name(handler: str, node: str) -> str:
@@ -84,7 +84,7 @@ def _forward(
     key = f"http-route::{handler}::{next(_numbers)}"
     local_node, values = api.self_name(), http_codec.request_to_wire(request)
     deadline = monotonic() + CLUSTER_ANSWER_MS.seconds()
-    for node in ranked(key, [local_node, *_peers(handler)]):
+    for node in rank_nodes(key, [local_node, *_peers(handler)]):
         arguments = (handler, node == local_node, values)
         reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
         if reply.__class__ is Ok:
@@ -99,7 +99,9 @@ def _forward(
         log_event("lost", key, node=node)
     log_event("rejected", key, node=node, error=error)
     # The panic message is for operators and must not reach the client.
-    return Response(503, f'{{"error":"{error.partition(":")[0]}"}}', (http_codec.named(key),))
+    return Response(
+        503, f'{{"error":"{error.partition(":")[0]}"}}', (http_codec.request_key_header(key),)
+    )
 
 
 @preemptible_in_callback
@@ -109,7 +111,7 @@ def _handle(me: Process, handler: str, is_local: bool, values: Any) -> Generator
         return ()
     _handling[me] = None
     me.at_exit(_handling.pop)
-    response = yield from http_codec.answer(me, FUNCTIONS[handler, 1][0], values)
+    response = yield from http_codec.handle_request(me, FUNCTIONS[handler, 1][0], values)
     return http_codec.response_to_wire(response)
 
 

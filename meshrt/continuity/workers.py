@@ -100,7 +100,7 @@ class Workers:
         take longer than the shutdown allows for requests.
         """
         self._is_draining = True
-        if scheduler.ending:
+        if scheduler.exiting:
             return
         with trio.move_on_after(self._drain_time / 1000, shield=True):
             await _exits(self._spared)
@@ -167,7 +167,7 @@ class Workers:
         """Fail the attempt if `process` crashes before it is passed to `forget`."""
         if process not in self._held:
             self._held[process] = {}
-            when_quiescent(process, self._exited)
+            when_quiescent(process, self._on_exit)
         held, now = self._held[process], monotonic()
         held[attempt] = key, now + self._retention
         # This process never learns that another has completed one of its attempts.
@@ -180,7 +180,7 @@ class Workers:
         if held is not None and error:
             spawn(self.records.call, inf, "finish", held[0], attempt, error)
 
-    def _exited(self, process: Process) -> None:
+    def _on_exit(self, process: Process) -> None:
         assert process.exit_reason is not None
         if process.exit_reason.kind != "normal":
             self._fail(process, _error(process.exit_reason))

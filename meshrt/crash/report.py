@@ -176,17 +176,17 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
 def _details(context: Context, stack: list[str], cause: str) -> list[str]:
     """Return the lines that follow the first line of a report."""
 
-    def labelled(label: str, text: str) -> list[str]:
+    def labelled_lines(label: str, text: str) -> list[str]:
         return [f"  {label}: {text}"] if text else []
 
     return [
-        *labelled("process", context.process),
+        *labelled_lines("process", context.process),
         *stack,
-        *labelled("caused by", cause and f"crash at {cause}"),
-        *labelled("message", context.message),
-        *labelled("state", context.state),
-        *labelled("supervisor", context.supervisor),
-        *labelled("mailbox", f"{context.waiting:,} waiting" if context.waiting else ""),
+        *labelled_lines("caused by", cause and f"crash at {cause}"),
+        *labelled_lines("message", context.message),
+        *labelled_lines("state", context.state),
+        *labelled_lines("supervisor", context.supervisor),
+        *labelled_lines("mailbox", f"{context.waiting:,} waiting" if context.waiting else ""),
     ]
 
 
@@ -266,7 +266,7 @@ def message_of(failure: BaseException) -> str:
     let = _let_without_value(failure)
     if let is not None:
         return f"`{let}` is not initialized yet: top-level `let`s are evaluated in order"
-    return _unexpected(failure)
+    return _describe_unexpected(failure)
 
 
 def _too_long(failure: BaseException) -> bool:
@@ -307,7 +307,7 @@ def _let_without_value(failure: BaseException) -> str | None:
     return renamed.get(name, name)
 
 
-def _unexpected(failure: BaseException) -> str:
+def _describe_unexpected(failure: BaseException) -> str:
     """Describe an exception that is not a failure of the language, with its likely cause."""
     text = f"{type(failure).__name__}: {failure}"
     frames = _from_last_emitted(failure)

@@ -58,7 +58,7 @@ class Census:
         started_at = clock.now()
         counts = await store.count_messages(self._last_id, clock.wall())
         self._seconds += clock.now() - started_at
-        for count in filter(self._is_own, counts):
+        for count in filter(self._should_count, counts):
             totals = self._partial.setdefault(count.type, _Totals())
             totals.waiting += count.waiting
             totals.failing += count.failing
@@ -75,7 +75,7 @@ class Census:
         self._rests_until = clock.now() + max(_MIN_REST, _REST_FACTOR * self._seconds)
         return True
 
-    def _is_own(self, count: MessageCount) -> bool:
+    def _should_count(self, count: MessageCount) -> bool:
         # The member with the lowest id also counts the shards that have no owner.
         membership = self._membership
         claim = membership.claims.get(count.shard)

@@ -1,8 +1,8 @@
 """Entity types and their client functions, as generated code and the runtime define them.
 
     Account = EntityType("Main.Account", init, key_type="String", state_type="Int")
-    Account_balance = Account.call("balance", balance, "() -> Int", brief=True)
-    Account_credit = Account.cast("credit", credit, "(Int)", brief=True)
+    Account_balance = Account.call("balance", balance, "() -> Int", inline=True)
+    Account_credit = Account.cast("credit", credit, "(Int)", inline=True)
 
     cents = yield from Account_balance(me, "ann")
     yield from Account_credit(me, "ann", 100, id="payment-17")
@@ -72,7 +72,7 @@ class EntityType(Behaviour):
 
     def __reduce__(self) -> tuple[Callable[[str], Behaviour], tuple[str]]:
         """Serialize the type by name, so that `Sim` can copy a client function to a machine."""
-        return _registered, (self.name,)
+        return _lookup_type, (self.name,)
 
     def call(
         self,
@@ -165,7 +165,7 @@ class EntityType(Behaviour):
             encoded_id = None if id_ is None else encode_name(id_, "id")
             driver = current_driver()
         except Panic as failure:
-            raise self._failed(handler, protocol.REFUSED, failure.message) from None
+            raise self._call_error(handler, protocol.REFUSED, failure.message) from None
         deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
         call = Call(fields, arguments, deadline, me)
@@ -173,14 +173,14 @@ class EntityType(Behaviour):
         yield from driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:
-            raise self._failed(handler, call.status, call.value)
+            raise self._call_error(handler, call.status, call.value)
         try:
             return call.value if call.data is None else decode_term(call.data)
         except UnreadableState as error:
             text = f"this build cannot read the reply: {error}"
-            raise self._failed(handler, protocol.UNKNOWN, text) from None
+            raise self._call_error(handler, protocol.UNKNOWN, text) from None
 
-    def _failed(self, handler: str, status: int, text: str) -> Panic:
+    def _call_error(self, handler: str, status: int, text: str) -> Panic:
         return EntityCallFailed(f"{self.name}.{handler}".rstrip("."), status, text)
 
     def keys(self, me: Process, after: Any, limit: int) -> Generator[Any, Any, List]:
@@ -205,14 +205,16 @@ class EntityType(Behaviour):
                 driver.writer.queries.remove(query)
         if not pages:
             text = driver.writer.error or "the store did not answer in time"
-            raise self._failed("keys", protocol.UNAVAILABLE, text)
+            raise self._call_error("keys", protocol.UNAVAILABLE, text)
         try:
             return List.adopt([decode_key(key) for key in pages[0] if key.startswith(prefix)])
         except ValueError:
-            raise self._failed("keys", protocol.REFUSED, "the store has a corrupt key") from None
+            raise self._call_error(
+                "keys", protocol.REFUSED, "the store has a corrupt key"
+            ) from None
 
 
-def _registered(name: str) -> Behaviour:
+def _lookup_type(name: str) -> Behaviour:
     return TYPES[name]
 
 

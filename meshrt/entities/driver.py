@@ -201,7 +201,7 @@ class Driver:
             def is_committed() -> bool:
                 if entity is None or entity.running is not turn:
                     return False
-                return entity.unanswered <= 1 + len(entity.queue or ())
+                return entity.pending <= 1 + len(entity.queue or ())
 
             timeout = max(call.deadline - time.monotonic(), 0)
             if not (is_committed() or (yield from me.trio(self.until, is_committed, timeout))):
@@ -247,7 +247,7 @@ class Driver:
         # A `let` may have started the runtime. The store of a test has no earlier messages.
         host.inbox.is_paused = bool(EVALUATING_LETS) and not entity_hooks.is_testing
         node = entity_hooks.node.value
-        name = node.cluster.name if node is not None and node.cluster.started else ""
+        name = node.cluster.name if node is not None and node.cluster.is_started else ""
         if membership.me.node and not name:
             # A call during `Node.stop` started this driver.
             self.stop()
@@ -301,15 +301,15 @@ class Driver:
             if turn.message is not None and turn.message.id in self._lingering:
                 turn.fail(_STILL_RUNNING, protocol.REFUSED)
                 owner.finish(turn, time.monotonic())
-            elif turn.is_brief:
-                _run_brief(turn)
+            elif turn.is_inline:
+                _run_inline(turn)
                 owner.finish(turn, time.monotonic())
             else:
                 self._spawn(turn)
         if host.client.done:
             done, host.client.done = host.client.done, []
             for call in done:
-                call.waiter.answer(call, None)
+                call.waiter.resume(call, None)
         if (owner.ready or host.outbox) and not self._is_posted:
             # The processes that are runnable now add their requests to the same batch.
             self._is_posted = True
@@ -340,11 +340,11 @@ class Driver:
         process = self._processes[turn] = spawn(run)
         if turn.message is None:
             # During shutdown a new process exits at once, but a terminate clause may be the caller.
-            process.pending = None
+            process.pending_exit = None
         RUNNING[process] = turn
         deadline = time.monotonic() + self.host.settings.turn_timeout
         timer = scheduler.timers.start(deadline, partial(self._time_out, turn))
-        process.at_exit(partial(self._exited, turn, timer))
+        process.at_exit(partial(self._on_exit, turn, timer))
 
     def _time_out(self, turn: Turn, _timer: Timer) -> None:
         request, limit = turn.request, round(self.host.settings.turn_timeout * 1000)
@@ -356,7 +356,7 @@ class Driver:
             self.host.failures.write(address, f"{request.handler}: {text}", time.monotonic())
         self._processes[turn].interrupt(Reason("killed", text))
 
-    def _exited(self, turn: Turn, timer: Timer, process: Process) -> None:
+    def _on_exit(self, turn: Turn, timer: Timer, process: Process) -> None:
         del RUNNING[process], self._processes[turn]
         scheduler.timers.cancel(timer)
         if (message := turn.message) is not None and not is_quiescent(process):
@@ -365,7 +365,7 @@ class Driver:
         reason = process.exit_reason
         assert reason is not None
         if not turn.has_value and turn.status == protocol.OK:
-            if reason is PROGRAM_END or (reason is KILLED and scheduler.ending):
+            if reason is PROGRAM_END or (reason is KILLED and scheduler.exiting):
                 turn.fail("", protocol.REDIRECTED)
             else:
                 turn.fail(reason.text)
@@ -410,7 +410,7 @@ class Driver:
     async def leave(self) -> None:
         """Drain, let the open calls finish, commit all turns, delete the member's row and stop."""
         host, writer = self.host, self.writer
-        with trio.move_on_after(_EXIT_TIMEOUT if scheduler.ending else inf):
+        with trio.move_on_after(_EXIT_TIMEOUT if scheduler.exiting else inf):
             await self.drain()
             for hook in self.before_leave:
                 await hook()
@@ -435,10 +435,10 @@ class Driver:
         self._stepped.unpark_all()
 
 
-def _run_brief(turn: Turn) -> None:
-    run: Callable[[], None] = turn.run_brief
+def _run_inline(turn: Turn) -> None:
+    run: Callable[[], None] = turn.run_inline
     for instrument in INSTRUMENTS:
-        run = instrument.brief_turn_started(turn, run)
+        run = instrument.inline_turn_started(turn, run)
     # Without a running process, nothing that the handler calls can park the stack or preempt it.
     running, scheduler.running = scheduler.running, None
     RUNNING[None] = turn

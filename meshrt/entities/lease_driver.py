@@ -71,11 +71,11 @@ class _Watchdog:
         if host.store_conflict:
             self._refuse(host.store_conflict)
         for contender, token in self.leases.advance(time.monotonic(), self._may_run()):
-            contender.process.answer(contender, (host.membership.me.id, token))
+            contender.process.resume(contender, (host.membership.me.id, token))
 
     def _refuse(self, text: str) -> None:
         for contender in self.leases.waiters():
-            contender.process.answer(contender, text)
+            contender.process.resume(contender, text)
 
     def start(
         self, me: Process, member: int, name: str | None, title: str, *call: Any

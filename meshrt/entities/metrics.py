@@ -40,7 +40,7 @@ def host_samples(host: Host) -> Iterator[metrics.Sample | None]:
     for batch in metrics.batches(list(dict.values(host.owner.entities))):
         for entity in batch:
             active[entity.address[0]] += 1
-            queued[entity.address[0]] += entity.unanswered
+            queued[entity.address[0]] += entity.pending
         yield None
     for name in list(host.types):
         yield metrics.ENTITIES_ACTIVE, (name,), active[name]

@@ -135,7 +135,7 @@ def _connections_changed() -> None:
         driver.synchronize()
 
 
-def _received(batch: object) -> None:
+def _on_batch(batch: object) -> None:
     if driver := running_driver():
         driver.receive(batch)
 
@@ -204,7 +204,7 @@ entity_hooks.program_started = _start_later
 entity_hooks.node_started = _start
 entity_hooks.node_stopping = _leave
 entity_hooks.connections_changed = _connections_changed
-entity_hooks.received = _received
+entity_hooks.received = _on_batch
 entity_hooks.exit_requested = _exit_requested
 entity_hooks.reset_test = _reset_test
 entity_hooks.measure_memory = _measure_memory

@@ -62,7 +62,7 @@ class _Tracer(EntityInstrument):
 
     def local_request_sent(self, request: Request, call: Call) -> Request:
         span = CURRENT.get(call.waiter)
-        return request if span is None else _traced(request, span)
+        return request if span is None else _with_parent_span(request, span)
 
     def remote_request_sent(self, request: Request, call: Call) -> str | None:
         span = CURRENT.get(call.waiter)
@@ -74,7 +74,7 @@ class _Tracer(EntityInstrument):
             if hint and isinstance(item, Request):
                 number, _, context = hint.removeprefix(_HINT).partition(" ")
                 if number == str(item.number) and (parent := parse_context(context)):
-                    items[at] = _traced(item, parent)
+                    items[at] = _with_parent_span(item, parent)
             hint = item if isinstance(item, str) and item.startswith(_HINT) else ""
         if hint:
             _hints[node] = hint
@@ -90,7 +90,7 @@ class _Tracer(EntityInstrument):
 
         return run_in_span
 
-    def brief_turn_started(self, turn: Turn, run: Callable[[], None]) -> Callable[[], None]:
+    def inline_turn_started(self, turn: Turn, run: Callable[[], None]) -> Callable[[], None]:
         if not isinstance(turn.request, _TracedRequest):
             return run
         return partial(call_in, _turn_span(turn.request), run)
@@ -100,7 +100,7 @@ def _name(entity: str, handler: str) -> str:
     return f"{entity.removeprefix('Main.')}.{handler}"
 
 
-def _traced(request: Request, parent: Span) -> Request:
+def _with_parent_span(request: Request, parent: Span) -> Request:
     traced = _TracedRequest(*request)
     traced.parent = parent
     return traced

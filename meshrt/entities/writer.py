@@ -171,7 +171,7 @@ class Writer:
         try:
             self.error = await operation.run() or ""
         except StoreError as error:
-            self._failed(operation, error, now)
+            self._on_failure(operation, error, now)
         else:
             operation.failing_since = inf
             self._host.client.is_paused = False
@@ -179,7 +179,7 @@ class Writer:
                 self._has_logged_outage = False
                 self._host.log("the store is available again")
 
-    def _failed(self, operation: _Operation, error: StoreError, started_at: float) -> None:
+    def _on_failure(self, operation: _Operation, error: StoreError, started_at: float) -> None:
         host, now = self._host, self._clock.now()
         STORE_ERRORS.add((operation.name,))
         operation.failing_since = min(operation.failing_since, started_at)
@@ -204,7 +204,7 @@ class Writer:
     # Membership.
 
     async def _open(self) -> None:
-        self._host.opened(await self._store.open())
+        self._host.on_store_opened(await self._store.open())
 
     def _join_due(self) -> float:
         return self._viewed_at + self._host.settings.heartbeat / 2
@@ -279,8 +279,8 @@ class Writer:
         self.clock_offset = (min(max(view.time, wall_before), wall) - view.time) / 1000
         if abs(self.clock_offset) >= _MAX_CLOCK_OFFSET:
             host.log(_clock_warning(self.clock_offset))
-        host.viewed(view, self._viewed_at, wall)
-        self._expired = membership.expired()
+        host.apply_view(view, self._viewed_at, wall)
+        self._expired = membership.expired_members()
 
     async def _evict(self) -> None:
         # The members take turns, so that a locked row does not protect the others.
@@ -297,7 +297,7 @@ class Writer:
         """Give up the member's id and everything that depends on it. The next step joins again."""
         self._id, self._pending, self._viewed_at = self._new_id(), None, -inf
         self.life, self.confirmed_at = 0, -inf
-        self._host.fenced(text)
+        self._host.on_membership_lost(text)
 
     # Commits.
 
@@ -332,7 +332,7 @@ class Writer:
             pending.error = error
             raise
         if receipt is not None:
-            await self._committed(pending, row, receipt.ids)
+            await self._on_committed(pending, row, receipt.ids)
 
     async def _resolve(self) -> None:
         host, pending = self._host, self._pending
@@ -340,7 +340,7 @@ class Writer:
         row = pending.commit.member
         seq = await self._store.resolve(row.id, row.seq)
         if seq == row.seq + 2:
-            await self._committed(pending, row._replace(seq=seq), ())
+            await self._on_committed(pending, row._replace(seq=seq), ())
         elif seq == row.seq + 1:
             missing: Sequence[int] = ()
             if pending.batch.consumed:
@@ -349,13 +349,13 @@ class Writer:
                     missing = await self._store.missing_messages(pending.batch.consumed)
             self._pending, self._row = None, self._row._replace(seq=seq)
             host.membership.me = host.membership.me._replace(seq=seq)
-            host.aborted(pending.batch, set(missing), pending.error, self._clock.now())
+            host.on_aborted(pending.batch, set(missing), pending.error, self._clock.now())
         else:
             ENTITY_FENCED.add()
             host.log("this node was evicted from the store, and joins again")
             self.discard("this node was evicted from the store")
 
-    async def _committed(self, pending: _Pending, row: Member, ids: Sequence[int]) -> None:
+    async def _on_committed(self, pending: _Pending, row: Member, ids: Sequence[int]) -> None:
         host, membership, batch = self._host, self._host.membership, pending.batch
         before, self._row, self._pending = self._row, row, None
         membership.me = membership.me._replace(seq=row.seq, age=row.age)
@@ -364,7 +364,7 @@ class Writer:
         now = self._clock.now()
         if batch.turns:
             record_commit(batch, now - pending.started_at)
-        host.committed(batch, ids, now, self._clock.wall())
+        host.on_committed(batch, ids, now, self._clock.wall())
         if batch.claim or batch.release:
             self._viewed_at = -inf
         is_news = row.pins != before.pins or row.unreachable != before.unreachable
@@ -397,7 +397,7 @@ class Writer:
         except StoreFailure as error:
             owner.load_failed(loads, str(error), self._clock.now())
             raise
-        owner.loaded(loads, rows, self._clock.now())
+        owner.on_loaded(loads, rows, self._clock.now())
 
     def _fetch_due(self) -> float:
         inbox = self._host.inbox
@@ -413,7 +413,7 @@ class Writer:
         except StoreError as error:
             inbox.fetch_failed(fetch, isinstance(error, StoreFailure))
             raise
-        inbox.fetched(fetch, *messages, clock.now())
+        inbox.on_fetched(fetch, *messages, clock.now())
 
     def _scan_due(self) -> float:
         inbox = self._host.inbox
@@ -429,14 +429,14 @@ class Writer:
         if page is None or (now >= scanner.poll_at and not self._has_polled):
             scanner.poll_at, self._has_polled = now + host.settings.heartbeat, True
             queues = await self._store.due_queues(wall)
-            scanner.polled([queue for queue in queues if queue.type in host.types], clock.now())
+            scanner.on_polled([queue for queue in queues if queue.type in host.types], clock.now())
             return
         queue, cursor = page
         scanner.postpone(queue)
         self._has_polled = False
         scan = await self._store.scan(self._row.id, queue, cursor, wall)
-        inbox.found(queue, scan.keys)
-        scanner.scanned(queue, scan, clock.now(), wall)
+        inbox.on_keys_found(queue, scan.keys)
+        scanner.on_scanned(queue, scan, clock.now(), wall)
 
     async def _query(self) -> None:
         query = self.queries[0]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.json.encode import json_float, json_string
 from meshrt.json.numerals import Numeral, canonical_numeral
-from meshrt.values.collections.chunked import CHUNK_SIZE, joined, sorted_in_chunks
+from meshrt.values.collections.chunked import CHUNK_SIZE, join_values, sorted_in_chunks
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ def canonical(tree: Any) -> str:
         return canonical_numeral(tree)
     if cls is list:
         if len(tree) > CHUNK_SIZE:
-            return f"[{joined(canonical, tree, ',')}]"
+            return f"[{join_values(canonical, tree, ',')}]"
         return f"[{','.join([canonical(item) for item in tree])}]"
     if cls is dict:
         if len(tree) > CHUNK_SIZE:
@@ -41,5 +41,7 @@ def canonical(tree: Any) -> str:
 def _large_object(members: dict[str, Any]) -> str:
     keys = sorted_in_chunks(list(members))
     return (
-        "{" + joined(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",") + "}"
+        "{"
+        + join_values(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",")
+        + "}"
     )

@@ -12,7 +12,7 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values import List, Map, NoneVariant, Panic, Some, float_text
-from meshrt.values.collections.chunked import CHUNK_SIZE, join, joined, sorted_in_chunks
+from meshrt.values.collections.chunked import CHUNK_SIZE, join, join_values, sorted_in_chunks
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ def json_array(texts: list[str]) -> str:
 def json_object(members: list[tuple[str, str]]) -> str:
     """Return the object of keys and encoded values, sorted by key."""
     if len(members) > CHUNK_SIZE:
-        return "{" + joined(_member, sorted_in_chunks(members), ",") + "}"
+        return "{" + join_values(_member, sorted_in_chunks(members), ",") + "}"
     return "{" + ",".join([f"{json_string(key)}:{text}" for key, text in sorted(members)]) + "}"
 
 

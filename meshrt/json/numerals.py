@@ -30,7 +30,7 @@ def integer_or_numeral(text: str) -> int | Numeral:
 
 def exact_int(numeral: Numeral) -> int | None:
     """Return the Int that equals `numeral`, or None if it is fractional or out of range."""
-    digits, exponent = _normalized(numeral.decode())
+    digits, exponent = _normalize(numeral.decode())
     if exponent < 0 or len(digits) + exponent > _INT_DIGITS:
         return None
     number = int(digits + "0" * exponent or "0")
@@ -52,7 +52,7 @@ def canonical_numeral(numeral: Numeral) -> str:
     if number - number != 0 or not (has_exponent or "." in text):
         return text
     shortest = json_float(number)
-    return shortest if shortest == text or _normalized(shortest) == _normalized(text) else text
+    return shortest if shortest == text or _normalize(shortest) == _normalize(text) else text
 
 
 def written_exponent(text: str) -> int:
@@ -65,7 +65,7 @@ def written_exponent(text: str) -> int:
     return -size if exponent.startswith("-") else size
 
 
-def _normalized(text: str) -> tuple[str, int]:
+def _normalize(text: str) -> tuple[str, int]:
     """Return the significant digits of a number and the power of ten of the last one."""
     integer_part, _, fraction = text.lower().partition("e")[0].removeprefix("-").partition(".")
     digits = (integer_part + fraction).lstrip("0")

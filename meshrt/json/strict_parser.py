@@ -62,7 +62,7 @@ class Reader:
         column = len(before[before.rfind("\n") + 1 :].encode("utf-8", "surrogatepass"))
         raise JsonSyntaxError(f"{message} at line {line} column {column}")
 
-    def _ended(self, construct: str) -> NoReturn:
+    def _fail_at_eof(self, construct: str) -> NoReturn:
         self._fail(f"EOF while parsing {construct}", len(self._text))
 
     def _skip(self) -> str:
@@ -91,14 +91,14 @@ class Reader:
         if first == "-" or (first and first in _DIGITS):
             return self._number()
         if not first:
-            self._ended("a value")
+            self._fail_at_eof("a value")
         self._fail("expected value", self._at + 1)
 
     def _name(self, name: str, value: Any) -> Any:
         for position, expected in enumerate(name):
             character = self._text[self._at + position : self._at + position + 1]
             if not character:
-                self._ended("a value")
+                self._fail_at_eof("a value")
             if character != expected:
                 self._fail("expected ident", self._at + position + 1)
         self._at += len(name)
@@ -110,7 +110,7 @@ class Reader:
         while following != "]":
             if items:
                 if not following:
-                    self._ended("a list")
+                    self._fail_at_eof("a list")
                 if following != ",":
                     self._fail("expected `,` or `]`", self._at + 1)
                 self._at += 1
@@ -118,7 +118,7 @@ class Reader:
                 if following == "]":
                     self._fail("trailing comma", self._at + 1)
             if not following:
-                self._ended("a value" if items else "a list")
+                self._fail_at_eof("a value" if items else "a list")
             if run := self._run("[]", depth):
                 items += run
             else:
@@ -134,7 +134,7 @@ class Reader:
         while following != "}":
             if not first:
                 if not following:
-                    self._ended("an object")
+                    self._fail_at_eof("an object")
                 if following != ",":
                     self._fail("expected `,` or `}`", self._at + 1)
                 self._at += 1
@@ -143,7 +143,7 @@ class Reader:
                     self._fail("trailing comma", self._at + 1)
             first = False
             if not following:
-                self._ended("an object")
+                self._fail_at_eof("an object")
             if following != '"':
                 self._fail("key must be a string", self._at + 1)
             if run := self._run("{}", depth):
@@ -161,7 +161,7 @@ class Reader:
         key = self._string()
         following = self._skip()
         if not following:
-            self._ended("an object")
+            self._fail_at_eof("an object")
         if following != ":":
             self._fail("expected `:`", self._at + 1)
         self._at += 1
@@ -210,7 +210,7 @@ class Reader:
         self._at = at
         if at == start:
             if at == len(text):
-                self._ended("a value")
+                self._fail_at_eof("a value")
             self._fail("invalid number", at + 1)
 
     # -- strings
@@ -222,7 +222,7 @@ class Reader:
         start = at = self._at
         while True:
             if at == len(text):
-                self._ended("a string")
+                self._fail_at_eof("a string")
             character = text[at]
             if character == '"':
                 parts.append(text[start:at])
@@ -243,7 +243,7 @@ class Reader:
         """Parse an escape sequence after its backslash, and return the character."""
         text = self._text
         if self._at == len(text):
-            self._ended("a string")
+            self._fail_at_eof("a string")
         letter = text[self._at]
         self._at += 1
         if letter != "u":
@@ -258,7 +258,7 @@ class Reader:
             return chr(unit)
         for expected in "\\u":
             if self._at == len(text):
-                self._ended("a string")
+                self._fail_at_eof("a string")
             if text[self._at] != expected:
                 self._fail("unexpected end of hex escape", self._at + 1)
             self._at += 1
@@ -270,7 +270,7 @@ class Reader:
     def _hex(self) -> int:
         text = self._text
         if len(text) - self._at < 4:
-            self._ended("a string")
+            self._fail_at_eof("a string")
         digits = text[self._at : self._at + 4]
         self._at += 4
         if not all(digit in "0123456789abcdefABCDEF" for digit in digits):

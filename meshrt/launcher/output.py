@@ -14,7 +14,7 @@ from meshrt.system.settings import is_json
 _MAX_LINE = 1 << 24
 
 
-def labelled(line: bytes, name: str) -> bytes:
+def label_line(line: bytes, name: str) -> bytes:
     """Prefix `line` with the node's short name. With JSON logs, an object gets a field instead."""
     if is_json() and line.startswith(b"{"):
         with suppress(ValueError, RecursionError):
@@ -70,4 +70,4 @@ class Pipe:
         if self._partial and (is_last or len(self._partial) > _MAX_LINE):
             lines.append(bytes(self._partial))
             self._partial.clear()
-        self._output.add(self.target, b"".join(labelled(line, self._name) for line in lines))
+        self._output.add(self.target, b"".join(label_line(line, self._name) for line in lines))

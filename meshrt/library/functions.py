@@ -48,7 +48,7 @@ class LibraryFunction:
     # Not a dataclass, because importing `dataclasses` would add 8 ms to every program's startup.
     __slots__ = (
         "_documentation",
-        "alone",
+        "blocking",
         "choices",
         "function",
         "literals",
@@ -88,7 +88,7 @@ class LibraryFunction:
         self.literals = literals
         self.choices = choices
         self._documentation = documentation or ""
-        self.alone = blocking
+        self.blocking = blocking
         self.name = name
         self.signature = signature
         self.function = function

@@ -26,7 +26,7 @@ from meshrt.log.handler import (
     report_at_startup,
     set_level,
 )
-from meshrt.system.redaction import redact_data, redacted
+from meshrt.system.redaction import redact, redact_data
 from meshrt.system.settings import LEVELS, is_json
 from meshrt.system.terminal import escape_controls, safe_line
 
@@ -64,7 +64,7 @@ def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGG
         tree = fields
     user_fields = tree if isinstance(tree, dict) else {"value": tree}
     if logger != _PROGRAM_LOGGER:
-        text, user_fields = redacted(text), redact_data(user_fields)
+        text, user_fields = redact(text), redact_data(user_fields)
     members = context() | without_reserved_names(user_fields)
     line = (
         json_line(level, logger, text, members)
@@ -94,8 +94,8 @@ def report(
     if not is_enabled(get_logger(logger), LEVELS[level]):
         return
     # Both formats escape control characters, and JSON would escape the backslash of an escape.
-    text = redacted(text)
-    members = context() | {name: _redacted(value) for name, value in (fields or {}).items()}
+    text = redact(text)
+    members = context() | {name: _redact_value(value) for name, value in (fields or {}).items()}
     if is_json():
         line = json_line(level, logger, text, members)
     else:
@@ -109,10 +109,10 @@ def report_exit(message: object) -> None:
     report("error", "mesh.crash", str(message) if is_json() else first, details=rest)
 
 
-def _redacted(value: Any) -> Any:
+def _redact_value(value: Any) -> Any:
     if isinstance(value, list):
-        return [*map(redacted, value)]
-    return redacted(value) if isinstance(value, str) else value
+        return [*map(redact, value)]
+    return redact(value) if isinstance(value, str) else value
 
 
 def _emit(level: str, name: str, text: str, fields: dict[str, Any], line: str) -> None:

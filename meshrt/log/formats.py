@@ -10,7 +10,7 @@ from typing import Any, Final
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_string
 from meshrt.system.terminal import escape_controls
-from meshrt.values.collections.chunked import converted
+from meshrt.values.collections.chunked import convert_text
 
 __mesh_preemptible__ = True
 
@@ -27,7 +27,7 @@ _PLAIN: Final = re.compile(r"[^\s\"=\\]+")
 def text_line(level: str, message: str, fields: Mapping[str, Any]) -> str:
     """Return a line of the form `TIME [level] message name=value`."""
     members = "".join([f" {_value(name)}={_value(value)}" for name, value in fields.items()])
-    return converted(escape_controls, f"{_now()} [{level}] {message}{members}")
+    return convert_text(escape_controls, f"{_now()} [{level}] {message}{members}")
 
 
 def json_line(level: str, logger: str, message: str, fields: Mapping[str, Any]) -> str:
@@ -37,7 +37,7 @@ def json_line(level: str, logger: str, message: str, fields: Mapping[str, Any]) 
     )
     start = f'"time":"{_now()}","level":{json_string(level)},"message":{json_string(message)}'
     # The escapes are valid in JSON strings, so they do not change any value.
-    return converted(escape_controls, f'{{{start},"logger":{json_string(logger)}{members}}}')
+    return convert_text(escape_controls, f'{{{start},"logger":{json_string(logger)}{members}}}')
 
 
 def without_reserved_names(fields: Mapping[str, Any]) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from traceback import format_exception
 from typing import Any, Final
 
 from meshrt.log.formats import json_line, text_line
-from meshrt.system.redaction import redacted
+from meshrt.system.redaction import redact
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import LEVELS, LOG, LOGGER, InvalidSetting, is_json
 from meshrt.system.stdio import ERROR, queue_error_line
@@ -52,9 +52,9 @@ HANDLER: Final = StderrHandler()
 
 def _format_python_record(record: logging.LogRecord) -> str:
     try:
-        message = redacted(record.getMessage().rstrip("\n"))
+        message = redact(record.getMessage().rstrip("\n"))
     except Exception as failure:
-        message = redacted(f"cannot format the record at {record.pathname}: {failure!r}")
+        message = redact(f"cannot format the record at {record.pathname}: {failure!r}")
     error = record.exc_info[1] if record.exc_info else None
     stack = [*map(safe_line, "".join(format_exception(error)).splitlines())] if error else []
     level = record.levelname.lower()
@@ -150,7 +150,7 @@ def report_at_startup(level: str, text: str) -> None:
 
 
 def _format_fatal(text: str) -> str:
-    return json_line("error", "mesh.runtime", redacted(text), {}) if is_json() else safe_line(text)
+    return json_line("error", "mesh.runtime", redact(text), {}) if is_json() else safe_line(text)
 
 
 def _capture_python_output() -> None:

@@ -18,7 +18,7 @@ from meshrt.process.core.suspending import Suspending
 MIN_SECONDS: Final = 0.001
 """The minimum CPU time of work that is worth offloading, in seconds."""
 
-BRIEF: Final = 0.05
+SHORT_SECONDS: Final = 0.05
 """The maximum duration of a batch for another to be pipelined after it, in seconds."""
 
 # The total job time, past and expected, that justifies starting the workers, in seconds. Starting
@@ -38,25 +38,33 @@ class CostEstimate:
     """The measured cost of the functions that share the code object `code`.
 
     Attributes:
-        here: The CPU time of one job when it runs locally, in seconds.
+        local_seconds: The CPU time of one job when it runs locally, in seconds.
         sending: The local CPU time needed to offload one job, in seconds.
-        began: The thread CPU time at which a running local call started, or None.
+        started_at: The thread CPU time at which a running local call started, or None.
         timed: The process that makes that call, or None.
-        stays: Whether offloading has failed, so that the function must run locally.
+        is_local_only: Whether offloading has failed, so that the function must run locally.
     """
 
-    __slots__ = ("began", "calls", "code", "here", "sending", "stays", "timed")
+    __slots__ = (
+        "calls",
+        "code",
+        "is_local_only",
+        "local_seconds",
+        "sending",
+        "started_at",
+        "timed",
+    )
 
     def __init__(self, code: CodeType) -> None:
         self.code = code
-        self.here = 0.0
+        self.local_seconds = 0.0
         self.sending = 0.0
-        self.began: float | None = None
+        self.started_at: float | None = None
         self.timed: Process | None = None
-        self.stays = False
+        self.is_local_only = False
         self.calls = 0
 
-    def is_brief(self) -> bool:
+    def should_skip_model(self) -> bool:
         """Return whether this job can skip the cost model because it is very short.
 
         Short jobs are still sampled occasionally. A large burst of jobs of which none has run yet
@@ -65,7 +73,7 @@ class CostEstimate:
         if self.seconds >= MIN_SECONDS / 10:
             return False
         self.calls += 1
-        return self.calls % _SAMPLE != 0 if self.here else self.calls > _UNKNOWN
+        return self.calls % _SAMPLE != 0 if self.local_seconds else self.calls > _UNKNOWN
 
     @property
     def seconds(self) -> float:
@@ -74,14 +82,14 @@ class CostEstimate:
         The elapsed time of a running job is a lower bound. It is ignored if earlier jobs were
         short, because the running job has then probably been preempted.
         """
-        if self.began is None or 0 < self.here < MIN_SECONDS / 10:
-            return self.here
-        return max(self.here, thread_time() - self.began)
+        if self.started_at is None or 0 < self.local_seconds < MIN_SECONDS / 10:
+            return self.local_seconds
+        return max(self.local_seconds, thread_time() - self.started_at)
 
     @property
     def is_growing(self) -> bool:
         """Whether a running job may yet show that the function is worth offloading."""
-        if self.timed is None or self.stays or 0 < self.here < MIN_SECONDS:
+        if self.timed is None or self.is_local_only or 0 < self.local_seconds < MIN_SECONDS:
             return False
         return not is_blocked(self.timed)
 
@@ -91,18 +99,22 @@ class CostEstimate:
         The growth of the estimate is capped, because an outlier may include other processes or a
         garbage collection.
         """
-        self.here = min(seconds, 4 * self.here + MIN_SECONDS / 10) if self.here else seconds
+        self.local_seconds = (
+            min(seconds, 4 * self.local_seconds + MIN_SECONDS / 10)
+            if self.local_seconds
+            else seconds
+        )
 
-    def learn(self, worker_seconds: float, sending: float) -> None:
+    def record_remote_cost(self, worker_seconds: float, sending: float) -> None:
         """Record the duration of a call in a worker, and the local cost of sending it."""
-        self.here = worker_seconds + _JOB
+        self.local_seconds = worker_seconds + _JOB
         self.sending = sending
 
     def should_offload(self, cores: Cores, calls: int) -> bool:
         """Return whether it pays to offload this number of calls."""
         seconds = self.seconds
         together = seconds * calls
-        if self.stays or seconds < 2 * self.sending or together < MIN_SECONDS:
+        if self.is_local_only or seconds < 2 * self.sending or together < MIN_SECONDS:
             return False
         return cores.pool.workers > 0 or together + cores.missed > _STARTUP_THRESHOLD
 

@@ -66,7 +66,7 @@ class Cores:
         self._timer: Any = None
         self._cancel_scopes: dict[Batch, trio.CancelScope] = {}
 
-    def job_ended(self, _job: object) -> None:
+    def on_job_exit(self, _job: object) -> None:
         """Record that a portable job has finished."""
         self.jobs -= 1
         if not self.jobs:
@@ -180,7 +180,7 @@ class Cores:
                 try:
                     await self._supply(worker, batch)
                 except WorkerExited as loss:
-                    if not loss.wanted:
+                    if not loss.is_intentional:
                         self._fail(loss)
                 finally:
                     worker.end()
@@ -195,18 +195,18 @@ class Cores:
         """
         in_flight = deque([first])
         try:
-            await worker.ask(first)
+            await worker.send_batch(first)
             while True:
                 if not in_flight:
                     batch = await self._next()
                     if batch is None:
                         return
                     in_flight.append(batch)
-                    await worker.ask(batch)
+                    await worker.send_batch(batch)
                 await self._send_ahead(worker, in_flight)
                 reply = await self._reply(worker, in_flight[0])
                 batch = in_flight.popleft()
-                self.pool.heard(monotonic())
+                self.pool.record_completion(monotonic())
                 self._failures = 0
                 try:
                     # Refill the worker first, so that it is not idle while the reply is decoded.
@@ -227,11 +227,13 @@ class Cores:
         A second batch is pipelined if the first is short and the queue has enough for all workers.
         The worker then stays busy even when this OS process is slow to respond.
         """
-        if not in_flight or (len(in_flight) == 1 and in_flight[0].brief and self.pool.has_plenty):
+        if not in_flight or (
+            len(in_flight) == 1 and in_flight[0].is_short and self.pool.has_plenty
+        ):
             batch = self.pool.take(monotonic())
             if batch is not None:
                 in_flight.append(batch)
-                await worker.ask(batch)
+                await worker.send_batch(batch)
 
     async def _next(self) -> Batch | None:
         """Wait for the next batch. Return None if all workers have reached the idle timeout."""
@@ -265,7 +267,7 @@ class Cores:
             scheduler.hooks.in_turn(batch.deliver, reply)
 
     def _do_here(self, batch: Batch, reply: object = None) -> None:
-        self.pool.here += 1
+        self.pool.local_batches += 1
         scheduler.hooks.in_turn(batch.deliver, reply)
 
 

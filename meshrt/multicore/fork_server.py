@@ -144,7 +144,7 @@ class Worker:
         self.connection = Connection()
         self.functions: list[int] = []
 
-    async def ask(self, batch: Batch) -> None:
+    async def send_batch(self, batch: Batch) -> None:
         """Send a batch. Raises `WorkerExited`."""
         function = None
         if batch.key not in self.functions:

@@ -11,7 +11,7 @@ from time import monotonic, thread_time
 from typing import Any, Final
 
 from meshrt.crash.report import WorkerPanic, report
-from meshrt.multicore.cost_model import BRIEF, MIN_SECONDS, cost_estimate_of, is_blocked
+from meshrt.multicore.cost_model import MIN_SECONDS, SHORT_SECONDS, cost_estimate_of, is_blocked
 from meshrt.multicore.driver import program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
@@ -66,18 +66,18 @@ class _Mapping:
     Attributes:
         next: The index of the first item that has not been started.
         batches: The batches in flight, in workers or in local fallback jobs.
-        late: The local jobs that exceeded their time slice, with their item indices.
+        overrun_jobs: The local jobs that exceeded their time slice, with their item indices.
     """
 
     def __init__(self, me: Process, items: list[Any], function: Callable[..., Any]) -> None:
         self.me = me
         self.items = items
         self.function = function
-        self.known = cost_estimate_of(function)
+        self.estimate = cost_estimate_of(function)
         self.cores = program_cores()
         self.outcomes: list[Any] = [None] * len(items)
         self.next = 0
-        self.late: list[tuple[int, Process]] = []
+        self.overrun_jobs: list[tuple[int, Process]] = []
         self.batches: dict[Batch, None] = {}
         self.key = new_key()
 
@@ -88,13 +88,13 @@ class _Mapping:
                 yield from self.share()
             else:
                 yield from self.do_some()
-        for at, pid in self.late:
+        for at, pid in self.overrun_jobs:
             self.outcomes[at] = yield from job.wait(self.me, pid)
         return List.adopt(self.outcomes)
 
     def should_parallelize(self) -> bool:
         """Return whether the remaining items should be offloaded."""
-        return self.known.should_offload(self.cores, len(self.items) - self.next)
+        return self.estimate.should_offload(self.cores, len(self.items) - self.next)
 
     def do_some(self) -> Generator[Any, Any, None]:
         """Run at most one batch's worth of items locally, and update the cost estimate.
@@ -102,8 +102,12 @@ class _Mapping:
         The estimate uses only CPU time. On a busy machine, a job may have made no progress when a
         timeout expires, and must not be mistaken for a short one.
         """
-        estimate = self.known
-        size = min(int(_BATCH / estimate.here), job.MAX_CONCURRENT) if estimate.here else 1
+        estimate = self.estimate
+        size = (
+            min(int(_BATCH / estimate.local_seconds), job.MAX_CONCURRENT)
+            if estimate.local_seconds
+            else 1
+        )
         first = self.next
         # The size at most doubles, because the first items may be cheaper than the rest.
         last = self.next = min(first + max(1, min(size, first)), len(self.items))
@@ -113,7 +117,7 @@ class _Mapping:
 
         def measure() -> float:
             seconds = thread_time() - started_at
-            estimate.here = seconds / measured
+            estimate.local_seconds = seconds / measured
             return seconds
 
         def cut_short(_timer: Timer) -> None:
@@ -121,7 +125,7 @@ class _Mapping:
             nonlocal measured, timer
             if jobs[0].start is not None:
                 timer = scheduler.timers.start(monotonic() + _BATCH, cut_short)
-            elif not estimate.stays:
+            elif not estimate.is_local_only:
                 while jobs[-1].start is not None:
                     jobs.pop().interrupt(KILLED)
                 if first + len(jobs) < last:
@@ -143,7 +147,7 @@ class _Mapping:
                         break
                     if is_blocked(pid) or (measure() >= _BATCH and self.should_parallelize()):
                         # Let the job continue concurrently with the next items.
-                        self.late.append((at, pid))
+                        self.overrun_jobs.append((at, pid))
                         break
                     due = monotonic() + _BATCH
         finally:
@@ -159,7 +163,7 @@ class _Mapping:
         try:
             function = encode(self.function)
         except NotPortable:
-            self.known.stays = True
+            self.estimate.is_local_only = True
             return
         scheduler.operations += 1
         try:
@@ -186,23 +190,23 @@ class _Mapping:
         from meshrt.multicore.serialization import NotPortable, encode
 
         first, left = self.next, len(self.items) - self.next
-        seconds = self.known.seconds
+        seconds = self.estimate.seconds
         # Batches shrink towards the end, so that all workers finish at about the same time.
         size = max(left // (2 * self.cores.count or 1), int(_MIN_BATCH / seconds), 1)
-        most = int(_SENDING / self.known.sending) if self.known.sending else _FIRST_CALLS
+        most = int(_SENDING / self.estimate.sending) if self.estimate.sending else _FIRST_CALLS
         last = first + min(size, max(1, int(_BATCH / seconds)), max(1, most), left)
         started_at = thread_time()
         try:
             calls = encode([(item,) for item in self.items[first:last]])
         except NotPortable:
-            self.known.stays = True
+            self.estimate.is_local_only = True
             return
         sending = thread_time() - started_at
 
         def deliver(reply: Any) -> None:
             self.take(batch, first, last, sending, reply)
 
-        is_short = seconds * (last - first) < BRIEF
+        is_short = seconds * (last - first) < SHORT_SECONDS
         batch = Batch(self.key, function, calls, deliver, is_short=is_short)
         self.next = last
         self.batches[batch] = None
@@ -211,7 +215,7 @@ class _Mapping:
     def take(self, batch: Batch, first: int, last: int, sending: float, reply: Any) -> None:
         """Handle the reply for the items from `first` up to, but excluding, `last`."""
         if reply is None or reply[1] is None:
-            self.known.stays |= reply is not None
+            self.estimate.is_local_only |= reply is not None
             self.do_here(batch, first, last)
             return
         from meshrt.multicore.serialization import decode
@@ -220,7 +224,9 @@ class _Mapping:
         started_at = thread_time()
         self.outcomes[first:last] = [_result(outcome) for outcome in decode(outcomes)]
         calls = last - first
-        self.known.learn(seconds / calls, (sending + thread_time() - started_at) / calls)
+        self.estimate.record_remote_cost(
+            seconds / calls, (sending + thread_time() - started_at) / calls
+        )
         self.finish(batch)
 
     def do_here(self, batch: Batch, first: int, last: int) -> None:
@@ -229,7 +235,7 @@ class _Mapping:
         group = process.role
         assert isinstance(group, job.Job)
 
-        def ended(_process: Process) -> None:
+        def on_exit(_process: Process) -> None:
             result = group.outcome
             if isinstance(result, Ok):
                 self.outcomes[first:last] = result._0
@@ -238,12 +244,12 @@ class _Mapping:
             self.cores.done_here()
             self.finish(batch)
 
-        process.at_exit(ended)
+        process.at_exit(on_exit)
 
     def finish(self, batch: Batch) -> None:
         """Mark a batch as complete and resume the calling process."""
         self.batches.pop(batch, None)
-        self.me.answer(self, None)
+        self.me.resume(self, None)
 
 
 _HERE: Final = Suspending(job.map_jobs)

@@ -35,10 +35,10 @@ class Batch:
         calls: The serialized arguments of each call.
         deliver: The callback that receives `(seconds, outcomes)`. If it receives None, the
             submitter must run the batch locally and then call `Pool.done_here`.
-        brief: Whether the batch is expected to finish quickly.
+        is_short: Whether the batch is expected to finish quickly.
     """
 
-    __slots__ = ("abandoned", "brief", "calls", "deliver", "function", "key")
+    __slots__ = ("abandoned", "calls", "deliver", "function", "is_short", "key")
 
     def __init__(
         self,
@@ -49,7 +49,7 @@ class Batch:
         *,
         is_short: bool = False,
     ) -> None:
-        self.brief = is_short
+        self.is_short = is_short
         self.key = key
         self.function = function
         self.calls = calls
@@ -64,14 +64,14 @@ class Pool:
         waiting: The batches that have not been started.
         workers: The number of available workers.
         starting: Whether the workers are still starting.
-        here: The number of batches that are running locally.
+        local_batches: The number of batches that are running locally.
     """
 
     def __init__(self) -> None:
         self.waiting: deque[Batch] = deque()
         self.workers = 0
         self.starting = False
-        self.here = 0
+        self.local_batches = 0
         self._last_progress = 0.0
 
     def submit(self, batch: Batch, now: float) -> None:
@@ -85,7 +85,7 @@ class Pool:
         self._last_progress = now
         return self.waiting.popleft() if self.waiting else None
 
-    def heard(self, now: float) -> None:
+    def record_completion(self, now: float) -> None:
         """Record that a worker has finished a batch."""
         self._last_progress = now
 
@@ -109,20 +109,20 @@ class Pool:
 
     def take_here(self, now: float) -> Batch | None:
         """Return the next batch if it should run locally, and otherwise None."""
-        if not self.waiting or self.here >= self._max_local(now):
+        if not self.waiting or self.local_batches >= self._max_local(now):
             return None
-        self.here += 1
+        self.local_batches += 1
         return self.waiting.popleft()
 
     def done_here(self) -> None:
         """Record that a local batch has finished."""
-        self.here -= 1
+        self.local_batches -= 1
 
     def next_check(self) -> float | None:
         """Return the time at which to call `take_here` again, or None if the queue is empty."""
         if not self.waiting:
             return None
-        return self._last_progress + STALL_TIMEOUT * (1 << self.here) - self._ahead()
+        return self._last_progress + STALL_TIMEOUT * (1 << self.local_batches) - self._ahead()
 
     def _max_local(self, now: float) -> int:
         quiet = (now - self._last_progress + self._ahead()) / STALL_TIMEOUT

@@ -24,11 +24,11 @@ FUNCTION_CACHE_SIZE: Final = 16
 
 
 class WorkerExited(Exception):
-    """The exit of a worker or the fork server. `wanted` is true if the exit was intentional."""
+    """The exit of a worker or the fork server."""
 
     def __init__(self, *, is_intentional: bool = False) -> None:
         super().__init__()
-        self.wanted = is_intentional
+        self.is_intentional = is_intentional
 
 
 def frame(message: Any) -> bytes:

@@ -103,7 +103,7 @@ def work(descriptor: int, life: int) -> NoReturn:
     functions: OrderedDict[int, Callable[..., Any]] = OrderedDict()
     while True:
         key, function, calls = _read(connection)
-        connection.sendall(frame(answer(functions, key, function, calls)))
+        connection.sendall(frame(handle_request(functions, key, function, calls)))
 
 
 def exit_with_parent(life: int) -> None:
@@ -135,7 +135,7 @@ def _load(arguments: list[str], codes: dict[str, Any], lets: list[tuple[str, str
             names[name] = decode(value)
 
 
-def answer(
+def handle_request(
     functions: OrderedDict[int, Callable[..., Any]], key: int, function: bytes | None, calls: bytes
 ) -> tuple[float, bytes | None]:
     """Run a request and return its reply. `functions` is the worker's function cache."""

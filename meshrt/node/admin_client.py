@@ -77,7 +77,7 @@ async def request(
     Raises `AdminRequestError`.
     """
     call = Call(1, 0, subject, len(arguments), "", "", arguments)
-    reply = await _ask(*_identify(target, cookie), timeout, call)
+    reply = await _send_query(*_identify(target, cookie), timeout, call)
     assert isinstance(reply, CallReply)
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
@@ -88,7 +88,7 @@ async def request(
 def _query_node(
     target: str, cookie: str, timeout: float, query: StatusRequest | Call
 ) -> StatusReply | CallReply:
-    return trio.run(_ask, *_identify(target, cookie), timeout, query)
+    return trio.run(_send_query, *_identify(target, cookie), timeout, query)
 
 
 def _identify(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
@@ -106,7 +106,7 @@ def _identify(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
     return identity, name
 
 
-async def _ask(
+async def _send_query(
     identity: Identity, name: names.NodeName, timeout: float, query: StatusRequest | Call
 ) -> StatusReply | CallReply:
     codec = MessageCodec(TermCodec(_no_pid, lambda triple: triple))

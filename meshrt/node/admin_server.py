@@ -80,7 +80,7 @@ class AdminServer:
     def __init__(self, host: Host) -> None:
         self._host = host
         self._connections: dict[TlsConnection, None] = {}
-        self._asked: set[Connection] = set()
+        self._queried: set[Connection] = set()
 
     async def serve(self, connection: TlsConnection) -> None:
         """Serve one connection until it closes or `DEADLINE` expires."""
@@ -141,13 +141,13 @@ class AdminServer:
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
         """Handle the connection's single query. Abort the connection on any other message."""
         message = messages[0]
-        is_first_query = len(messages) == 1 and connection not in self._asked
+        is_first_query = len(messages) == 1 and connection not in self._queried
         if is_first_query and isinstance(message, StatusRequest):
-            self._asked.add(connection)
+            self._queried.add(connection)
             self._host.cluster.request_status(connection, message.request, trio.current_time())
             self._host.flush()
         elif is_first_query and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
-            self._asked.add(connection)
+            self._queried.add(connection)
             scheduler.nursery.start_soon(_handle_query, self._host.cluster, connection, message)
         else:
             connection.abort("invalid admin query")
@@ -158,12 +158,12 @@ class AdminServer:
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Discard the state of a closed connection."""
-        self._asked.discard(connection)
+        self._queried.discard(connection)
 
 
 async def _handle_query(cluster: Cluster, connection: Connection, call: Call) -> None:
     try:
-        reply_value = await _answer(cluster, connection, call)
+        reply_value = await _handle_call(cluster, connection, call)
         connection.send(CallReply(call.request, True, reply_value, ""))
     except ValueError as error:
         connection.send(CallReply(call.request, False, None, str(error)))
@@ -173,11 +173,11 @@ async def _handle_query(cluster: Cluster, connection: Connection, call: Call) ->
     connection.close("answered")
 
 
-async def _answer(cluster: Cluster, connection: Connection, call: Call) -> Any:
+async def _handle_call(cluster: Cluster, connection: Connection, call: Call) -> Any:
     if call.name in _OBSERVE_SUBJECTS:
-        from meshrt.node.observe_queries import answer
+        from meshrt.node.observe_queries import handle_query
 
-        return await answer(cluster, call.name, call.args, "messages" in SESSION_HANDLERS)
+        return await handle_query(cluster, call.name, call.args, "messages" in SESSION_HANDLERS)
     if call.name in SUBJECTS:
         match call.args:
             case (str(key), int(limit)) if call.name in QUERY_HANDLERS:

@@ -111,7 +111,7 @@ def connect(me: Process, name: str) -> IntLater:
     name).
     """
     node = program_node()
-    if node.cluster.started and not _is_name(name):
+    if node.cluster.is_started and not _is_name(name):
         node.report(f"connect: not a node name: {name}")
         return REFUSED
     code: int = yield from node.call(me, lambda key: node.cluster.connect(name, key, _now()))
@@ -134,7 +134,7 @@ def disconnect(name: str) -> int:
 def self_name() -> str:
     """Return this node's name, or "" if it is not started."""
     cluster = program_node().cluster
-    return cluster.name if cluster.started else ""
+    return cluster.name if cluster.is_started else ""
 
 
 def nodes() -> list[str]:
@@ -155,7 +155,7 @@ def monitor(name: str, replacement: object = NO_REPLACEMENT) -> int:
     The caller receives `replacement`, if it is given, instead of `nodedown`, and no `nodeup`.
     """
     node = program_node()
-    if not node.cluster.started or not name:
+    if not node.cluster.is_started or not name:
         return 1
     number = current().number
     node.watch_exit(number)
@@ -211,7 +211,7 @@ def call(
     cluster = node.cluster
     seconds = cluster.settings.call_time if timeout is None else timeout
     session = cluster.sessions.find(where)
-    if session is None and not (cluster.started and where == cluster.name):
+    if session is None and not (cluster.is_started and where == cluster.name):
         end = _now() + seconds
         in_time = yield from _reach(me, node, where, seconds)
         if not in_time:
@@ -233,7 +233,7 @@ def _reach(
 ) -> Generator[Any, Any, bool]:
     """Connect to the node `where` if necessary. Return False only after `timeout` seconds."""
     cluster = node.cluster
-    if not cluster.started or where == cluster.name or cluster.sessions.find(where) is not None:
+    if not cluster.is_started or where == cluster.name or cluster.sessions.find(where) is not None:
         return True
     if not _is_name(where):
         return True

@@ -124,11 +124,11 @@ def _name(host_name: str, port: int) -> str:
     provider = [variable.get() for variable in _PROVIDER]
     if all(provider):
         *identity, address = provider
-        return f"{'-'.join(identity)}@{_bracketed(address)}:{port}"
+        return f"{'-'.join(identity)}@{_bracket_ipv6(address)}:{port}"
     host = NODE_HOST.get() or host_name
-    return f"{host_name}@{_bracketed(host)}:{port}"
+    return f"{host_name}@{_bracket_ipv6(host)}:{port}"
 
 
-def _bracketed(host: str) -> str:
+def _bracket_ipv6(host: str) -> str:
     """Put brackets around an IPv6 address, so that a port can follow it."""
     return f"[{host}]" if ":" in host and not host.startswith("[") else host

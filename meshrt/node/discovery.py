@@ -25,8 +25,8 @@ class Discovery:
     """The cached results of dialling a seed's addresses."""
 
     def __init__(self) -> None:
-        self._found: list[str] = []
-        self._own: set[str] = set()
+        self._addresses: list[str] = []
+        self._own_addresses: set[str] = set()
         self._names: dict[str, str] = {}
         self._content: dict[str, tuple[frozenset[str], int]] = {}
         self._round = 0
@@ -37,7 +37,7 @@ class Discovery:
 
         `connected` lists the nodes that this node has a session with.
         """
-        unique_addresses = self._found = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
+        unique_addresses = self._addresses = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
         address_set = set(unique_addresses)
         self._round += 1
         for table in (self._names, self._content):
@@ -46,28 +46,30 @@ class Discovery:
         if address_set:
             # The claim that an address is our own is unauthenticated, and addresses can be
             # reassigned.
-            self._own &= address_set
-        return [address for address in unique_addresses if self._wanted(address, connected)]
+            self._own_addresses &= address_set
+        return [address for address in unique_addresses if self._should_dial(address, connected)]
 
-    def unreached(self, connected: Collection[str]) -> list[str] | None:
+    def unreached_addresses(self, connected: Collection[str]) -> list[str] | None:
         """Return the addresses that belong neither to this node nor to one in `connected`.
 
         Returns None if the last lookup found no address. A seed can list each machine under both
         IPv4 and IPv6 while the nodes use only one. So once an address has been reached, only the
         families that have such an address count.
         """
-        if not self._found:
+        if not self._addresses:
             return None
-        reached = {address for address in self._found if not self._wanted(address, connected)}
-        families = {":" in address for address in reached or self._found}
+        reached = {
+            address for address in self._addresses if not self._should_dial(address, connected)
+        }
+        families = {":" in address for address in reached or self._addresses}
         return [
             candidate
-            for candidate in self._found
+            for candidate in self._addresses
             if candidate not in reached and (":" in candidate) in families
         ]
 
-    def _wanted(self, address: str, connected: Collection[str]) -> bool:
-        if address in self._own or self._names.get(address) in connected:
+    def _should_dial(self, address: str, connected: Collection[str]) -> bool:
+        if address in self._own_addresses or self._names.get(address) in connected:
             return False
         content = self._content.get(address)
         if content is None:
@@ -75,15 +77,15 @@ class Discovery:
         sessions, until = content
         return self._round > until or not sessions.issubset(connected)
 
-    def is_own(self, address: str) -> None:
+    def mark_own(self, address: str) -> None:
         """Record that `address` belongs to this node."""
-        self._own.add(address)
+        self._own_addresses.add(address)
 
-    def is_of(self, address: str, name: str) -> None:
+    def record_name(self, address: str, name: str) -> None:
         """Record that `address` belongs to the node `name`."""
         self._names[address] = name
 
-    def is_connected(self, address: str, connected: Iterable[str]) -> None:
+    def mark_connected(self, address: str, connected: Iterable[str]) -> None:
         """Record that the node at `address` is already connected. `connected` lists current
         peers.
         """

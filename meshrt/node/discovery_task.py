@@ -41,7 +41,7 @@ class Host(Protocol):
 
     cluster: Cluster
 
-    def arrived(self, connection: TlsConnection) -> None:
+    def adopt_connection(self, connection: TlsConnection) -> None:
         """Adopt a connection that has completed the handshake."""
 
     def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
@@ -55,7 +55,7 @@ class DiscoveryTask:
     """A task that resolves the seed every `interval` seconds and dials its addresses on `port`.
 
     Attributes:
-        on_change: Called when the result of `unreached` may have changed.
+        on_change: Called when the result of `unreached_addresses` may have changed.
     """
 
     def __init__(
@@ -75,24 +75,26 @@ class DiscoveryTask:
         # A starting node waits for its peers, whose DNS records and listeners may be moments away.
         early_until = trio.current_time() + self._host.cluster.settings.join_time
         pause = FIRST_PAUSE
-        await self.look()
-        while self.unreached(self._connected()) and trio.current_time() < early_until:
+        await self.resolve_and_dial()
+        while (
+            self.unreached_addresses(self._connected_names()) and trio.current_time() < early_until
+        ):
             await trio.sleep(min(pause, self._interval))
             pause = min(2 * pause, MAX_EARLY_PAUSE)
-            await self.look()
+            await self.resolve_and_dial()
         while True:
             await trio.sleep(self._interval)
-            await self.look()
+            await self.resolve_and_dial()
 
-    def unreached(self, connected: Collection[str]) -> list[str]:
+    def unreached_addresses(self, connected: Collection[str]) -> list[str]:
         """Return the addresses that belong neither to this node nor to one in `connected`.
 
         While the seed has no address, the result has one item that describes the seed.
         """
-        addresses = self._discovery.unreached(connected)
+        addresses = self._discovery.unreached_addresses(connected)
         return [f"the nodes of {self._seed}"] if addresses is None else addresses
 
-    async def look(self) -> None:
+    async def resolve_and_dial(self) -> None:
         """Resolve the seed once and dial the addresses that are not connected."""
         failures: list[str] = []
         try:
@@ -100,7 +102,7 @@ class DiscoveryTask:
         except OSError as error:
             addresses = []
             failures.append(error.strerror or str(error))
-        due = self._discovery.to_dial(addresses, self._connected())
+        due = self._discovery.to_dial(addresses, self._connected_names())
         self.on_change()
         places = trio.Semaphore(MAX_DIALS)
         async with trio.open_nursery() as nursery:
@@ -114,7 +116,7 @@ class DiscoveryTask:
             report = self._wire.report_unauthenticated or self._host.report
             (report if failures else self._report_success)(line)
 
-    def _connected(self) -> list[str]:
+    def _connected_names(self) -> list[str]:
         return [session.name for session in self._host.cluster.sessions.all()]
 
     async def _try_and_leave(
@@ -137,7 +139,7 @@ class DiscoveryTask:
 
         def inspect(peer: PeerInfo) -> str | None:
             """Return None to continue the handshake with `peer`, or the reason to abandon it."""
-            self._discovery.is_of(address, peer.name)
+            self._discovery.record_name(address, peer.name)
             attempt = self._host.cluster.meet(peer.name, peer.creation, trio.current_time())
             if attempt is None:
                 return "no connection is needed"
@@ -157,16 +159,16 @@ class DiscoveryTask:
                     # The cluster logs the rejection if necessary.
                     return
             elif failure.own_name or failure.rejection == Rejection.OWN_NAME:
-                self._discovery.is_own(address)
+                self._discovery.mark_own(address)
                 return
             elif failure.rejection == Rejection.ALREADY_CONNECTED:
-                self._discovery.is_connected(address, self._connected())
+                self._discovery.mark_connected(address, self._connected_names())
                 return
             elif failure.rejection == Rejection.ALREADY_CONNECTING or failure.rejected_locally:
                 return
             failures.append(str(failure))
             return
-        self._host.arrived(connection)
+        self._host.adopt_connection(connection)
 
 
 def configured_discovery(host: Host, wire: TransportConfig) -> DiscoveryTask | None:

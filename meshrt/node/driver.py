@@ -119,7 +119,7 @@ class Node:
         self.call = self._requests.call
         self.spawn = self._requests.spawn
         self.call_function = self._requests.call_function
-        self.ask = self._requests.ask
+        self.request = self._requests.request
         self.resolve = self._requests.resolve
         self.groups = Groups(self, self._requests)
         self.start_call = partial(start_call, self)
@@ -163,7 +163,7 @@ class Node:
 
         If `cookie` was read from `cookie_file`, the node reads that file again at each handshake.
         """
-        if self.cluster.started or self.is_starting:
+        if self.cluster.is_started or self.is_starting:
             self.report("start: this node is already started")
             return ALREADY_STARTED
         self.is_starting = True
@@ -221,7 +221,7 @@ class Node:
         self._serving = trio.CancelScope()
         self.started_at = self.now
         self.cluster.start(name.text, creation, self.started_at)
-        log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.started else {}
+        log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.is_started else {}
         scheduler.hold(HOLD)
         self.discovery = configured_discovery(self, self._wire)
         if self.discovery is not None:
@@ -238,9 +238,9 @@ class Node:
 
     async def stop(self, reason: str) -> bool:
         """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
-        if self.cluster.started and entity_hooks.node_stopping is not None:
+        if self.cluster.is_started and entity_hooks.node_stopping is not None:
             await entity_hooks.node_stopping()
-        if not self.cluster.started:
+        if not self.cluster.is_started:
             return False
         self._wire = None
         self._serving.cancel()
@@ -272,7 +272,7 @@ class Node:
                     nursery.start_soon(wire.certificates.watch)
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
 
-    async def changed(self) -> None:
+    async def wait_for_change(self) -> None:
         """Wait until the state of the cluster or of discovery may have changed."""
         self._changed = self._changed or trio.Event()
         await self._changed.wait()
@@ -284,11 +284,11 @@ class Node:
 
     async def _run_timer(self) -> None:
         """Call the cluster's `tick` at each of its deadlines."""
-        while self.cluster.started:
+        while self.cluster.is_started:
             with trio.CancelScope() as self._alarm:
                 self._set_alarm()
                 await trio.sleep_forever()
-            if self.cluster.started:
+            if self.cluster.is_started:
                 self.cluster.tick(self.now)
                 self.flush()
                 scheduler.wake()
@@ -319,7 +319,7 @@ class Node:
         reason why the value cannot be sent.
         """
         if connection is None:
-            self._answered(None, reply)
+            self._on_reply(None, reply)
             return None
         try:
             connection.send(reply, number)
@@ -327,7 +327,7 @@ class Node:
             return unsendable_message(error)
         return None
 
-    def _answered(self, session: Session | None, reply: CallReply) -> None:
+    def _on_reply(self, session: Session | None, reply: CallReply) -> None:
         if self.cluster.calls.finish(session, reply.request):
             self.resolve(reply.request, reply)
 
@@ -374,9 +374,9 @@ class Node:
         if connection.peer.is_tool:
             self.nursery.start_soon(self._admin_server.serve, connection)
         else:
-            self.arrived(connection)
+            self.adopt_connection(connection)
 
-    def arrived(self, connection: TlsConnection) -> None:
+    def adopt_connection(self, connection: TlsConnection) -> None:
         """Adopt a connection that has completed the handshake."""
         self.cluster.connection_up(connection, self.now)
         self._connections.add(connection)
@@ -411,7 +411,7 @@ class Node:
                 self.handle_call(connection, CallReply(message.request, False, None, text), 0)
         elif isinstance(message, CallReply) and (session := self.cluster.sessions.of(connection)):
             text = f"refused: unknown type {name} in the result"
-            self._answered(session, CallReply(message.request, False, None, text))
+            self._on_reply(session, CallReply(message.request, False, None, text))
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Handle a closed connection. Its task calls this after delivering all messages."""
@@ -440,7 +440,7 @@ class Node:
                 self.dial_failed(name, attempt, failure)
             return
         if self._wire is wire:
-            self.arrived(connection)
+            self.adopt_connection(connection)
         else:
             connection.abort("the node has stopped")
 
@@ -465,7 +465,7 @@ class Node:
         finally:
             self._flushing = False
         self._announce_change()
-        if self.cluster.started:
+        if self.cluster.is_started:
             self._set_alarm()
 
     def _transmit(self, effect: do.Transmit) -> None:

@@ -99,7 +99,7 @@ class Groups:
         """Return the members of a group on the responsive peers."""
         return [
             PidTriple(session.name, session.creation, number)
-            for session, numbers in (yield from self._ask(me, "members", key))
+            for session, numbers in (yield from self._query_peers(me, "members", key))
             if numbers.__class__ is List
             for number in numbers
             if number.__class__ is int and number > 0
@@ -107,14 +107,14 @@ class Groups:
 
     def backlogs(self, me: Process, key: Key) -> Generator[Any, Any, list[int]]:
         """Return the backlog in bytes of each responsive peer that has clients in a room."""
-        replies = yield from self._ask(me, "backlog", key)
+        replies = yield from self._query_peers(me, "backlog", key)
         return [size for _, size in replies if size.__class__ is int]
 
-    def _ask(
+    def _query_peers(
         self, me: Process, query: str, key: Key
     ) -> Generator[Any, Any, list[tuple[Session, Any]]]:
         is_responsive = self._host.responsiveness.is_responsive
-        return self._requests.ask_all(
+        return self._requests.request_all(
             me,
             self._sessions(),
             lambda to, id_: Request(id_, me.number, 0, to.creation, SERVICE, query, "", (key,)),

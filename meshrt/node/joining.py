@@ -29,17 +29,17 @@ async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
     seen_nodes = {cluster.name, *cluster.nodes()}
 
     def missing() -> list[str]:
-        if not cluster.started:
+        if not cluster.is_started:
             return []
         names = sorted({*peers, *cluster.pending_peers()} - seen_nodes)
-        return names + (node.discovery.unreached(seen_nodes) if node.discovery else [])
+        return names + (node.discovery.unreached_addresses(seen_nodes) if node.discovery else [])
 
     timeout = cluster.settings.join_time
     cluster.on_ready = seen_nodes.add
     try:
         with trio.move_on_after(timeout):
             while missing():
-                await node.changed()
+                await node.wait_for_change()
     finally:
         cluster.on_ready = None
     if timeout and (missing_nodes := missing()):

@@ -30,7 +30,7 @@ _TIMING_SECONDS: Final = 10
 _PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
 
 
-async def answer(
+async def handle_query(
     cluster: Cluster, subject: str, arguments: tuple[Any, ...], shows_values: bool
 ) -> str:
     """Return the reply to a query. Raises ValueError if it is invalid or names no live process.

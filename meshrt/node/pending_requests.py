@@ -66,16 +66,16 @@ class Host(Protocol):
 
 
 class _Replies(dict[object, Any]):
-    """The replies to `expected_count` requests, by key. The last one ends the sleep of `process`."""
+    """The replies to `expected_count` requests, by key. The last one wakes `process`."""
 
     def __init__(self, process: Process, expected_count: int) -> None:
-        self._process, self._wanted = process, expected_count
+        self._process, self._expected_count = process, expected_count
 
-    def answer(self, key: object, reply: object) -> None:
+    def resume(self, key: object, reply: object) -> None:
         """Record a reply."""
         self[key] = reply
-        if len(self) == self._wanted and self._process.awaiting is not None:
-            self._process.answer(self._process.awaiting, None)
+        if len(self) == self._expected_count and self._process.awaiting is not None:
+            self._process.resume(self._process.awaiting, None)
 
 
 class Requests:
@@ -103,7 +103,7 @@ class Requests:
         timer = None
         if timeout is not None:
             due = time.monotonic() + timeout
-            timer = scheduler.timers.start(due, lambda _timer: me.answer(token, None))
+            timer = scheduler.timers.start(due, lambda _timer: me.resume(token, None))
         try:
             begin(key)
             self._host.flush()
@@ -173,7 +173,7 @@ class Requests:
         call = Call(next(self._keys), me.number, name, arity, signature, result, args)
         return self._exchange(me, session, call, timeout)
 
-    def ask(
+    def request(
         self,
         me: Process,
         pid: RemotePid,
@@ -200,7 +200,7 @@ class Requests:
         text = record_timeout(handler, ms or 0) if timed_out else reply.text
         return None, with_crash_site(text, reply.value)
 
-    def ask_all(
+    def request_all(
         self,
         me: Process,
         sessions: list[Session],
@@ -278,4 +278,4 @@ class Requests:
         waiting = self._waiting.get(key)
         if waiting is not None:
             process, token = waiting
-            process.answer(token, value)
+            process.resume(token, value)

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from hashlib import blake2b
 
 
-def ranked(key: str, nodes: Iterable[str]) -> list[str]:
+def rank_nodes(key: str, nodes: Iterable[str]) -> list[str]:
     """Return `nodes` in order of preference for `key`."""
     start = blake2b(key.encode("utf-8", "replace"), digest_size=8)
 

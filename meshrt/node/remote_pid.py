@@ -46,7 +46,7 @@ class Router(Protocol):
     def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
         """Send a cast on behalf of the running process."""
 
-    def ask(
+    def request(
         self,
         me: Process,
         pid: RemotePid,
@@ -119,7 +119,7 @@ class RemotePid(Pid):
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
         assert isinstance(me, Process)
-        return self.router.ask(me, self, handler, arguments, ms)
+        return self.router.request(me, self, handler, arguments, ms)
 
     def link(self, other: Pid) -> None:
         assert isinstance(other, Process)

@@ -89,7 +89,7 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     process = spawn(_perform, task, entry_point, call.args)
     task.number = process.number
     process.role = task
-    process.at_exit(task.ended)
+    process.at_exit(task.on_exit)
 
 
 def reject_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
@@ -174,7 +174,7 @@ class _CallTask(_Caller, CallWorker):
         peer = self._connection.peer
         return self._host.pid(PidTriple(peer.name, peer.creation, self.requester))
 
-    def ended(self, process: Process) -> None:
+    def on_exit(self, process: Process) -> None:
         """Reply with an error, because the process exited before the function returned."""
         reason = process.exit_reason
         assert reason is not None
@@ -193,5 +193,5 @@ def _perform(
         value = yield from value
     task.wait_for_room()
     task.reply(value)
-    me.cancel_at_exit(task.ended)
+    me.cancel_at_exit(task.on_exit)
     me.role = None

@@ -120,7 +120,7 @@ class Sender:
         waiting.append((sender, token))
         timer = None
         if end < inf:
-            timer = scheduler.timers.start(end, lambda _timer: sender.answer(token, None))
+            timer = scheduler.timers.start(end, lambda _timer: sender.resume(token, None))
         scheduler.operations += 1
         try:
             sender.block()
@@ -130,9 +130,9 @@ class Sender:
                 scheduler.timers.cancel(timer)
 
     async def _unpark_when_drained(self, connection: Connection) -> None:
-        await connection.drained()
+        await connection.wait_drained()
         for sender, token in self._stalled.pop(connection):
-            sender.answer(token, None)
+            sender.resume(token, None)
 
 
 def unsendable_message(error: Exception) -> str:

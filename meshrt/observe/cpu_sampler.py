@@ -40,7 +40,7 @@ def shares() -> dict[Process, float] | None:
     global _asked, _begun, _spent
     now = monotonic()
     if not _begun:
-        if not _possible():
+        if not _is_timer_available():
             return None
         signal.signal(signal.SIGPROF, _on_tick)
         atexit.register(_stop)
@@ -56,7 +56,7 @@ def shares() -> dict[Process, float] | None:
     return cpu_shares
 
 
-def _possible() -> bool:
+def _is_timer_available() -> bool:
     """Return whether the profiling timer is available and no other profiler is using it."""
     return (
         hasattr(signal, "setitimer")

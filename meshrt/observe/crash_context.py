@@ -148,14 +148,14 @@ def _actor(failure: BaseException) -> _Activity:
         for first, last, name, parameters in frame.f_globals.get("__mesh_actors__", ()):
             if first <= step.tb_lineno <= last and "<" not in frame.f_code.co_qualname:
                 state = [(f"{label} = ", _variable(step, local)) for label, local in parameters]
-                return _Activity(f"actor {name}", "", _received(step, first, last), state)
+                return _Activity(f"actor {name}", "", _last_message(step, first, last), state)
     if not steps:
         return _Activity("")
     code, line = steps[0].tb_frame.f_code, steps[0].tb_lineno
-    return _Activity(title(code, line), "", _received(steps[0], code.co_firstlineno, line))
+    return _Activity(title(code, line), "", _last_message(steps[0], code.co_firstlineno, line))
 
 
-def _received(step: TracebackType, start: int, stop: int) -> list[Any]:
+def _last_message(step: TracebackType, start: int, stop: int) -> list[Any]:
     """Return the last message, if any, of the `receive`s on the lines `start` to `stop`."""
     variables, line = step.tb_frame.f_locals, step.tb_lineno
     # Prefer the innermost `receive` around the crash, and then the nearest one before it.
@@ -182,7 +182,7 @@ def _variable(step: TracebackType, name: str) -> Any:
             case ["added", method, added] if variables.get(added):
                 return getattr(value, method)(variables[added])
             case ["dict", kind] if isinstance(value, dict | TransientMap):
-                return (Map if kind == "Map" else Set).closed(value)
+                return (Map if kind == "Map" else Set).from_transient(value)
             case ["consumed"]:
                 return UNAVAILABLE
     return value

@@ -115,7 +115,7 @@ def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
     run = Readiness()
     for check in run.checks.values():
         if check.waiters is not None:
-            check.waiters.append(partial(me.answer, check, None))
+            check.waiters.append(partial(me.resume, check, None))
             me.awaiting = check
             yield
     status, results = run.result()

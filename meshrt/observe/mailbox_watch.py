@@ -39,7 +39,7 @@ def _send(self: Process, message: object) -> None:
         mailbox = self.mailbox = WatchedMailbox()
     if self.waiting:
         self.waiting = False
-        self.out = message
+        self.resume_value = message
         ready(self)
         return
     mailbox.append(message)

@@ -58,7 +58,7 @@ class Meter:
         # The mailbox is first, because `receive` keeps the skipped messages in a variable.
         seen: dict[int, object] = {}
         mailbox = await self.size(
-            [queue for queue in (process.mailbox, process.passed) if queue], seen
+            [queue for queue in (process.mailbox, process.skipped) if queue], seen
         )
         return {"state": await self.size(_state(process), seen), "mailbox": mailbox}
 
@@ -77,7 +77,7 @@ class Meter:
                     if type(value) not in _SCALARS:
                         below += _weighted_parts(value, weight, limit)
                 await self._pause()
-            level = [] if self.is_expired else _thinned(below)
+            level = [] if self.is_expired else _sample_level(below)
         return round(total)
 
     async def _pause(self) -> None:
@@ -149,7 +149,7 @@ def _ends(items: Any, limit: int) -> list[object]:
     return [*islice(items, limit // 2), *islice(reversed(items), limit // 2)]
 
 
-def _thinned(level: list[tuple[object, float]]) -> list[tuple[object, float]]:
+def _sample_level(level: list[tuple[object, float]]) -> list[tuple[object, float]]:
     """Return about `_LEVEL_SIZE` objects that represent all of `level`."""
     step = len(level) / _LEVEL_SIZE
     if step <= 1:

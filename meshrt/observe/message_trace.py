@@ -55,10 +55,10 @@ def keep(process: Process) -> None:
     """Start recording the message history of `process`, beginning with its unread messages."""
     if process in RECORDS:
         return
-    newest_first = chain(reversed(process.mailbox), reversed(process.passed))
+    newest_first = chain(reversed(process.mailbox), reversed(process.skipped))
     waiting = [*islice(newest_first, HISTORY_LENGTH)]
-    record = RECORDS[process] = deque(map(_kept, reversed(waiting)), HISTORY_LENGTH)
-    _keepers[process] = lambda message: record.append(_kept(message))
+    record = RECORDS[process] = deque(map(_snapshot_message, reversed(waiting)), HISTORY_LENGTH)
+    _keepers[process] = lambda message: record.append(_snapshot_message(message))
     listen(process, _keepers[process])
 
 
@@ -68,7 +68,7 @@ def forget(process: Process) -> None:
         leave(process, _keepers.pop(process))
 
 
-def _kept(message: object) -> object:
+def _snapshot_message(message: object) -> object:
     """Return the message to record. A request is copied, because its caller reuses it."""
     if isinstance(message, Request):
         return Request(message.handler, message.arguments, None)

@@ -34,7 +34,7 @@ def information(pid: Pid) -> list[tuple[str, str]]:
         ("limit", "none" if limit == inf else str(limit)),
         ("dropped", str(getattr(pid.mailbox, "dropped", 0))),
         ("links", _listing(pid.links)),
-        ("monitors", _listing(pid.watched)),
+        ("monitors", _listing(pid.monitored_pids)),
         ("watchers", _listing(pid.watchers)),
         ("names", ", ".join(NAMES.of(pid))),
         ("function", function),

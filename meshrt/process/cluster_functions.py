@@ -18,7 +18,7 @@ class DeclaredWork:
         routes: The names of the clustered route handlers.
         served: The clustered route handlers of the listening servers, once for each route.
         served_changed: The callback that announces a change of `served` to other nodes.
-        wanted: Whether the program has `@cluster` functions or uses `Continuity`.
+        is_used: Whether the program has `@cluster` functions or uses `Continuity`.
         begin: The callback that starts the work when a server begins to listen, because `main` does
             not return in that case.
         handler_panicked: The callback that releases the keys of the running process when an HTTP or
@@ -31,10 +31,10 @@ class DeclaredWork:
         "begin",
         "handler_panicked",
         "handler_returned",
+        "is_used",
         "routes",
         "served",
         "served_changed",
-        "wanted",
         "works",
     )
 
@@ -43,7 +43,7 @@ class DeclaredWork:
         self.routes: set[str] = set()
         self.served: list[str] = []
         self.served_changed: Callable[[], object] = _nothing
-        self.wanted = False
+        self.is_used = False
         self.begin: Callable[[], object] = _nothing
         self.handler_panicked: Callable[[], object] = _nothing
         self.handler_returned: Callable[[], object] = _nothing
@@ -59,7 +59,7 @@ DECLARED: Final = DeclaredWork()
 def declare_works(works: Mapping[str, tuple[int, int]]) -> None:
     """Register a module that has the `@cluster` functions `works` or uses `Continuity`."""
     DECLARED.works.update(works)
-    DECLARED.wanted = True
+    DECLARED.is_used = True
 
 
 def declare_routes(routes: tuple[str, ...]) -> None:

@@ -77,7 +77,7 @@ class _Program:
         self.process: Process | None = None
         self.halt = halt
         self.status = 0
-        self.ended = trio.Event()
+        self.finished = trio.Event()
         self.empty = trio.Event()
         self.token: TrioToken | None = None
         self.interrupted = False
@@ -96,7 +96,7 @@ class _Program:
             end=self.stop,
             check_lifetime=self.check,
         )
-        with _signals(self.on_signal), preemption.possible():
+        with _signals(self.on_signal), preemption.enabled():
             async with trio.open_nursery() as around:
                 around.start_soon(dispatch)
                 async with trio.open_nursery() as scheduler.nursery:
@@ -104,7 +104,7 @@ class _Program:
                         self.before_main()
                     scheduler.main = self.process = spawn(self.main)
                     entity_hooks.program_started()
-                    await self.ended.wait()
+                    await self.finished.wait()
                     if self.requested:
                         # `exit` does not wait for requests in flight.
                         await _stop_in_order()
@@ -118,13 +118,13 @@ class _Program:
 
     def check(self) -> None:
         """Stop the program if it has finished, or continue a shutdown that is in progress."""
-        if scheduler.ending:
+        if scheduler.exiting:
             # Processes that have exited may still be sending exit signals in the background.
             if not PROCESSES and not scheduler.background:
                 self.empty.set()
             return
         if scheduler.stopping:
-            if not scheduler.held and scheduler.is_quiescent():
+            if not scheduler.is_held and scheduler.is_quiescent():
                 # These processes ignored the signal, and no message can arrive any more.
                 for process in [
                     stopping_process
@@ -137,20 +137,20 @@ class _Program:
         if main is None or main.exit_reason is None or main.alive:
             return
         if main.exit_reason.crashing:
-            if not self.ended.is_set():
+            if not self.finished.is_set():
                 _report_exit_signal(main.exit_reason)
             self.stop(1)
-        elif (self.halt or not scheduler.held) and scheduler.is_quiescent():
+        elif (self.halt or not scheduler.is_held) and scheduler.is_quiescent():
             self.stop(0)
 
     def stop(self, status: int) -> None:
         """Stop the program with this exit status, unless it is already stopping."""
-        if not self.ended.is_set():
+        if not self.finished.is_set():
             # A signal determines the exit status, even if the program finishes before the signal's
             # callback runs.
             self.status = self.signalled or status
             scheduler.draining = True
-            self.ended.set()
+            self.finished.set()
 
     def on_request(self, request: BaseException) -> None:
         """Stop the program because a process called `exit(status)` or raised SystemExit.
@@ -159,7 +159,7 @@ class _Program:
         shutdown. If there are trees or services to stop in order, only `main` is interrupted,
         because their `terminate` blocks may need any other process.
         """
-        if not self.ended.is_set():
+        if not self.finished.is_set():
             self.requested = True
         entity_hooks.exit_requested()
         self.stop(_status_of(request))
@@ -202,7 +202,7 @@ class _Program:
         """Run the `at_shutdown` hooks and flush printed output."""
         # This reports the suppressed crashes. After the run, that write could block.
         HISTORY.clear()
-        await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
+        await _call_all([async_stdio.wait_drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
 
 
 def _count_crash(failure: BaseException) -> None:
@@ -213,7 +213,7 @@ EXAMINE.append(_count_crash)
 
 
 def _interrupt_all(reason: Reason) -> None:
-    scheduler.ending = True
+    scheduler.exiting = True
     for process in list(PROCESSES.values()):
         process.interrupt(reason)
 
@@ -222,7 +222,7 @@ async def _stop_in_order() -> None:
     """Stop the supervision trees and services, unless they have been interrupted already."""
     scheduler.stopping = True
     for group, ms in shutdown_order():
-        if scheduler.ending:
+        if scheduler.exiting:
             return
         for process in group:
             shut_down(process, NULL_PID, ms)

@@ -18,7 +18,7 @@ from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, w
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_thread_work
-from meshrt.python.errors import carried
+from meshrt.python.errors import exception_to_raise
 
 # The time that a cancelled task has to clean up before it is abandoned, in seconds.
 _GRACE: Final = 0.25
@@ -88,7 +88,7 @@ class _Call:
         except asyncio.CancelledError:
             raise
         except BaseException as failure:
-            return Error(carried(failure))
+            return Error(exception_to_raise(failure))
 
     def cancel(self, end_work: Callable[[], None]) -> None:
         # The task may outlive its grace period, and so its process.

@@ -35,7 +35,7 @@ def plain(value: Any, address: Callable[[Pid], Any] | None = None) -> Any:
     return None if value is NONE else value
 
 
-def owned(value: Any) -> Any:
+def to_mesh_collections(value: Any) -> Any:
     """Recursively convert Python lists, dicts and sets to Mesh collections. None becomes `()`."""
     cls = value.__class__
     if hasattr(cls, "mesh_address"):
@@ -43,11 +43,13 @@ def owned(value: Any) -> Any:
     if cls is int:
         return to_int(value)
     if cls is tuple:
-        return tuple([owned(item) for item in value])
+        return tuple([to_mesh_collections(item) for item in value])
     if cls is list:
-        return List.adopt([owned(item) for item in value])
+        return List.adopt([to_mesh_collections(item) for item in value])
     if cls is dict:
-        return Map.from_pairs([(owned(key), owned(item)) for key, item in value.items()])
+        return Map.from_pairs(
+            [(to_mesh_collections(key), to_mesh_collections(item)) for key, item in value.items()]
+        )
     if cls is set or cls is frozenset:
-        return Set.from_iterable([owned(item) for item in value])
+        return Set.from_iterable([to_mesh_collections(item) for item in value])
     return value

@@ -88,7 +88,7 @@ def error_of(failure: BaseException, function: str, caught: type | None = None) 
     return Err(failure)
 
 
-def raised(failure: Exception) -> Exception:
+def to_python_exception(failure: Exception) -> Exception:
     """Return the exception that a Python caller gets when `failure` leaves a Mesh function."""
     if isinstance(failure, MeshError | Mismatch) or _is_from_signal_handler(failure):
         return failure
@@ -100,12 +100,14 @@ def raised(failure: Exception) -> Exception:
     return panic.with_traceback(failure.__traceback__)
 
 
-def rejected(error: object) -> NoReturn:
+def raise_mesh_error(error: object) -> NoReturn:
     """Raise the `MeshError` that represents `Err(error)` in Python."""
     raise MeshError(error)
 
 
-def called(convert: Callable[[Any], Any], function: Callable[..., Any], *arguments: Any) -> Any:
+def call_callback(
+    convert: Callable[[Any], Any], function: Callable[..., Any], *arguments: Any
+) -> Any:
     """Call a Python callback from Mesh and convert its result. An exception becomes a panic."""
     try:
         return convert(function(*arguments))
@@ -123,7 +125,7 @@ def in_place(convert: Callable[[Any], Any], function: Callable[..., Any], *argum
     try:
         return convert(function(*arguments))
     except Exception as failure:
-        raise raised(failure) from failure.__cause__
+        raise to_python_exception(failure) from failure.__cause__
 
 
 def own_panic(failure: Exception) -> Exception:
@@ -153,7 +155,7 @@ def callback(function: Callable[..., Any]) -> Callable[..., Any]:
     return call
 
 
-def pulled(iterator: Iterator[Any], function: str) -> Iterator[Any]:
+def pull_items(iterator: Iterator[Any], function: str) -> Iterator[Any]:
     """Yield the items of a Python iterator lazily.
 
     An exception becomes a panic that names `function`, which returned the iterator.

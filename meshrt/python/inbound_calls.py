@@ -23,7 +23,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
 from meshrt.python.embedding import enable_preemption, ensure, reject_scheduler_thread
 from meshrt.python.errors import MeshPanic
-from meshrt.python.exception_mapping import raised
+from meshrt.python.exception_mapping import to_python_exception
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 R = TypeVar("R")
@@ -51,19 +51,19 @@ def _begin(future: Future[Any], *task: Any) -> None:
     """Spawn the process for a call. This runs in the scheduler's thread."""
     if future.cancelled():
         return
-    if scheduler.ending:
+    if scheduler.exiting:
         _finish(future, MeshPanic(_ENDED))
         return
     process = spawn(_work, future, *task)
     token = scheduler.token
     assert token is not None
 
-    def done(future: Future[Any]) -> None:
+    def on_done(future: Future[Any]) -> None:
         if future.cancelled():
             with suppress(trio.RunFinishedError):
                 token.run_sync_soon(process.interrupt, KILLED)
 
-    future.add_done_callback(done)
+    future.add_done_callback(on_done)
 
 
 @preemptible_in_callback
@@ -83,7 +83,7 @@ def _work(
         _finish(future, request)
         raise
     except Exception as failure:
-        _finish(future, raised(failure))
+        _finish(future, to_python_exception(failure))
     else:
         with suppress(InvalidStateError):
             future.set_result(result)
@@ -110,10 +110,10 @@ async def in_process_async(
     convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any
 ) -> R:
     """Submit a call like `submit`, and await its result in asyncio or Trio."""
-    return await awaited(submit(convert, function, *arguments))
+    return await await_future(submit(convert, function, *arguments))
 
 
-async def awaited(future: Future[R]) -> R:
+async def await_future(future: Future[R]) -> R:
     """Await a concurrent future in asyncio or Trio. Cancelling the wait cancels the future."""
     if current_async_library() == "asyncio":
         import asyncio
@@ -126,7 +126,7 @@ async def awaited(future: Future[R]) -> R:
         if waits:
             reschedule(task, capture(future.result))
 
-    def done(_future: Future[R]) -> None:
+    def on_done(_future: Future[R]) -> None:
         with suppress(trio.RunFinishedError):
             token.run_sync_soon(wake)
 
@@ -136,6 +136,6 @@ async def awaited(future: Future[R]) -> R:
         future.cancel()
         return Abort.SUCCEEDED
 
-    future.add_done_callback(done)
+    future.add_done_callback(on_done)
     result: R = await wait_task_rescheduled(leave)
     return result

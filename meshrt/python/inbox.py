@@ -22,7 +22,7 @@ from meshrt.process.core.system_messages import content_of
 from meshrt.python.dynamic_convert import plain
 from meshrt.python.embedding import reject_scheduler_thread
 from meshrt.python.exception_mapping import panic_of
-from meshrt.python.inbound_calls import awaited, in_process
+from meshrt.python.inbound_calls import await_future, in_process
 from meshrt.python.pid_handle import PidHandle
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.trio import by_trio
@@ -57,7 +57,7 @@ class Inbox:
         """Await the next message in asyncio or Trio. A cancelled call consumes no message."""
         message = self._post.take()
         try:
-            return await awaited(message)
+            return await await_future(message)
         except BaseException:
             self._post.withdraw(message)
             raise

@@ -12,7 +12,7 @@ import trio
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python.convert import wrong
-from meshrt.python.dynamic_convert import owned
+from meshrt.python.dynamic_convert import to_mesh_collections
 from meshrt.python.thread_copy import copy_for_thread
 
 
@@ -27,7 +27,7 @@ class PidHandle:
 
     mesh_address = True
 
-    def __init__(self, pid: Pid, convert: Callable[[Any], Any] = owned) -> None:
+    def __init__(self, pid: Pid, convert: Callable[[Any], Any] = to_mesh_collections) -> None:
         self.pid = pid
         self._convert = convert
         self._token = scheduler.token

@@ -23,7 +23,7 @@ _site: Final = CallSite(True)
 
 
 @preemptible_in_callback
-def managed(
+def run_with_manager(
     me: Process,
     make: Callable[[], AbstractContextManager[Any]],
     convert: Callable[[Any], Any],

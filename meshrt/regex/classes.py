@@ -11,7 +11,7 @@ RE2 always agree.
 from __future__ import annotations
 
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
-from meshrt.values.collections.chunked import joined
+from meshrt.values.collections.chunked import join_values
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -129,10 +129,10 @@ def combine(operator: str, left: CharSet, right: CharSet, fold: bool) -> CharSet
 def _by_ranges(
     sets: list[CharSet], fold: bool, compute: Callable[[list[Ranges]], Ranges]
 ) -> CharSet:
-    ascii_form = _written(compute([_ranges(s.ascii, fold) for s in sets]))
+    ascii_form = _format_ranges(compute([_ranges(s.ascii, fold) for s in sets]))
     if not any(s.differs for s in sets):
         return CharSet(ascii_form)
-    return CharSet(ascii_form, _written(compute([_ranges(s.unicode, fold) for s in sets])))
+    return CharSet(ascii_form, _format_ranges(compute([_ranges(s.unicode, fold) for s in sets])))
 
 
 def property_set(name: str) -> CharSet | None:
@@ -148,7 +148,7 @@ def _ascii_part(inside: str) -> str:
         codes = [code for code in range(128) if search(member, bytes([code]), 0)]
         firsts = [code for code in codes if code - 1 not in codes]
         lasts = [code for code in codes if code + 1 not in codes]
-        _ascii_parts[inside] = _written(list(zip(firsts, lasts, strict=True)))
+        _ascii_parts[inside] = _format_ranges(list(zip(firsts, lasts, strict=True)))
     return _ascii_parts[inside]
 
 
@@ -168,7 +168,7 @@ def _property(name: str) -> CharSet | None:
         if normalized_name in ("whitespace", "wspace"):
             return CharSet(_SPACE)
         if normalized_name in ("lowercase", "uppercase"):
-            return _cased(normalized_name)
+            return _case_property(normalized_name)
         if normalized_name == "assigned":
             return CharSet(_ASSIGNED)
         short = _CATEGORIES.get(normalized_name) or normalized_name.capitalize()
@@ -176,30 +176,30 @@ def _property(name: str) -> CharSet | None:
             return complement(CharSet(_NOT_OTHER if short == "C" else _ASSIGNED))
         if short == "Lc":
             return CharSet(r"\p{Lu}\p{Ll}\p{Lt}")
-        if _known(short) and len(short) <= 2:
+        if _is_valid_property(short) and len(short) <= 2:
             return CharSet(f"\\p{{{short}}}")
     if kind.lower() in ("", "sc", "script"):
         script = "_".join(word.capitalize() for word in value.replace(" ", "_").split("_"))
-        if len(script) > 2 and _known(script):
+        if len(script) > 2 and _is_valid_property(script):
             return CharSet(f"\\p{{{script}}}")
     return None
 
 
-def _cased(name: str) -> CharSet:
+def _case_property(name: str) -> CharSet:
     """Return the property Lowercase or Uppercase, which Python knows and RE2 does not."""
     # RE2 may know a later version of Unicode, and so more letters.
     has, letters = (str.islower, r"\p{Ll}") if name == "lowercase" else (str.isupper, r"\p{Lu}")
     ranges = _found.get((name, False))
     if ranges is None:
         ranges = _found[name, False] = [(code, code) for code in range(_LAST + 1) if has(chr(code))]
-    return CharSet(letters + _written(ranges))
+    return CharSet(letters + _format_ranges(ranges))
 
 
 # A cache of the properties that RE2 supports. Only valid names are added, so it is bounded.
 _properties: set[str] = set()
 
 
-def _known(name: str) -> bool:
+def _is_valid_property(name: str) -> bool:
     if name in _properties:
         return True
     if not name.replace("_", "").isalpha():
@@ -229,7 +229,9 @@ def _ranges(inside: str, fold: bool) -> Ranges:
     if inside:
         global _everything
         if not _everything:
-            scalars = joined(chr, range(0xD800), "") + joined(chr, range(0xE000, _LAST + 1), "")
+            scalars = join_values(chr, range(0xD800), "") + join_values(
+                chr, range(0xE000, _LAST + 1), ""
+            )
             _everything = scalars.encode()
         runs = compile_pattern(f"(?{'i' if fold else ''}s:[{inside}]+)")
         at = 0
@@ -272,5 +274,5 @@ def _intersection(left: Ranges, right: Ranges) -> Ranges:
     return overlaps
 
 
-def _written(ranges: Ranges) -> str:
+def _format_ranges(ranges: Ranges) -> str:
     return "".join(f"\\x{{{first:X}}}-\\x{{{last:X}}}" for first, last in ranges)

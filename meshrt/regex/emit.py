@@ -50,18 +50,18 @@ def _emit(node: Node, unicode: bool) -> str:
         text = char_class(node, unicode)
         return f"(?i:{text})" if node.fold else text
     if isinstance(node, Concat):
-        return _concatenated(node, unicode)
+        return _emit_concat(node, unicode)
     if isinstance(node, Alternate):
         return f"(?:{'|'.join([_emit(choice, unicode) for choice in node.choices])})"
     if isinstance(node, Group):
         return f"({_emit(node.body, unicode)})"
     if isinstance(node, Repeat):
-        return _repeated(node, f"(?:{_emit(node.body, unicode)})")
+        return _emit_repeat(node, f"(?:{_emit(node.body, unicode)})")
     assert isinstance(node, Assertion)
     return _ASSERTIONS[node.kind]
 
 
-def _concatenated(node: Concat, unicode: bool) -> str:
+def _emit_concat(node: Concat, unicode: bool) -> str:
     """Emit a concatenation, grouping adjacent case-insensitive characters under one flag."""
     texts: list[str] = []
     folded: list[str] = []
@@ -75,10 +75,10 @@ def _concatenated(node: Concat, unicode: bool) -> str:
         texts.append(_emit(part, unicode))
     if folded:
         texts.append(f"(?i:{''.join(folded)})")
-    return _joined(texts)
+    return _join_fragments(texts)
 
 
-def _joined(texts: list[str]) -> str:
+def _join_fragments(texts: list[str]) -> str:
     """Concatenate RE2 fragments, adding an empty group `(?:)` after each possible quantifier.
 
     RE2 would otherwise merge adjacent repetitions such as `a?a?`, which takes quadratic time for a
@@ -90,11 +90,11 @@ def _joined(texts: list[str]) -> str:
     return "".join(texts)
 
 
-def _repeated(node: Repeat, body: str) -> str:
+def _emit_repeat(node: Repeat, body: str) -> str:
     quantifiers = _quantifiers(node)
     if len(body) * len(quantifiers) > _LONGEST:
         raise TooLarge
-    return _joined([body + quantifier for quantifier in quantifiers])
+    return _join_fragments([body + quantifier for quantifier in quantifiers])
 
 
 def _quantifiers(node: Repeat) -> list[str]:

@@ -81,7 +81,7 @@ class Regex:
     def check(self) -> Regex:
         """Validate the pattern and return it. Raises `RegexSyntaxError` or `RegexTooLarge`."""
         try:
-            forms = self._compiled()
+            forms = self._compiled_forms()
             if forms.needs_pike_vm:
                 forms.pike_vm()
             else:
@@ -90,14 +90,14 @@ class Regex:
             raise RegexTooLarge(self.source) from None
         return self
 
-    def _compiled(self) -> _Forms:
+    def _compiled_forms(self) -> _Forms:
         forms = self._forms
         if forms is None:
             forms = self._forms = _Forms(parse(self.source, self.flags))
         return forms
 
     def _subject(self, text: str) -> Subject:
-        forms = self._compiled()
+        forms = self._compiled_forms()
         if forms.uses_pike_vm(text):
             return TextSubject(forms.pike_vm(), text)
         return AsciiSubject(forms, text) if text.isascii() else BytesSubject(forms, text)
@@ -114,7 +114,7 @@ class Regex:
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
             from meshrt.regex.re_fast_path import for_lines
 
-            if simple := for_lines(self._compiled().pattern):
+            if simple := for_lines(self._compiled_forms().pattern):
                 self._simple, self._for_lines, self._longest_line = (
                     simple,
                     simple.compiled,
@@ -130,7 +130,7 @@ class Regex:
 
         RE2's worst-case time is proportional to the input length times the pattern size.
         """
-        forms = self._compiled()
+        forms = self._compiled_forms()
         # The Pike VM can be preempted, and needs no thread.
         if forms.positions * len(text) <= _MAX_INLINE_WORK or forms.uses_pike_vm(text):
             return how(text, *more)
@@ -214,7 +214,7 @@ class Regex:
 
     def _replace(self, text: str, template: str) -> str:
         subject = self._subject(text)
-        parts = read_template(template, self._compiled().pattern.names)
+        parts = read_template(template, self._compiled_forms().pattern.names)
         pieces: list[str] = []
         last = 0
         for spans in _matches(subject):

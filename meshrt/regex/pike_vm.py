@@ -34,19 +34,19 @@ CHARACTER, SPLIT, JUMP, SAVE, CHECK, MATCH = range(6)
 class Members:
     """A cached membership test for a character class."""
 
-    __slots__ = ("_class", "_known")
+    __slots__ = ("_cache", "_class")
 
     def __init__(self, pattern: str) -> None:
         self._class: Compiled = compile_pattern(f"\\A{pattern}\\z")
-        self._known: dict[str, bool] = {}
+        self._cache: dict[str, bool] = {}
 
     def __contains__(self, character: str) -> bool:
-        is_member = self._known.get(character)
+        is_member = self._cache.get(character)
         if is_member is None:
             is_member = (
                 search(self._class, character.encode("utf-8", "surrogatepass"), 0) is not None
             )
-            self._known[character] = is_member
+            self._cache[character] = is_member
         return is_member
 
 

@@ -92,7 +92,7 @@ def for_lines(pattern: Pattern) -> Simple | None:
     """Return the fast path for `pattern`, or None if it has none."""
     root = pattern.root
     try:
-        text = _written(root)
+        text = _format_node(root)
     except _NotSimple:
         return None
     # `re` and RE2 disagree about which empty matches count.
@@ -149,7 +149,7 @@ def _without_groups(node: Node) -> list[Node]:
     return [node]
 
 
-def _written(node: Node) -> str:
+def _format_node(node: Node) -> str:
     match node:
         case Chars() if codes := _codes(node):
             firsts = sorted([code for code in codes if code - 1 not in codes])
@@ -160,17 +160,17 @@ def _written(node: Node) -> str:
             ]
             return f"[{''.join(runs)}]"
         case Concat():
-            return "".join([_written(part) for part in node.parts])
+            return "".join([_format_node(part) for part in node.parts])
         case Alternate():
-            return f"(?:{'|'.join([_written(choice) for choice in node.choices])})"
+            return f"(?:{'|'.join([_format_node(choice) for choice in node.choices])})"
         case Group():
-            return f"({_written(node.body)})"
+            return f"({_format_node(node.body)})"
         case Repeat(body=Chars()):
             max_count = "" if node.max_count is None else node.max_count
             lazy = "" if node.greedy else "?"
-            return f"{_written(node.body)}{{{node.min_count},{max_count}}}{lazy}"
+            return f"{_format_node(node.body)}{{{node.min_count},{max_count}}}{lazy}"
         case Repeat(min_count=0, max_count=1) if not _may_be_empty(node.body):
-            return f"(?:{_written(node.body)}){'?' if node.greedy else '??'}"
+            return f"(?:{_format_node(node.body)}){'?' if node.greedy else '??'}"
         case Assertion() if node.kind in _ASSERTIONS:
             return _ASSERTIONS[node.kind]
     raise _NotSimple

@@ -25,10 +25,10 @@ class RegexSyntaxError(ValueError):
         self.message = message
         self.start = start
         self.stop = max(stop, start + 1)
-        super().__init__(_shown(pattern, message, start, self.stop))
+        super().__init__(_format_error(pattern, message, start, self.stop))
 
 
-def _shown(pattern: str, message: str, start: int, stop: int) -> str:
+def _format_error(pattern: str, message: str, start: int, stop: int) -> str:
     """Format an error with the offending line and carets under the span."""
     begin = pattern.rfind("\n", 0, start) + 1
     end = pattern.find("\n", begin)

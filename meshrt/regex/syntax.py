@@ -72,9 +72,9 @@ class _Parser:
                 reader.fail("repetition operator missing expression", start, start + 1)
             node = self._item()
             if node is not None:
-                parts.append(self._repeated(node))
+                parts.append(self._parse_repetitions(node))
 
-    def _repeated(self, node: Node) -> Node:
+    def _parse_repetitions(self, node: Node) -> Node:
         reader = self._reader
         for _ in range(_MAX_STACKED_REPETITIONS + 1):
             reader.skip_whitespace()
@@ -200,12 +200,12 @@ class _Parser:
             if reader.text.startswith(("P=", "P>", "P&"), reader.at):
                 reader.fail("backreferences are not supported", start, reader.at + 2)
             if reader.accept("P<") or reader.accept("<"):
-                number = self._numbered(self._name(start))
+                number = self._register_group(self._name(start))
             elif self._set_flags(start):
                 self._depth -= 1
                 return None
         else:
-            number = self._numbered("")
+            number = self._register_group("")
         body = self._alternatives()
         if not reader.accept(")"):
             reader.fail("unclosed group", start, start + 1)
@@ -213,7 +213,7 @@ class _Parser:
         self._depth -= 1
         return Group(body, number) if number else body
 
-    def _numbered(self, name: str) -> int:
+    def _register_group(self, name: str) -> int:
         self._groups += 1
         if name:
             self._names[name] = self._groups

@@ -77,7 +77,7 @@ class Evaluator:
         """Queue a job, and call `done(outcome)` when it finishes. Call this in Trio's thread."""
         self._jobs.append((job, done))
         if self.process is not None and self._token is not None:
-            self.process.answer(self._token, None)
+            self.process.resume(self._token, None)
 
     def interrupt(self) -> None:
         """Abort the running job, if any."""
@@ -101,7 +101,7 @@ class Evaluator:
                     self._token = me.awaiting = object()
                     yield
             except ExitSignal as signal:
-                if scheduler.stopping or scheduler.ending or self._closed:
+                if scheduler.stopping or scheduler.exiting or self._closed:
                     raise
                 if signal.reason is not STOPPED:
                     queue_error_line(safe_line(f"Error: {_describe_signal(signal.reason)}"))
@@ -121,7 +121,7 @@ class Evaluator:
             value = yield from self._evaluate(me, job)
             return Outcome("value", _text(value))
         except ExitSignal as signal:
-            if scheduler.stopping or scheduler.ending or self._closed:
+            if scheduler.stopping or scheduler.exiting or self._closed:
                 raise
             reason = signal.reason
             _recover(me)
@@ -163,12 +163,12 @@ class Evaluator:
 
 def _recover(me: Process) -> None:
     """Reset a process's wait state so that it can continue after an exit signal."""
-    me.pending = None
+    me.pending_exit = None
     me.awaiting = None
     me.waiting = False
     me.stop_timer()
-    if me.passed:
-        me.restore_skipped(list(me.passed))
+    if me.skipped:
+        me.restore_skipped(list(me.skipped))
 
 
 def _describe_signal(reason: Reason) -> str:

@@ -12,7 +12,7 @@ from meshrt.system.terminal import safe_line
 from meshrt.values.printer import format_value
 
 
-def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str:
+def run_command(session: Process, tracer: Tracer, command: str, argument: str) -> str:
     """Run a command and return its output. An error is one line that starts with `Error: `."""
     if command == "ps":
         return _processes(session)

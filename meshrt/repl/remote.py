@@ -22,7 +22,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
-from meshrt.repl.process_queries import answer
+from meshrt.repl.process_queries import run_command
 from meshrt.repl.recent_messages import messages
 from meshrt.repl.tracing import Tracer
 from meshrt.system.stdio import ERROR, OUTPUT
@@ -35,13 +35,13 @@ _IDLE = 600.0  # Idle timeout of a session, in seconds.
 _MAX_SESSIONS = 4
 
 
-def packed(job: Job) -> bytes:
+def pack_job(job: Job) -> bytes:
     """Serialize a job for a node that runs the same Python version."""
     data = (dict(job.codes), job.module, job.function, job.lets, job.renewed)
     return MAGIC_NUMBER + zlib.compress(marshal.dumps(data), 1)
 
 
-def _unpacked(data: bytes) -> Job:
+def _unpack_job(data: bytes) -> Job:
     if not data.startswith(MAGIC_NUMBER):
         version = ".".join(map(str, sys.version_info[:2]))
         raise ValueError(f"this node runs on Python {version}: use the same version for meshc repl")
@@ -63,23 +63,23 @@ class _Session:
         self.output: list[str] = []
         self.tracer = Tracer(self.output.append)
         self.outcome: Outcome | None = None
-        self.ended = trio.Event()
-        self.asked = trio.current_time()
+        self.finished = trio.Event()
+        self.last_request_at = trio.current_time()
 
     def begin(self, job: Job) -> None:
         self.outcome = None
-        self.ended = trio.Event()
+        self.finished = trio.Event()
         self.evaluator.run(job, self._note)
         scheduler.wake()
 
     def _note(self, outcome: Outcome) -> None:
         self.outcome = outcome
-        self.ended.set()
+        self.finished.set()
 
     async def result(self) -> tuple[str, str, str]:
         """Return the buffered output, and the outcome's kind and text ("" while still running)."""
         with trio.move_on_after(_POLL_SECONDS):
-            await self.ended.wait()
+            await self.finished.wait()
         printed = "".join(self.output)
         self.output.clear()
         if self.outcome is None:
@@ -128,9 +128,9 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
         log.report("warning", "mesh.node", f"Mesh repl {name}: opened by {text!r}")
         session = _sessions[name] = _Session()
         scheduler.nursery.start_soon(_watch, name, session)
-    session.asked = trio.current_time()
+    session.last_request_at = trio.current_time()
     if action == "run":
-        job = _unpacked(data)
+        job = _unpack_job(data)
         log.report("warning", "mesh.node", f"Mesh repl {name}: {text!r}")
         session.begin(job)
     elif action == "result":
@@ -142,14 +142,14 @@ async def _handle_session_request(peer: str, arguments: tuple[Any, ...]) -> tupl
     elif action != "open":
         command, _, argument = action.partition(" ")
         log.report("warning", "mesh.node", f"Mesh repl {name}: ':{action}'")
-        return (answer(session.process, session.tracer, command, argument),)
+        return (run_command(session.process, session.tracer, command, argument),)
     return ()
 
 
 async def _watch(name: str, session: _Session) -> None:
     while _sessions.get(name) is session:
         await trio.sleep(_IDLE / 10)
-        if trio.current_time() - session.asked > _IDLE:
+        if trio.current_time() - session.last_request_at > _IDLE:
             _close(name)
 
 

@@ -26,12 +26,12 @@ class Tracer:
             self._drop(process)
             return False
 
-        def hear(message: object) -> None:
+        def on_message(message: object) -> None:
             self.print_line(f"{process} received {safe_line(_text(message))}\n")
 
-        self.processes[process] = hear
-        listen(process, hear)
-        process.at_exit(self._ended)
+        self.processes[process] = on_message
+        listen(process, on_message)
+        process.at_exit(self._on_exit)
         return True
 
     def close(self) -> None:
@@ -42,7 +42,7 @@ class Tracer:
     def _drop(self, process: Process) -> None:
         leave(process, self.processes.pop(process))
 
-    def _ended(self, process: Process) -> None:
+    def _on_exit(self, process: Process) -> None:
         if process in self.processes:
             reason = process.exit_reason
             text = "normal" if reason is None else safe_line(reason.text)

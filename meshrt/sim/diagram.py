@@ -84,13 +84,13 @@ def draw(trace: list[Event], width: int, ascii_only: bool = False) -> list[str]:
             write("", 0, [*art("┆ "), *text, *" " * room][:room])
         elif not row.source:
             rule = room if is_list else max(step * (len(names) - 1) + 1, min(room, len(text) + 8))
-            write(time, 0, _centred(text, rule, *art("─")))
+            write(time, 0, _centre_label(text, rule, *art("─")))
         elif is_list:
             route = f"{row.source} -> {row.target}" if row.target else row.source
             write(time, 0, _clip(cells(f"{route}: {row.text}"), room))
         elif row.target:
             start, end = sorted((left[row.source], left[row.target]))
-            shaft = _centred(text, end - start - 2, *art("─"))
+            shaft = _centre_label(text, end - start - 2, *art("─"))
             forward = start == left[row.source]
             write(time, start + 1, shaft + art("►") if forward else art("◄") + shaft)
         else:
@@ -120,7 +120,7 @@ def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
     machines = list(dict.fromkeys(e.machine for e in trace if e.machine not in ("", TEST)))
     only = "" if len(machines) > 1 else (machines or [TEST])[0]
     event_rows = [(e, row) for e in trace if (row := _row(e, only))]
-    rows = _folded(event_rows)
+    rows = _fold_repetitions(event_rows)
     # Faults explain the recent events, and each machine's last notes describe its state.
     notes = {(e.machine, e.source): row for e, row in event_rows if e.kind == "note"}
     earlier, recent = rows[:-_RECENT], rows[-_RECENT:]
@@ -168,7 +168,7 @@ def _row(event: Event, only: str) -> _Row | None:
     return _Row(event.time, event.text, source) if is_entity_call and source != TEST else None
 
 
-def _folded(event_rows: list[tuple[Event, _Row]]) -> list[_Row]:
+def _fold_repetitions(event_rows: list[tuple[Event, _Row]]) -> list[_Row]:
     """Fold repetitions, which are events that differ only in their numbers.
 
     Between two other events, such as faults, the first and the last of each series remain.
@@ -210,7 +210,7 @@ def _clip(cells: list[str], width: int) -> list[str]:
     return [*cells[: end if cells[end] else end - 1], *"..."]
 
 
-def _centred(cells: list[str], width: int, fill: str) -> list[str]:
+def _centre_label(cells: list[str], width: int, fill: str) -> list[str]:
     label = [" ", *_clip(cells, width - 4), " "]
     before = (width - len(label)) // 2
     return [*fill * before, *label, *fill * (width - len(label) - before)]

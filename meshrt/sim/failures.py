@@ -99,7 +99,7 @@ def _examine_terminate_clauses(module: Any) -> None:
     """Examine the panics of `terminate` clauses, which the runtime does not report."""
 
     @preemptible_in_callback
-    def examined(clause: Callable[[], Any]) -> Generator[Any, Any, None]:
+    def run_and_examine(clause: Callable[[], Any]) -> Generator[Any, Any, None]:
         try:
             if isinstance(result := clause(), GeneratorType):
                 yield from result
@@ -108,7 +108,7 @@ def _examine_terminate_clauses(module: Any) -> None:
 
     def terminate(process: Process) -> Any:
         clause: Any = process.on_terminate
-        process.on_terminate = lambda: examined(clause)
+        process.on_terminate = lambda: run_and_examine(clause)
         return plain(process)
 
     preemptible_in_callback(module.terminate)

@@ -12,7 +12,7 @@ from meshrt.sim.kernel import sim
 def _record(text: str) -> None:
     """Record a fault or a repair, and check the invariants before the next event."""
     sim.record("", "fault", text)
-    sim.changed()
+    sim.notify_observers()
 
 
 def crash(name: str) -> None:

@@ -28,7 +28,7 @@ def note(key: str, text: str) -> None:
     sim.notes.setdefault(key, {})[machine.name] = text
     HISTORY.setdefault(key, []).append((machine.name, text))
     sim.record(machine.name, "note", f"{key} = {text}", key)
-    sim.changed()
+    sim.notify_observers()
     sim.fire_triggers(machine)
 
 
@@ -64,7 +64,7 @@ def always(name: str, condition: Callable[[], bool]) -> None:
             sim.fail("always", f'the invariant "{name}" is violated', name=name, position=position)
 
     sim.observers.append(check)
-    sim.changed()
+    sim.notify_observers()
     sim.yield_to_due_events()
 
 

@@ -88,7 +88,7 @@ class Importer:
         self.shared_types: dict[str, Any] = {}
         self.preloaded: list[str] = []
         self.depth = 0
-        self._found: dict[str, tuple[ModuleSpec, bytes]] = {}
+        self._code_cache: dict[str, tuple[ModuleSpec, bytes]] = {}
 
     def install(self) -> None:
         """Start to load private modules. All shared modules that define types must be loaded."""
@@ -107,7 +107,7 @@ class Importer:
         self, name: str, path: Sequence[str] | None = None, _target: ModuleType | None = None
     ) -> ModuleSpec | None:
         """Return the spec for a copy of a private module, or None for any other module."""
-        if name not in self._found:
+        if name not in self._code_cache:
             if not is_private(name):
                 return None
             others = (
@@ -118,8 +118,8 @@ class Importer:
                 return None
             # Each machine has its own working directory.
             real_spec.origin = real_spec.origin and os.path.abspath(real_spec.origin)
-            self._found[name] = real_spec, marshal.dumps(real_spec.loader.get_code(name))
-        original = self._found[name][0]
+            self._code_cache[name] = real_spec, marshal.dumps(real_spec.loader.get_code(name))
+        original = self._code_cache[name][0]
         spec = ModuleSpec(name, self, origin=original.origin)  # type: ignore[arg-type]
         spec.submodule_search_locations = original.submodule_search_locations
         spec.has_location = original.has_location
@@ -136,7 +136,7 @@ class Importer:
         """
         name = module.__name__
         # The interpreter specializes code for its globals, so each copy gets its own code.
-        code = marshal.loads(self._found[name][1])
+        code = marshal.loads(self._code_cache[name][1])
         running, sim.current = sim.current, None
         self.active.imported.append(name)
         self.depth += 1

@@ -126,7 +126,7 @@ class Incarnation:
             self.resources.pop(0).close()
         for notes in sim.notes.values():
             notes.pop(self.name, None)
-        sim.changed()
+        sim.notify_observers()
 
 
 class Waiter:
@@ -137,7 +137,7 @@ class Waiter:
 
     def wake(self, value: object = None) -> None:
         """Let `wait` return `value`, unless it has returned already."""
-        self._incarnation.post(lambda: self._process.answer(self, value))
+        self._incarnation.post(lambda: self._process.resume(self, value))
 
     close = wake
 
@@ -226,7 +226,7 @@ class Simulation:
         """Append an `Event` to the trace."""
         self.trace.append(tuple.__new__(Event, (self.now, machine, kind, text, source, target)))
 
-    def changed(self) -> None:
+    def notify_observers(self) -> None:
         """Run the observers before any other event."""
         for observer in self.observers:
             self.at(-inf, observer)

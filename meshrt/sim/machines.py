@@ -168,7 +168,7 @@ def _finish() -> None:
             )
             sim.fail("panic", message)
     # An invariant may depend on files or on the time, which change without a note.
-    sim.changed()
+    sim.notify_observers()
     sim.yield_to_due_events()
     sim.finish()
 
@@ -225,12 +225,12 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
     def start() -> None:
         from meshrt.process import scheduler, spawn
 
-        def exited(process: Any) -> None:
-            if not scheduler.ending:
+        def on_exit(process: Any) -> None:
+            if not scheduler.exiting:
                 waiter.wake(pack(Err(str(process.exit_reason.text))))
 
-        if not scheduler.ending:
-            spawn(run).at_exit(exited)
+        if not scheduler.exiting:
+            spawn(run).at_exit(on_exit)
 
     post_when_started(target, start)
     target.resources.append(waiter)

@@ -79,7 +79,7 @@ def _trace_sends(interception: Any) -> None:
 def _trace_local_replies(service: Any) -> None:
     # Without the fast paths, this module calls `ready` only to hand a reply to its caller.
     def ready(caller: Any) -> None:
-        _record(f"reply {_show((caller.out,))}", service.scheduler.running, caller)
+        _record(f"reply {_show((caller.resume_value,))}", service.scheduler.running, caller)
         real(caller)
 
     real = patches.replace(service, "ready", ready)
@@ -137,7 +137,7 @@ def _trace_entity_calls(_module: object) -> None:
     def arguments(request: Request) -> Iterable[object]:
         yield from decode_term(request.data)
 
-    def decoded(call: Any) -> Iterable[object]:
+    def decode_reply(call: Any) -> Iterable[object]:
         yield call.value if call.data is None else decode_term(call.data)
 
     class Recorder(EntityInstrument):
@@ -145,7 +145,7 @@ def _trace_entity_calls(_module: object) -> None:
             target = entity(*call.address)
             _record(_call_text(target, call.fields[2] or "send", call.arguments), me, target)
             yield from steps
-            reply = _show(decoded(call)) if call.status == OK else f"failed: {call.value}"
+            reply = _show(decode_reply(call)) if call.status == OK else f"failed: {call.value}"
             _record(f"reply {reply}", target, me)
 
         def batch_received(self, node: str, items: list[Item]) -> None:
@@ -155,7 +155,7 @@ def _trace_entity_calls(_module: object) -> None:
                     text = _call_text(target, item.handler or "send", arguments(item))
                     _record(text, None, target)
                 elif isinstance(item, Reply) and item.status == OK:
-                    _record(f"entity reply {_show(decoded(item))}")
+                    _record(f"entity reply {_show(decode_reply(item))}")
                 elif isinstance(item, Reply):
                     outcome = "redirected" if item.status == REDIRECTED else "failed"
                     _record(f"entity call {outcome}")

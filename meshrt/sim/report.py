@@ -41,7 +41,7 @@ def describe(
     summary = f"Seed {seed} failed at {failure.time:.3f} s of virtual time"
     if passed:
         summary += f", after {passed} passing {'seed' if passed == 1 else 'seeds'}"
-    needed = len(result.injected)
+    needed = len(result.injected_faults)
     summary += "."
     if needed:
         summary += (

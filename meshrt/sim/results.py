@@ -101,7 +101,7 @@ class Result(NamedTuple):
     has_unchecked_code: bool = False
 
     @property
-    def injected(self) -> set[int]:
+    def injected_faults(self) -> set[int]:
         """The numbers of the faults that `Sim.chaos` injected."""
         return {fault.number for fault in self.faults if fault.function != "chaos"}
 

@@ -113,7 +113,7 @@ def _patch_run_queue(module: Any) -> None:
 
 @patches.each_copy("meshrt.process.scheduling.preemption")
 def _disable_timer_signal(module: Any) -> None:
-    patches.replace(module, "possible", nullcontext)
+    patches.replace(module, "enabled", nullcontext)
 
 
 @patches.each_copy("meshrt.observe.interception")

@@ -36,7 +36,7 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
             if request.traces:
                 _save(request.traces, options.seed, result)
             if is_checked and result.failure is None:
-                result = _compared(result, next(results))
+                result = _compare_runs(result, next(results))
             if result.failure is not None:
                 break
             if not verdict.passed and len(request.seeds) > 2:
@@ -51,7 +51,7 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
         else:
             return verdict
     if _is_repeatable(result):
-        result = _compared(result, workers.run(Task(options, with_trace=True)))
+        result = _compare_runs(result, workers.run(Task(options, with_trace=True)))
     if request.shrink and _is_repeatable(result):
         progress(f"seed {options.seed}, shrinking its failure")
         options, result = _shrunk(options, result, workers)
@@ -65,7 +65,7 @@ def replay(options: Options, workers: Workers, *, debugs: bool) -> Verdict:
     The verdict comes from the runs without the debugger, whose commands can change a run.
     """
     task = Task(options, with_trace=True)
-    result = _compared(*workers.map([task, task]))
+    result = _compare_runs(*workers.map([task, task]))
     if debugs and workers.has_breakpoint:
         workers.run(task._replace(debugs=True))
     return Verdict(int(result.failure is None), result.time, options, result)
@@ -92,7 +92,7 @@ def _is_repeatable(result: Result) -> bool:
     return result.failure is None or result.failure.kind not in (*INCOMPLETE, "not reproducible")
 
 
-def _compared(first: Result, second: Result) -> Result:
+def _compare_runs(first: Result, second: Result) -> Result:
     """Return the result of a seed that has run twice. It is a failure if the two runs differ."""
     for result in first, second:
         if not _is_repeatable(result):
@@ -132,7 +132,7 @@ def _shrunk(options: Options, result: Result, workers: Workers) -> tuple[Options
     """
     assert result.failure is not None
     kind, name = result.failure[:2]
-    faults = sorted(result.injected, reverse=True)
+    faults = sorted(result.injected_faults, reverse=True)
     runs = _SHRINKING_RUNS
     while True:
         candidates = [Options(options.seed, frozenset(faults) - {fault}) for fault in faults[:runs]]

@@ -186,14 +186,14 @@ def _patch_session(module: Any) -> None:
         def _put(self, request: Any) -> None:
             def call() -> Any:
                 self._sql = f"{(*request.arguments, '')[0]}".lstrip().upper()
-                return request.call(*request.arguments) if request.wanted else None
+                return request.call(*request.arguments) if request.should_run else None
 
-            def answer(result: object) -> None:
-                self._answer(request, result)
+            def deliver_result(result: object) -> None:
+                self._deliver_result(request, result)
                 module.scheduler.wake()
 
             self.waiting += 1
-            self._queue.submit(call, answer)
+            self._queue.submit(call, deliver_result)
 
         def _lock_timeout(self, result: Any) -> float:
             connection = self._connection()
@@ -207,7 +207,7 @@ def _patch_session(module: Any) -> None:
 
         def _cancel(self, _me: object, request: Any) -> None:
             # A simulated statement takes no time, so it never outlives its process.
-            request.process, request.wanted = None, False
+            request.process, request.should_run = None, False
 
         def stop(self) -> None:
             self.post(lambda: self.database and self.database.close())
@@ -242,12 +242,12 @@ def _patch_store(module: Any) -> None:
             queues[database] = _Queue(lock_timeout, lambda: database._connection)
         reply_event, results = trio.Event(), []
 
-        def answer(result: Any) -> None:
+        def deliver_result(result: Any) -> None:
             results.append(result)
             reply_event.set()
 
         # Like the child process, the queue runs the request even if the caller is cancelled.
-        queues[database].submit(partial(database.run, *request), answer)
+        queues[database].submit(partial(database.run, *request), deliver_result)
         await reply_event.wait()
         return results[0].unwrap()
 

@@ -139,11 +139,11 @@ class Workers:
     def _death(self, code: int) -> Result:
         """Return the result of a run whose process has exited with `code` without sending one."""
         if code == -signal.SIGPROF:
-            return _failed("CPU limit", f"{self._exceeded()} in a call of C code")
+            return _failure_result("CPU limit", f"{self._cpu_limit_message()} in a call of C code")
         cause = f"status {code}" if code >= 0 else f"signal {-code}, {signal.strsignal(-code)}"
-        return _failed("killed", f"the OS process of the run died ({cause})")
+        return _failure_result("killed", f"the OS process of the run died ({cause})")
 
-    def _exceeded(self) -> str:
+    def _cpu_limit_message(self) -> str:
         return f"the run exceeded its limit of {self._request.limit} s of CPU time (--sim-limit)"
 
     def _child(self, task: Task, writing: Connection) -> NoReturn:
@@ -171,7 +171,7 @@ class Workers:
                 sys.settrace(self._trace)
             return run_seed(self._request.function, task.options)
         except BaseException as defect:
-            return _failed("internal error", describe_defect(defect))
+            return _failure_result("internal error", describe_defect(defect))
 
     def _trace(self, frame: FrameType, event: str, _argument: object) -> Any:
         if event == "line":
@@ -191,9 +191,9 @@ class Workers:
             return results[0]
         if _cpu_time() < limit:
             message = "not simulated: a Python call that blocks in real time, such as on a lock"
-            return _failed("blocked", message, mesh_position(_frame_of(thread)))
+            return _failure_result("blocked", message, mesh_position(_frame_of(thread)))
         # If virtual time still passes, the test usually waits for something that never happens.
-        heading = f"{self._exceeded()}. The function of `Sim.run` has not returned"
+        heading = f"{self._cpu_limit_message()}. The function of `Sim.run` has not returned"
         sim.at(-inf, partial(fail_with_processes, "CPU limit", heading))
         if _finishes(thread, limit + _LAST_EVENT, _MIN_BLOCKED):
             return results[0]
@@ -205,8 +205,8 @@ class Workers:
             for stack_frame, line in (traceback.walk_stack(frame) if frame else ())
             if "__mesh__" in stack_frame.f_globals and not is_part(stack_frame.f_code)
         ]
-        message = self._exceeded() + "".join(stack[:_SHOWN_FRAMES])
-        return _failed("CPU limit", message, mesh_position(frame))
+        message = self._cpu_limit_message() + "".join(stack[:_SHOWN_FRAMES])
+        return _failure_result("CPU limit", message, mesh_position(frame))
 
 
 def _finishes(thread: threading.Thread, cpu_time: float, blocked_time: float) -> bool:
@@ -240,7 +240,7 @@ def describe_defect(defect: BaseException) -> str:
     return f"internal error: {defect!r}. Set MESH_CRASH=full to see Python's traceback"
 
 
-def _failed(kind: str, message: str, position: Position | None = None) -> Result:
+def _failure_result(kind: str, message: str, position: Position | None = None) -> Result:
     """Return the result so far with a failure. It is empty in a process that has not simulated."""
     return sim.result()._replace(failure=Failure(kind, message, message, position, sim.now))
 

@@ -38,7 +38,7 @@ class Connection:
         buffer: The input that has been read but not consumed.
         unsent: The output that the socket has not accepted yet.
         due: The monotonic time, in seconds, at which `overdue` is called.
-        ended: Whether the input has reached EOF.
+        at_eof: Whether the input has reached EOF.
         receive, transmit: The socket's `recv` and `send`. They raise BlockingIOError, or another
             OSError if the connection is lost. Hot paths load them into a local variable first,
             which speeds up the call.
@@ -49,9 +49,9 @@ class Connection:
         "_events",
         "_number",
         "_reactor",
+        "at_eof",
         "buffer",
         "due",
-        "ended",
         "receive",
         "socket",
         "transmit",
@@ -71,7 +71,7 @@ class Connection:
         self.transmit = stream.send
         self.buffer = b""
         self.unsent = _NOTHING
-        self.ended = False
+        self.at_eof = False
         self.due = monotonic() + seconds
         self._discard = 0
         self._reactor = reactor
@@ -81,16 +81,16 @@ class Connection:
 
     # Hooks for subclasses.
 
-    def received(self) -> None:
+    def on_data(self) -> None:
         """Handle new input in `buffer`."""
 
-    def finished(self) -> None:
+    def on_eof(self) -> None:
         """Handle EOF: the client has shut down its side, or the connection is lost."""
 
-    def flushed(self) -> None:
+    def on_flushed(self) -> None:
         """React to the output buffer becoming empty."""
 
-    def lost(self) -> None:
+    def on_closed(self) -> None:
         """Clean up after the socket has been closed."""
 
     # Reactor callbacks.
@@ -117,7 +117,7 @@ class Connection:
             return
         if data and not self._discard:
             self.buffer = self.buffer + data if self.buffer else data
-            self.received()
+            self.on_data()
         else:
             self.handle_read(data)
 
@@ -129,18 +129,18 @@ class Connection:
                 self.close()
         elif data:
             self.buffer = self.buffer + data if self.buffer else data
-            self.received()
+            self.on_data()
         else:
-            self.ended = True
+            self.at_eof = True
             self.watch(False)
-            self.finished()
+            self.on_eof()
 
     def overdue(self, now: float) -> None:
         self.close()
 
     def watch(self, reading: bool) -> None:
         """Resume or pause reading, and wait for writability if output is pending."""
-        events = (READ if reading and not self.ended else 0) | (WRITE if self.unsent else 0)
+        events = (READ if reading and not self.at_eof else 0) | (WRITE if self.unsent else 0)
         if events != self._events >= 0:
             self._events = events
             self._reactor.change(self._number, events)
@@ -205,7 +205,7 @@ class Connection:
             if self._discard:
                 self.finish()
             else:
-                self.flushed()
+                self.on_flushed()
 
     def finish(self, lingering: bool = True) -> None:
         """Flush the pending output and close the connection.
@@ -222,7 +222,7 @@ class Connection:
             self.due = monotonic() + STALLED
             self.watch(True)
             return
-        if not lingering or self.ended:
+        if not lingering or self.at_eof:
             self.close()
             return
         try:
@@ -249,4 +249,4 @@ class Connection:
             self.socket.close()
             self.buffer = b""
             self.unsent = _NOTHING
-            self.lost()
+            self.on_closed()

@@ -188,7 +188,7 @@ class _Epoll:
         """Return a true value if any socket is ready."""
         return self._poll.poll(0, 1)
 
-    def look(self) -> None:
+    def poll(self) -> None:
         """Poll once without blocking, and dispatch the events."""
         events = self._poll.poll(0)
         if events:

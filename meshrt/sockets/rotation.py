@@ -36,17 +36,17 @@ class Rotation:
     def __init__(self, times: memoryview[float], index: int, now: float) -> None:
         self._times = times
         self._index = index
-        self._awaited = self._asked_at = self._waited = self._renew_at = 0.0
+        self._awaited = self._checked_at = self._waited = self._renew_at = 0.0
         self.record_accept(now)
 
     def may_accept(self, now: float) -> bool:
         """Return whether this node may accept a pending connection. If not, it must ask again."""
         oldest = min(filter(None, self._times), default=0.0)
         if oldest == self._awaited:
-            self._waited += now - self._asked_at
+            self._waited += now - self._checked_at
         if now >= self._renew_at:
             self._waited, self._renew_at = 0.0, now + 1
-        self._awaited, self._asked_at = oldest, now
+        self._awaited, self._checked_at = oldest, now
         return self._times[self._index] <= oldest or self._waited >= PATIENCE
 
     def record_accept(self, now: float) -> None:

@@ -94,9 +94,9 @@ class Changeset:
 
     def columns(self) -> list[tuple[str, Text]]:
         """Return the changes as pairs of a column name and an SQL fragment."""
-        return [(name, self._written(name, value)) for name, value in self.changes.pairs()]
+        return [(name, self._value_sql(name, value)) for name, value in self.changes.pairs()]
 
-    def _written(self, name: str, value: str) -> Text:
+    def _value_sql(self, name: str, value: str) -> Text:
         if value is NULL:
             return ("NULL",)
         if name in self.booleans:
@@ -104,7 +104,7 @@ class Changeset:
             return (ByDialect(parameter(value), parameter("1" if BOOLS[value] else "0")),)
         return parameter(value)
 
-    def refused(self, error: str, table: str) -> Changeset:
+    def with_database_error(self, error: str, table: str) -> Changeset:
         """Return a copy with a database error translated to a field error.
 
         An error that the input did not cause becomes "database error", and its details are logged
@@ -134,7 +134,7 @@ def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -
     type_of = dict(entry.split(":", 1) for entry in types if ":" in entry)
     for name in allowed:
         if name in params:
-            parsed = _parsed(params.get(name), type_of.get(name, ""))
+            parsed = _parse_input(params.get(name), type_of.get(name, ""))
             if parsed is None:
                 errors = errors.put(name, "is invalid")
             else:
@@ -144,7 +144,7 @@ def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -
     return Changeset(data, changes, errors, frozenset(booleans))
 
 
-def _parsed(text: str, type_: str) -> Any:
+def _parse_input(text: str, type_: str) -> Any:
     """Return the value of an input, or None if it is invalid for the type."""
     parse = _PARSERS.get(type_.removesuffix(" NULL"))
     if parse is None:

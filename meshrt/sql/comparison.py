@@ -26,7 +26,7 @@ OPERATORS = {
 """The SQL operator for each operator name of `Query.where_op`."""
 
 
-def compared(value: str) -> Text:
+def comparison_parameter(value: str) -> Text:
     """Return a parameter to compare with a non-column expression, cast in SQLite if numeric."""
     text = parameter(value)
     if _NUMBER.fullmatch(value) is None:

@@ -10,7 +10,7 @@ import zlib
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
-from meshrt.sql.fragment import LONGEST_NAME, Text, identifier, parameter, qualified
+from meshrt.sql.fragment import LONGEST_NAME, Text, identifier, parameter, quote_table_name
 
 _TOKEN: Final = re.compile(
     r"""[eE]'(?:[^'\\]|\\.|'')*' | '[^']*' | "[^"]*" | [^\W\d][\w$]*
@@ -69,19 +69,19 @@ def _top_level(sql: str) -> list[re.Match[str]]:
 def create_table(table: str, columns: Iterable[Column]) -> str:
     """Return a `CREATE TABLE IF NOT EXISTS` statement."""
     listing = ", ".join(column.sql for column in columns)
-    return f"CREATE TABLE IF NOT EXISTS {qualified(table)} ({listing})"
+    return f"CREATE TABLE IF NOT EXISTS {quote_table_name(table)} ({listing})"
 
 
 def add_column(table: str, added: Column, *, sqlite: bool) -> str:
     """Return an `ADD COLUMN` statement, with `IF NOT EXISTS` for PostgreSQL."""
     unless = "" if sqlite or not added.name else "IF NOT EXISTS "
-    return f"ALTER TABLE {qualified(table)} ADD COLUMN {unless}{added.sql}"
+    return f"ALTER TABLE {quote_table_name(table)} ADD COLUMN {unless}{added.sql}"
 
 
 def drop_column(table: str, name: str, *, sqlite: bool) -> str:
     """Return a `DROP COLUMN` statement, with `IF EXISTS` for PostgreSQL."""
     condition = "" if sqlite else "IF EXISTS "
-    return f"ALTER TABLE {qualified(table)} DROP COLUMN {condition}{identifier(name)}"
+    return f"ALTER TABLE {quote_table_name(table)} DROP COLUMN {condition}{identifier(name)}"
 
 
 def has_column(table: str, name: str) -> Text:
@@ -109,13 +109,13 @@ def create_index(table: str, entries: Sequence[str], options: str) -> str:
     index = identifier(name or index_name(table, [column for column, _ in columns]))
     kind = "UNIQUE INDEX" if unique else "INDEX"
     where = f" WHERE {condition}" if condition else ""
-    return f"CREATE {kind} IF NOT EXISTS {index} ON {qualified(table)} ({listing}){where}"
+    return f"CREATE {kind} IF NOT EXISTS {index} ON {quote_table_name(table)} ({listing}){where}"
 
 
 def drop_index(table: str, columns: Iterable[str]) -> str:
     """Return a `DROP INDEX IF EXISTS` statement for the index with the default name."""
     schema = table.rpartition(".")[0]
-    place = f"{qualified(schema)}." if schema else ""
+    place = f"{quote_table_name(schema)}." if schema else ""
     return f"DROP INDEX IF EXISTS {place}{identifier(index_name(table, columns))}"
 
 

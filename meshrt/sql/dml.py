@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from meshrt.sql.fragment import Text, identifier, identifiers, join, parameter, qualified
+from meshrt.sql.fragment import Text, identifier, identifiers, join, parameter, quote_table_name
 
 # Pairs of a column name and the SQL for its new value.
 Fields = Sequence[tuple[str, Text]]
@@ -21,7 +21,7 @@ def insert(table: str, fields: Fields) -> Text:
     """Return an INSERT of one row, without RETURNING."""
     names = identifiers(name for name, _ in fields)
     values = join(", ", (value for _, value in fields))
-    return (f"INSERT INTO {qualified(table)} ({names}) VALUES (", *values, ")")
+    return (f"INSERT INTO {quote_table_name(table)} ({names}) VALUES (", *values, ")")
 
 
 def insert_or_update(table: str, fields: Fields, targets: Iterable[str], changes: Fields) -> Text:
@@ -32,12 +32,12 @@ def insert_or_update(table: str, fields: Fields, targets: Iterable[str], changes
 
 def update(table: str, fields: Fields, where: Text) -> Text:
     """Return an UPDATE of the rows that match `where`, with RETURNING."""
-    return (f"UPDATE {qualified(table)} SET ", *_settings(fields), *where, RETURNING)
+    return (f"UPDATE {quote_table_name(table)} SET ", *_settings(fields), *where, RETURNING)
 
 
 def delete(table: str, where: Text) -> Text:
     """Return a DELETE of the rows that match `where`, without RETURNING."""
-    return (f"DELETE FROM {qualified(table)}", *where)
+    return (f"DELETE FROM {quote_table_name(table)}", *where)
 
 
 def _settings(fields: Fields) -> Text:

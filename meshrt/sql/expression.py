@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from meshrt.sql.comparison import compared
+from meshrt.sql.comparison import comparison_parameter
 from meshrt.sql.fragment import ByDialect, SqlValue, Text, identifier, join, parameter
 from meshrt.sql.unquoted import checked_function, checked_type
 
@@ -62,7 +62,7 @@ def comparison(left: Expression, operator: str, right: Expression) -> Expression
 def _side(side: Expression, other: Expression) -> Text:
     if side.value is None or other.is_column or other.value is not None:
         return side.pieces
-    return compared(side.value)
+    return comparison_parameter(side.value)
 
 
 def case(

@@ -47,7 +47,7 @@ def identifier(name: str) -> str:
     return '"' + name.replace('"', '""') + '"'
 
 
-def qualified(name: str) -> str:
+def quote_table_name(name: str) -> str:
     """Quote a table name, which may be qualified as `schema.table`."""
     return ".".join(map(identifier, name.split(".")))
 
@@ -82,7 +82,7 @@ _TOKEN = re.compile(
 )
 
 
-def closed(sql: str) -> str:
+def terminate_comment(sql: str) -> str:
     """Return raw SQL that is safe to append to, by terminating a trailing `--` comment.
 
     Panics if a `/*` comment is not closed.
@@ -103,7 +103,7 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
     `?` is the next parameter, `$2` is the second, and `??` is a literal question mark. Panics if
     the number of parameters does not match the placeholders.
     """
-    text = closed(sql)
+    text = terminate_comment(sql)
     template: list[str | int] = []
     done = count = 0
     for token in _TOKEN.finditer(text):
@@ -147,7 +147,7 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
             _write(piece.sqlite if sqlite else piece.postgresql, sqlite, write, parameters)
 
 
-def _shown(value: str) -> str:
+def _format_value(value: str) -> str:
     return "NULL" if value is NULL else inspect(value)
 
 
@@ -179,4 +179,4 @@ class SqlValue:
 
     def mesh_display(self) -> str:
         sql, parameters = render(self.text())
-        return f"{sql} -- [{', '.join(map(_shown, parameters))}]" if parameters else sql
+        return f"{sql} -- [{', '.join(map(_format_value, parameters))}]" if parameters else sql

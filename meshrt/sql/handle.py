@@ -38,7 +38,7 @@ class Session(Protocol):
         ...
 
     @property
-    def aborted(self) -> bool:
+    def is_aborted(self) -> bool:
         """Whether the current transaction has failed and can only be rolled back."""
         ...
 
@@ -75,7 +75,7 @@ class _Closed:
     """The placeholder session of a closed handle."""
 
     dialect: Dialect = "sqlite"
-    usable = in_transaction = aborted = False
+    usable = in_transaction = is_aborted = False
 
     def query(
         self, _me: Process, _sql: str, _parameters: Sequence[str]
@@ -151,7 +151,7 @@ class Handle:
     def run(self, me: Process, sql: str) -> Generator[Any, Any, Variant]:
         """Run BEGIN, COMMIT or ROLLBACK. Return `Ok(())` or `Err`."""
         # PostgreSQL turns the COMMIT of an aborted transaction into a rollback, without an error.
-        lost = sql == "COMMIT" and self.session.aborted
+        lost = sql == "COMMIT" and self.session.is_aborted
         result = yield from self.session.execute(me, "ROLLBACK" if lost else sql, ())
         if lost:
             return Err("current transaction is aborted, and has been rolled back")
@@ -198,7 +198,7 @@ class Handle:
 
     def checkin(self, me: Process, connection: Handle) -> Generator[Any, Any, None]:
         """Release a handle that `checkout` returned."""
-        yield from give_back(me, connection)
+        yield from release(me, connection)
 
     def close(self) -> None:
         """Close the connection. This is idempotent."""
@@ -228,7 +228,7 @@ def _call(
 
 def _commit(me: Process, session: Session) -> Generator[Any, Any, Err | None]:
     """Commit the transaction. Return None on success, and otherwise `Err`."""
-    if session.aborted:
+    if session.is_aborted:
         # The server would roll back without reporting an error.
         return Err("COMMIT: current transaction is aborted")
     result = yield from session.execute(me, "COMMIT", ())
@@ -262,8 +262,8 @@ class Nested:
         return self._session.usable
 
     @property
-    def aborted(self) -> bool:
-        return self._session.aborted
+    def is_aborted(self) -> bool:
+        return self._session.is_aborted
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
@@ -282,7 +282,7 @@ class Nested:
     close = end
 
 
-def give_back(me: Process, connection: Connection) -> Generator[Any, Any, None]:
+def release(me: Process, connection: Connection) -> Generator[Any, Any, None]:
     """Detach a nested handle from its session, and roll back its open transaction, if any."""
     session = connection.detach() if isinstance(connection, Handle) else None
     if session is not None and session.in_transaction:

@@ -14,7 +14,7 @@ from meshrt.process import Suspending
 from meshrt.program import run as run_process
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import parameter
-from meshrt.sql.handle import Handle, Nested, give_back, message
+from meshrt.sql.handle import Handle, Nested, message, release
 from meshrt.sql.pool import Pool, open_pool
 from meshrt.values import Err, Ok
 
@@ -57,14 +57,16 @@ class MigrationFailed(Exception):
     """A failed migration. The message is empty if the runtime has already reported the cause."""
 
 
-def applied(url: str) -> list[Migration]:
+def applied_migrations(url: str) -> list[Migration]:
     """Return the applied migrations in version order. Raises `MigrationFailed`."""
 
-    def ask(me: Process, pool: Pool) -> Running:
+    def query_migrations(me: Process, pool: Pool) -> Running:
         sql = "SELECT version, name FROM _mesh_migrations ORDER BY version"
         return (yield from pool.query(me, sql, ()))
 
-    return [Migration(int(row.get("version")), row.get("name")) for row in _run(url, ask)]
+    return [
+        Migration(int(row.get("version")), row.get("name")) for row in _run(url, query_migrations)
+    ]
 
 
 def apply(url: str, migration: Migration, up: Callable[..., Any]) -> bool:
@@ -122,7 +124,7 @@ def _step(
     migration, and does nothing if that has changed the state.
     """
 
-    def alone(me: Process, session: Session) -> Running:
+    def run_locked(me: Process, session: Session) -> Running:
         if session.dialect == "postgresql":
             yield from session.query(me, _LOCK, ())
         seen = yield from session.query(me, _SEEN, (str(migration.version),))
@@ -143,7 +145,7 @@ def _step(
             # Rebuilding a table drops the old one, which would cascade to the rows that reference
             # it.
             yield from session.execute(me, "PRAGMA foreign_keys = OFF", ())
-        inside = Suspending(lambda me, _: alone(me, session))
+        inside = Suspending(lambda me, _: run_locked(me, session))
         result = yield from checkout._0.transact(me, inside)
         yield from pool.checkin(me, checkout._0)
         if result.__class__ is Err and _needs_no_transaction(result._0):
@@ -195,7 +197,7 @@ class _OneTransaction:
         yield
 
     def checkin(self, me: Process, connection: Connection) -> Running:
-        yield from give_back(me, connection)
+        yield from release(me, connection)
 
     def close(self) -> None:
         """Do nothing, because the migration runner owns the connection."""

@@ -141,7 +141,7 @@ class Pool:
             return session
         if me not in self._borrowers:
             self._borrowers.add(me)
-            me.at_exit(self._ended)
+            me.at_exit(self._on_borrower_exit)
         checkout = _Checkout(session, self)
         self.checkouts[session] = me, ref(checkout)
         return Ok(checkout)
@@ -158,7 +158,7 @@ class Pool:
         if self.checkouts.pop(session, None) is not None:
             self._return(session)
 
-    def _ended(self, process: Process) -> None:
+    def _on_borrower_exit(self, process: Process) -> None:
         """Check in all connections that an exited process still holds."""
         self._borrowers.discard(process)
         for borrower, checkout in [*self.checkouts.values()]:
@@ -197,7 +197,7 @@ class Pool:
                     return granted
                 if self._closed:
                     break
-            return (yield from self._opened(me, due))
+            return (yield from self._open_reserved(me, due))
         return _CLOSED
 
     def _is_healthy(
@@ -217,7 +217,7 @@ class Pool:
                 self._vacate()
         return works
 
-    def _opened(self, me: Process, due: float) -> Generator[Any, Any, Session | Err]:
+    def _open_reserved(self, me: Process, due: float) -> Generator[Any, Any, Session | Err]:
         """Open a connection for a slot that the caller has reserved."""
         session: Session | None = None
         try:
@@ -248,12 +248,12 @@ class Pool:
         if self._closed or (self._waiters and not session.usable):
             session.end()
             self._vacate()
-        elif not self._waiters.give(session):
+        elif not self._waiters.wake_first(session):
             self._idle.append((session, monotonic()))
 
     def _vacate(self) -> None:
         """Free the slot of a connection, or pass it to the first waiter."""
-        if self._closed or not self._waiters.give(_VACANCY):
+        if self._closed or not self._waiters.wake_first(_VACANCY):
             self._count -= 1
 
     # Lifecycle.
@@ -274,7 +274,7 @@ class Pool:
         self._closed = True
         while self._idle:
             self._idle.pop()[0].end()
-        while self._waiters.give(_VACANCY):
+        while self._waiters.wake_first(_VACANCY):
             pass
 
 

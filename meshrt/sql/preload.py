@@ -11,7 +11,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple
 
 from meshrt.sql import execute
-from meshrt.sql.fragment import identifier, join, parameter, qualified
+from meshrt.sql.fragment import identifier, join, parameter, quote_table_name
 from meshrt.sql.row_decoding import RowMismatch, unambiguous
 from meshrt.values import Err, List, Map, Ok
 from meshrt.values.sql_strings import EMPTY, NULL
@@ -66,18 +66,18 @@ def preload(
         loaded = yield from _load(me, pool, association, _rows_at(rows, parents))
         if loaded.__class__ is Err:
             return loaded
-        rows = _changed(rows, parents, loaded)
+        rows = _update_rows(rows, parents, loaded)
     return Ok(rows)
 
 
 def _find(associations: Sequence[Association], parents: Sequence[str], name: str) -> Association:
     owner = ""
     for parent in parents:
-        parent_association = _named(associations, parent, owner)
+        parent_association = _find_association(associations, parent, owner)
         if parent_association is None:
             raise Unknown(f"unknown parent association '{parent}' in nested path")
         owner = parent_association.target
-    association = _named(associations, name, owner)
+    association = _find_association(associations, name, owner)
     if association is None:
         raise Unknown(
             f"unknown association '{name}' -- check that the relationship metadata "
@@ -86,7 +86,9 @@ def _find(associations: Sequence[Association], parents: Sequence[str], name: str
     return association
 
 
-def _named(associations: Sequence[Association], name: str, owner: str) -> Association | None:
+def _find_association(
+    associations: Sequence[Association], name: str, owner: str
+) -> Association | None:
     """Return the association called `name`, or None.
 
     If there are several, prefer the one whose foreign key is named after `owner`.
@@ -126,7 +128,7 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
     left = iter(keys)
     while some := [*islice(left, _MAX_KEYS)]:
         listing = join(", ", map(parameter, some))
-        source = f"SELECT * FROM {qualified(association.table)}"
+        source = f"SELECT * FROM {quote_table_name(association.table)}"
         condition = f" WHERE {identifier(association.other_key)} IN ("
         result = yield from execute.rows(me, pool, (source, condition, *listing, ")"))
         if result.__class__ is Err:
@@ -143,7 +145,7 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
     return with_relatives
 
 
-def _changed(rows: List, path: Sequence[str], change: Callable[[Map], Map]) -> List:
+def _update_rows(rows: List, path: Sequence[str], change: Callable[[Map], Map]) -> List:
     return List.from_iterable(_changed_row(row, path, change) for row in rows)
 
 
@@ -152,7 +154,7 @@ def _changed_row(row: Map, path: Sequence[str], change: Callable[[Map], Map]) ->
         return change(row) if row else row
     value = row.get(path[0], None)
     if isinstance(value, List):
-        return row.put(path[0], _changed(value, path[1:], change))
+        return row.put(path[0], _update_rows(value, path[1:], change))
     if isinstance(value, Map):
         return row.put(path[0], _changed_row(value, path[1:], change))
     return row

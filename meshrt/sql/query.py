@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from meshrt.sql.fragment import EVERYTHING, ByDialect, SqlValue, Text, join, qualified
+from meshrt.sql.fragment import EVERYTHING, ByDialect, SqlValue, Text, join, quote_table_name
 
 if TYPE_CHECKING:
     from typing import Any, Literal
@@ -46,7 +46,7 @@ class Query(SqlValue):
         self.limit = -1
         self.offset = -1
 
-    def changed(self, **changes: Any) -> Query:
+    def with_changes(self, **changes: Any) -> Query:
         """Return a copy with the given attributes replaced."""
         new_query = Query(self.source)
         for name in self.__slots__:
@@ -55,7 +55,7 @@ class Query(SqlValue):
 
     def adding(self, clause: Clause, *pieces: Any) -> Query:
         """Return a copy with a fragment appended to `clause`."""
-        return self.changed(**{clause: (*getattr(self, clause), pieces)})
+        return self.with_changes(**{clause: (*getattr(self, clause), pieces)})
 
     def text(self) -> Text:
         return self.selecting(join(", ", self.columns) or EVERYTHING)
@@ -73,15 +73,20 @@ class Query(SqlValue):
     def body(self) -> Text:
         """Return the clauses between the select list and ORDER BY."""
         return (
-            *self.filtered(),
+            *self.source_clauses(),
             *_clause(" GROUP BY ", ", ", self.groups),
             *_clause(" HAVING ", " AND ", self.group_conditions),
             *_clause(" ", " ", self.fragments),
         )
 
-    def filtered(self) -> Text:
+    def source_clauses(self) -> Text:
         """Return the FROM, JOIN and WHERE clauses."""
-        return (" FROM ", qualified(self.source), *_clause(" ", " ", self.joins), *self.where())
+        return (
+            " FROM ",
+            quote_table_name(self.source),
+            *_clause(" ", " ", self.joins),
+            *self.where(),
+        )
 
     def where(self) -> Text:
         """Return the WHERE clause with a leading space, or nothing if there are no conditions."""

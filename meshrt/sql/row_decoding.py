@@ -52,7 +52,7 @@ def loaded_column(row: Map, name: str, shape: tuple[str, ...]) -> Any:
     """
     value = row[name]
     if not _has_shape(value, shape):
-        raise Panic(f"Map.get: {name} is not a {_shown(shape)}")
+        raise Panic(f"Map.get: {name} is not a {_format_shape(shape)}")
     return value
 
 
@@ -65,10 +65,10 @@ def _has_shape(value: Any, shape: tuple[str, ...]) -> bool:
     return outermost == "Any" or isinstance(value, str)
 
 
-def _shown(shape: tuple[str, ...]) -> str:
+def _format_shape(shape: tuple[str, ...]) -> str:
     if len(shape) == 1:
         return shape[0]
-    return f"{shape[0]}<{'String, ' if shape[0] == 'Map' else ''}{_shown(shape[1:])}>"
+    return f"{shape[0]}<{'String, ' if shape[0] == 'Map' else ''}{_format_shape(shape[1:])}>"
 
 
 def row_column(row: Map, name: str, parse: Parse) -> Any:
@@ -119,7 +119,7 @@ def row_bytes(text: str) -> bytes:
             return bytes.fromhex(text[2:])
     except ValueError:
         pass
-    raise _unparsed(text, "Bytes")
+    raise _parse_error(text, "Bytes")
 
 
 def row_datetime(text: str) -> Instant:
@@ -127,14 +127,14 @@ def row_datetime(text: str) -> Instant:
 
     instant = parse_timestamp(text)
     if instant is None:
-        raise _unparsed(text, "DateTime")
+        raise _parse_error(text, "DateTime")
     return instant
 
 
 def row_int(text: str) -> int:
     number = parsed_int(text)
     if number is None:
-        raise _unparsed(text, "Int")
+        raise _parse_error(text, "Int")
     return number
 
 
@@ -142,7 +142,7 @@ def row_float(text: str) -> float:
     number = parsed_float(text)
     # A numeric column can hold a finite number that is beyond the range of Float.
     if number is None or (number in (inf, -inf) and "inf" not in text.lower()):
-        raise _unparsed(text, "Float")
+        raise _parse_error(text, "Float")
     return number
 
 
@@ -154,16 +154,16 @@ def row_decimal(text: str) -> Any:
         # SQLite stores a NUMERIC as a float, and very small or large floats have an exponent.
         number = parsed_decimal(float_text(real)) if sqlite_text(real) == text else None
     if number is None:
-        raise _unparsed(text, "Decimal")
+        raise _parse_error(text, "Decimal")
     return number
 
 
 def row_bool(text: str) -> bool:
     value = BOOLS.get(text.strip().lower())
     if value is None:
-        raise _unparsed(text, "Bool")
+        raise _parse_error(text, "Bool")
     return value
 
 
-def _unparsed(text: str, kind: str) -> RowMismatch:
+def _parse_error(text: str, kind: str) -> RowMismatch:
     return RowMismatch(f"cannot parse '{text.strip()}' as {kind}")

@@ -28,15 +28,15 @@ class Columns:
     __slots__ = ("_names",)
 
     def __init__(self, names: Sequence[str]) -> None:
-        self._names = names if len(set(names)) == len(names) else _numbered(names)
+        self._names = names if len(set(names)) == len(names) else _distinct_names(names)
 
     def table(self, rows: Sequence[Sequence[str | None]]) -> List:
         """Return a `List` of rows. None becomes `NULL`, and an empty string becomes `EMPTY`."""
-        texts = [row if all(row) else [*map(_marked, row)] for row in rows]
+        texts = [row if all(row) else [*map(_mark_null_or_empty, row)] for row in rows]
         return List.adopt(Map.with_same_keys(self._names, texts))
 
 
-def _numbered(names: Sequence[str]) -> list[str]:
+def _distinct_names(names: Sequence[str]) -> list[str]:
     """Return distinct names for the columns."""
     last = {name: at for at, name in enumerate(names)}
     numbers = dict.fromkeys(names, 0)
@@ -50,7 +50,7 @@ def _numbered(names: Sequence[str]) -> list[str]:
     return distinct
 
 
-def _marked(value: str | None) -> str:
+def _mark_null_or_empty(value: str | None) -> str:
     if value is None:
         return NULL
     return value if value or isinstance(value, SqlString) else EMPTY
@@ -83,7 +83,7 @@ def _real(value: float) -> str:
     return f"{digits if '.' in digits else f'{digits}.0'}{exponent}{power}"
 
 
-def converted(query_result: Variant, from_row: Callable[..., Any]) -> Variant:
+def convert_rows(query_result: Variant, from_row: Callable[..., Any]) -> Variant:
     """Map `from_row` over the rows in `Ok(rows)`. An `Err` is returned unchanged."""
     if isinstance(query_result, Ok):
         return Ok(List.adopt([from_row(row) for row in query_result._0]))

@@ -29,20 +29,20 @@ _TYPE: Final = re.compile(
 
 def checked_alias(alias: str) -> str:
     """Validate the alias of a table, which may be in double quotes."""
-    return _checked(_ALIAS, alias, "a table alias")
+    return _validate_name(_ALIAS, alias, "a table alias")
 
 
 def checked_function(name: str) -> str:
     """Validate the name of a function, and remove double quotes from it."""
-    return _checked(_FUNCTION, name.replace('"', ""), "the name of a function")
+    return _validate_name(_FUNCTION, name.replace('"', ""), "the name of a function")
 
 
 def checked_type(name: str) -> str:
     """Validate the name of a type, and remove double quotes from it."""
-    return _checked(_TYPE, name.replace('"', ""), "the name of a type")
+    return _validate_name(_TYPE, name.replace('"', ""), "the name of a type")
 
 
-def _checked(pattern: re.Pattern[str], text: str, description: str) -> str:
+def _validate_name(pattern: re.Pattern[str], text: str, description: str) -> str:
     if pattern.fullmatch(text.strip()) is None:
         raise Panic(f"Query: `{text}` is not {description}")
     return text.strip()

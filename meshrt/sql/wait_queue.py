@@ -70,14 +70,14 @@ class WaitQueue(Generic[T]):
             with suppress(ValueError):
                 self._waiters.remove(waiter)
 
-    def give(self, value: T) -> bool:
+    def wake_first(self, value: T) -> bool:
         """Pass `value` to the first waiter. Return False if no process is waiting."""
         while self._waiters:
             waiter = self._waiters.popleft()
             # Skip a process that is being terminated.
             if waiter.process.awaiting is waiter:
                 waiter.value = value
-                waiter.process.answer(waiter, value)
+                waiter.process.resume(waiter, value)
                 return True
         return False
 
@@ -91,7 +91,7 @@ class WaitQueue(Generic[T]):
         now = monotonic()
         for waiter in [waiter for waiter in self._waiters if waiter.due <= now]:
             self._waiters.remove(waiter)
-            waiter.process.answer(waiter, None)
+            waiter.process.resume(waiter, None)
         left = min((waiter.due for waiter in self._waiters), default=inf)
         if left != inf:
             self._start_timer(left)

@@ -47,7 +47,7 @@ def run(me: Any, program: str, arguments: List) -> Generator[Any, Any, Variant]:
 
 def run_with_input_now(program: str, arguments: List, text: str) -> Variant:
     """Run `Command.run/3` in a program without processes."""
-    return _decoded(program, run_bytes_now(program, arguments, text))
+    return _decode_output(program, run_bytes_now(program, arguments, text))
 
 
 @mesh(
@@ -63,7 +63,7 @@ def run_with_input(
 
     Example: Command.run("sort", [], "b\\na\\n") == Ok((0, "a\\nb\\n", ""))
     """
-    return _decoded(program, (yield from run_bytes(me, program, arguments, text)))
+    return _decode_output(program, (yield from run_bytes(me, program, arguments, text)))
 
 
 def run_bytes_now(program: str, arguments: List, data: bytes | str) -> Variant:
@@ -134,7 +134,7 @@ def _outcome(done: CompletedProcess[bytes]) -> tuple[int, bytes, bytes]:
     return status, done.stdout, done.stderr
 
 
-def _decoded(program: str, result: Variant) -> Variant:
+def _decode_output(program: str, result: Variant) -> Variant:
     if result.__class__ is not Ok:
         return result
     status, output, errors = result._0

@@ -12,7 +12,7 @@ from io import StringIO
 from meshrt.library.functions import mesh
 from meshrt.std.string_lazy_split import LONG, PART
 from meshrt.values import Err, List, Map, Ok, Panic, Variant
-from meshrt.values.collections.chunked import CHUNK_SIZE, join, keyed, mapped
+from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict, dict_from_keys, join
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -81,7 +81,7 @@ def rows_separated(text: str, separator: str) -> Variant:
     try:
         names = next(filter(None, lines), [])
         count = len(names)
-        has_duplicates = len(keyed(names)) < count
+        has_duplicates = len(dict_from_keys(names)) < count
         for row in lines:
             if len(row) != count:
                 if not row:
@@ -89,7 +89,7 @@ def rows_separated(text: str, separator: str) -> Variant:
                 if len(row) > count:
                     return Err(f"line {lines.line_num}: {len(row)} fields, but {count} columns")
             pairs = zip(names, row)  # noqa: B905 - there may be fewer fields
-            entries = dict(pairs) if count <= CHUNK_SIZE else mapped(pairs, len(row))
+            entries = dict(pairs) if count <= CHUNK_SIZE else build_dict(pairs, len(row))
             if has_duplicates:
                 for name, field in zip(names, row, strict=False):
                     if entries[name] != field:
@@ -121,14 +121,14 @@ class _LongReader:
     def __init__(self, text: str, separator: str) -> None:
         self.line_num = 0
         self._is_cut = False
-        self._rows = self._joined(
+        self._rows = self._join_cut_rows(
             reader(self._pieces(text, separator), delimiter=separator, strict=True)
         )
 
     def __iter__(self) -> Iterator[list[str]]:
         return self._rows
 
-    def _joined(self, rows: Iterator[list[str]]) -> Iterator[list[str]]:
+    def _join_cut_rows(self, rows: Iterator[list[str]]) -> Iterator[list[str]]:
         for row in rows:
             while self._is_cut:
                 row += next(rows)[1:]

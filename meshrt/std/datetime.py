@@ -130,7 +130,7 @@ def add(instant: Instant, count: int, unit: Atom) -> Instant:
 
     Example: DateTime.add(DateTime.from_unix_ms(0)?, 2, :minute).to_unix_ms() == 120000
     """
-    return _checked(to_microseconds(instant) + count * _unit(unit, "add") * 1000, "add")
+    return _instant_or_panic(to_microseconds(instant) + count * _unit(unit, "add") * 1000, "add")
 
 
 @mesh("DateTime.diff", "(DateTime, DateTime, Atom) -> Float", choices=tuple(UNITS))
@@ -186,7 +186,7 @@ def add_months(instant: Instant, count: int) -> Instant:
     years, month = divmod(month - 1 + count, 12)
     year, month = year + years, month + 1
     days = days_from_civil(year, month, min(day, days_in_month(year, month)))
-    return _checked(days * DAY * 1000 + rest, "add_months")
+    return _instant_or_panic(days * DAY * 1000 + rest, "add_months")
 
 
 @mesh("DateTime.truncate", "(DateTime, Atom) -> DateTime", choices=tuple(UNITS))
@@ -201,10 +201,10 @@ def truncate(instant: Instant, unit: Atom) -> Instant:
     # 1970 began on a Thursday.
     since = 3 * DAY if unit.name == "week" else 0
     epoch_ms = instant // 1
-    return _checked((epoch_ms - (epoch_ms + since) % size) * 1000, "truncate")
+    return _instant_or_panic((epoch_ms - (epoch_ms + since) % size) * 1000, "truncate")
 
 
-def _checked(microseconds: int, function: str) -> Instant:
+def _instant_or_panic(microseconds: int, function: str) -> Instant:
     instant = from_microseconds(microseconds)
     if in_range(instant):
         return instant

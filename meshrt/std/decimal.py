@@ -45,7 +45,7 @@ def divide(a: Decimal, b: Decimal, places: int) -> Decimal:
     Example: Decimal.div(Decimal.from(2), Decimal.from(3), 4)
         == String.to_decimal("0.6667").unwrap()
     """
-    return a.divided(b, places)
+    return a.divide(b, places)
 
 
 @mesh("Decimal.round", "(Decimal, Int) -> Decimal")
@@ -56,7 +56,7 @@ def round_number(number: Decimal, places: int) -> Decimal:
 
     Example: Decimal.round(Decimal.from(1250), -2) == Decimal.from(1300)
     """
-    return number.rounded(places)
+    return number.round_to(places)
 
 
 @mesh("Decimal.format", "(Decimal, Int, String) -> String")
@@ -67,7 +67,7 @@ def format_in_groups(number: Decimal, places: int, separator: str) -> str:
 
     Example: Decimal.format(Decimal.from(1234), 2, ",") == "1,234.00"
     """
-    return number.rounded(max(places, 0)).text(separator)
+    return number.round_to(max(places, 0)).text(separator)
 
 
 @mesh("Decimal.format/2", "(Decimal, Int) -> String")
@@ -76,7 +76,7 @@ def format_number(number: Decimal, places: int) -> str:
 
     Example: Decimal.format(Decimal.from(1234), 2) == "1234.00"
     """
-    return number.rounded(max(places, 0)).text()
+    return number.round_to(max(places, 0)).text()
 
 
 @mesh("Decimal.to_float", "(Decimal) -> Float")

@@ -198,10 +198,10 @@ def modified(path: str) -> Variant:
 
     Example: File.modified("/")?.is_before(DateTime.utc_now().add(1, :day))
     """
-    return attempt(_modified, path)
+    return attempt(_modification_time, path)
 
 
-def _modified(path: str) -> int:
+def _modification_time(path: str) -> int:
     return _stat(path).st_mtime_ns // 1_000_000
 
 

@@ -75,7 +75,7 @@ def format_in_groups(number: float, places: int, separator: str) -> str:
     if not isfinite(number):
         return float_text(number)
     places = max(places, 0)
-    integer_part, fraction = _rounded(number, places)
+    integer_part, fraction = _round_digits(number, places)
     sign = "-" if number < 0.0 and (integer_part.strip("0") or fraction.strip("0")) else ""
     if separator:
         integer_part = f"{int(integer_part):,}".replace(",", separator)
@@ -92,12 +92,12 @@ def round_number(number: float, places: int) -> float:
     """
     if not isfinite(number):
         return number
-    integer_part, fraction = _rounded(number, places)
+    integer_part, fraction = _round_digits(number, places)
     rounded = float(f"{integer_part}.{fraction}")
     return -rounded if number < 0.0 and rounded else rounded
 
 
-def _rounded(number: float, places: int) -> tuple[str, str]:
+def _round_digits(number: float, places: int) -> tuple[str, str]:
     """Round the magnitude of `number`, and return the digits before and after the point.
 
     The fraction may lack trailing zeros.

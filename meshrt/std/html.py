@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
-from meshrt.values.collections.chunked import converted
+from meshrt.values.collections.chunked import convert_text
 
 __mesh_preemptible__ = True
 
@@ -16,7 +16,7 @@ def escape(text: str) -> str:
 
     Example: Html.escape("<b>Q&A</b>") == "&lt;b&gt;Q&amp;A&lt;/b&gt;"
     """
-    return converted(_escape, text)
+    return convert_text(_escape, text)
 
 
 def _escape(text: str) -> str:

@@ -157,7 +157,7 @@ def static(router: Router, prefix: str, folder: str) -> Router:
     from meshrt.web.http.static_files import Folder
 
     prefix = "/" + prefix.strip("/")
-    handler = Suspending(Folder(prefix, folder).answer)
+    handler = Suspending(Folder(prefix, folder).handle_request)
     return router.with_route("GET", f"{prefix.rstrip('/')}/*", handler)
 
 
@@ -226,7 +226,9 @@ def on_upload(router: Router, pattern: str, max_bytes: int, handler: Callable[..
     from meshrt.process import Suspending
     from meshrt.web.http.uploads import Upload
 
-    return router.with_route(None, pattern, Suspending(Upload(handler).answer), max(max_bytes, 1))
+    return router.with_route(
+        None, pattern, Suspending(Upload(handler).handle_request), max(max_bytes, 1)
+    )
 
 
 @mesh("HTTP.compress", "(Router) -> Router", process=True)
@@ -342,7 +344,7 @@ def use(router: Router, middleware: Callable[..., Any]) -> Router:
 
 
 @mesh("HTTP.clustered", "((Request) -> Response) -> (Request) -> Response", process=True)
-def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
+def make_clustered_route(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap a route handler so that any node of the cluster can run it.
 
     Write `HTTP.clustered(handler)` or `HTTP.clustered(count, handler)` directly in the route. If a
@@ -353,9 +355,9 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
         "").body == "hello"
     """
     # Generated code passes the name under which other nodes look up the handler.
-    from meshrt.continuity.routes import clustered
+    from meshrt.continuity.routes import make_clustered_route
 
-    return clustered(name, count, handler)
+    return make_clustered_route(name, count, handler)
 
 
 @mesh("HTTP.dispatch", "(Router, String, String, String) -> HttpResponse", suspends=True)

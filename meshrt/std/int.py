@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Panic, Some, Variant, wrap
-from meshrt.values.collections.chunked import stripped, stripped_start
+from meshrt.values.collections.chunked import strip_text, stripped_start
 from meshrt.values.to_string import WHITE_SPACE
 
 __mesh_preemptible__ = True
@@ -114,7 +114,7 @@ def parsed_in_base(text: str, base: int) -> int | None:
     if 0 < len(text) < 16 and base in _FORMATS and not text.strip(_DIGITS_OF[base]):
         return int(text, base)
     _check_base(base, "from_base")
-    text = stripped(text, WHITE_SPACE)
+    text = strip_text(text, WHITE_SPACE)
     digits = text[1:] if text[:1] in ("+", "-") else text
     if len(digits) > 64:
         digits = stripped_start(digits, "0") or "0"

@@ -69,10 +69,10 @@ def map_items(source: Any, function: Callable[[Any], Any]) -> Iter:
 
     Example: Iter.sum(Iter.map([1, 2], fn n -> n * 2 end)) == 6
     """
-    return Iter(_mapped(cursor_of(source), function), depth_of(source) + 1)
+    return Iter(_map_items(cursor_of(source), function), depth_of(source) + 1)
 
 
-def _mapped(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[Any]:
+def _map_items(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[Any]:
     for item in cursor:
         yield function(item)
 
@@ -85,10 +85,10 @@ def filter_items(source: Any, predicate: Callable[[Any], bool]) -> Iter:
 
     Example: Iter.count(Iter.filter([1, 2, 3], fn n -> n > 1 end)) == 2
     """
-    return Iter(_filtered(cursor_of(source), predicate), depth_of(source) + 1)
+    return Iter(_filter_items(cursor_of(source), predicate), depth_of(source) + 1)
 
 
-def _filtered(cursor: Iterator[Any], predicate: Callable[[Any], bool]) -> Iterator[Any]:
+def _filter_items(cursor: Iterator[Any], predicate: Callable[[Any], bool]) -> Iterator[Any]:
     for item in cursor:
         if predicate(item):
             yield item
@@ -102,10 +102,10 @@ def take(source: Any, count: int) -> Iter:
 
     Example: List.collect(Iter.take(Iter.from([7, 8, 9]), 2)) == [7, 8]
     """
-    return Iter(_taken(cursor_of(source), count), depth_of(source) + 1)
+    return Iter(_take_items(cursor_of(source), count), depth_of(source) + 1)
 
 
-def _taken(cursor: Iterator[Any], count: int) -> Iterator[Any]:
+def _take_items(cursor: Iterator[Any], count: int) -> Iterator[Any]:
     if count <= 0:
         return
     for item in cursor:
@@ -123,10 +123,10 @@ def skip(source: Any, count: int) -> Iter:
 
     Example: List.collect(Iter.skip(Iter.from([7, 8, 9]), 2)) == [9]
     """
-    return Iter(_skipped(cursor_of(source), count), depth_of(source) + 1)
+    return Iter(_skip_items(cursor_of(source), count), depth_of(source) + 1)
 
 
-def _skipped(cursor: Iterator[Any], count: int) -> Iterator[Any]:
+def _skip_items(cursor: Iterator[Any], count: int) -> Iterator[Any]:
     for item in cursor:
         if count > 0:
             count -= 1
@@ -154,10 +154,10 @@ def zip_items(source: Any, other: Any) -> Iter:
     Example: List.collect(Iter.zip(Iter.from([1, 2]), ["a"])) == [(1, "a")]
     """
     depth = max(depth_of(source), depth_of(other)) + 1
-    return Iter(_zipped(cursor_of(source), cursor_of(other)), depth)
+    return Iter(_zip_items(cursor_of(source), cursor_of(other)), depth)
 
 
-def _zipped(cursor: Iterator[Any], other: Iterator[Any]) -> Iterator[Any]:
+def _zip_items(cursor: Iterator[Any], other: Iterator[Any]) -> Iterator[Any]:
     for item in cursor:
         for partner in other:
             yield (item, partner)
@@ -287,10 +287,10 @@ def flat_map(source: Any, function: Callable[[Any], Any]) -> Iter:
 
     Example: List.collect(Iter.flat_map([1, 2], fn n -> [n, n * 10] end)) == [1, 10, 2, 20]
     """
-    return Iter(_flattened(cursor_of(source), function), depth_of(source) + 1)
+    return Iter(_flat_map_items(cursor_of(source), function), depth_of(source) + 1)
 
 
-def _flattened(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[Any]:
+def _flat_map_items(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[Any]:
     for item in cursor:
         yield from cursor_of(function(item))
 
@@ -349,10 +349,10 @@ def iterate(first: Any, function: Callable[[Any], Any]) -> Iter:
 
     Example: List.collect(Iter.take(Iter.iterate(1, fn n -> n * 2 end), 4)) == [1, 2, 4, 8]
     """
-    return Iter(_iterated(first, function))
+    return Iter(_iterate_values(first, function))
 
 
-def _iterated(value: Any, function: Callable[[Any], Any]) -> Iterator[Any]:
+def _iterate_values(value: Any, function: Callable[[Any], Any]) -> Iterator[Any]:
     while True:
         yield value
         value = function(value)

@@ -7,7 +7,7 @@ from itertools import groupby, islice
 
 from meshrt.library.functions import mesh
 from meshrt.values import List, Map, Panic, Set, equal
-from meshrt.values.collections.chunked import CHUNK_SIZE, keyed
+from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.list import view
 from meshrt.values.collections.unboxed import groups_of
 from meshrt.values.native import are_plain
@@ -61,10 +61,10 @@ def group_by(items: List, key: Callable[[Any], Any]) -> Map:
     Example: List.group_by([3, 1, 2, 5], fn n -> n % 2 end) == %{1 => [3, 1, 5], 0 => [2]}
     """
     values = items.to_python()
-    return grouped(values, [key(item) for item in values])
+    return group_by_keys(values, [key(item) for item in values])
 
 
-def grouped(values: list[Any], keys: list[Any]) -> Map:
+def group_by_keys(values: list[Any], keys: list[Any]) -> Map:
     """Group `values` by the corresponding elements of `keys`."""
     if are_plain(keys):
         return Map({key: List.adopt(group) for key, group in groups_of(values, keys).items()})
@@ -93,7 +93,11 @@ def unique(values: list[Any]) -> list[Any]:
     """Remove duplicates from values that all have the same static type."""
     if len(values) < 2:
         return values
-    return list(keyed(values)) if are_plain(values) else Set.of_list(values).to_list().to_python()
+    return (
+        list(dict_from_keys(values))
+        if are_plain(values)
+        else Set.of_list(values).to_list().to_python()
+    )
 
 
 @mesh("List.uniq_by", "(List<T>, (T) -> K) -> List<T>")

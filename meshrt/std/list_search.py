@@ -72,7 +72,7 @@ def set_item(items: List, index: int, item: Any) -> List:
 
     Example: List.set([7, 8], 1, 9) == [7, 9]
     """
-    return items.replaced(index, item)
+    return items.with_item(index, item)
 
 
 @mesh("List.repeat", "(T, Int) -> List<T>")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from meshrt.library.functions import mesh
 from meshrt.sql import ddl
 from meshrt.sql import execute as running
-from meshrt.sql.fragment import identifier, qualified
+from meshrt.sql.fragment import identifier, quote_table_name
 from meshrt.values import Err, Ok
 
 TYPE_CHECKING = False
@@ -47,7 +47,7 @@ def drop_table(me: Process, pool: Pool, table: str) -> Running:
 
     Example: Migration.drop_table(garden()?, "beds") == Ok(0)
     """
-    return (yield from _run(me, pool, f"DROP TABLE IF EXISTS {qualified(table)}"))
+    return (yield from _run(me, pool, f"DROP TABLE IF EXISTS {quote_table_name(table)}"))
 
 
 @mesh("Migration.add_column", "(PoolHandle, String, String) -> Result<Int, String>", suspends=True)
@@ -95,7 +95,7 @@ def rename_column(me: Process, pool: Pool, table: str, old: str, new: str) -> Ru
     Example: Migration.rename_column(garden()?, "beds", "width", "size") == Ok(0)
     """
     renaming = f"RENAME COLUMN {identifier(old)} TO {identifier(new)}"
-    return (yield from _run(me, pool, f"ALTER TABLE {qualified(table)} {renaming}"))
+    return (yield from _run(me, pool, f"ALTER TABLE {quote_table_name(table)} {renaming}"))
 
 
 @mesh(

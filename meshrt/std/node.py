@@ -33,7 +33,7 @@ def _node_started(from_environment: bool) -> None:
     # Every node would preload the modules of an import statement, even if it has no such work.
     if DECLARED.routes:
         import_module("meshrt.continuity.routes").start()
-    if DECLARED.wanted:
+    if DECLARED.is_used:
         import_module("meshrt.continuity.api").start(from_environment)
 
 

@@ -90,9 +90,9 @@ def query_as(
     Example: Pg.query_as(db()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)?
         == [Ok("1")]
     """
-    from meshrt.sql.rows import converted
+    from meshrt.sql.rows import convert_rows
 
-    return converted((yield from conn.query(me, sql, params.to_python())), from_row)
+    return convert_rows((yield from conn.query(me, sql, params.to_python())), from_row)
 
 
 @mesh(

@@ -29,7 +29,7 @@ def create_extension(me: Process, pool: Pool, name: str) -> Running:
         == Err("Pg.create_extension: extension name must not be empty")
     """
     try:
-        extension = _quoted("create_extension", "extension name", name)
+        extension = _quote_name("create_extension", "extension name", name)
     except _EmptyName as error:
         return Err(str(error))
     return (yield from pool.execute(me, f"CREATE EXTENSION IF NOT EXISTS {extension}", ()))
@@ -52,8 +52,8 @@ def create_range_partitioned_table(
     """
     function = "create_range_partitioned_table"
     try:
-        _quoted(function, "table name", table)
-        by = _quoted(function, "partition column", partition_column)
+        _quote_name(function, "table name", table)
+        by = _quote_name(function, "partition column", partition_column)
     except _EmptyName as error:
         return Err(str(error))
     if not columns:
@@ -87,11 +87,13 @@ def create_gin_index(
     function = "create_gin_index"
     try:
         names = (
-            _quoted(function, "index name", index),
-            _quoted(function, "table name", table),
-            _quoted(function, "column name", column),
+            _quote_name(function, "index name", index),
+            _quote_name(function, "table name", table),
+            _quote_name(function, "column name", column),
         )
-        parts = [_quoted(function, "operator class", part) for part in operator_class.split(".")]
+        parts = [
+            _quote_name(function, "operator class", part) for part in operator_class.split(".")
+        ]
     except _EmptyName as error:
         return Err(str(error))
     statement = (
@@ -113,7 +115,7 @@ def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int
     """
     function = "create_daily_partitions_ahead"
     try:
-        _quoted(function, "table name", table)
+        _quote_name(function, "table name", table)
     except _EmptyName as error:
         return Err(str(error))
     if days < 0:
@@ -141,7 +143,7 @@ def list_daily_partitions_before(me: Process, pool: Pool, table: str, max_days: 
     """
     function = "list_daily_partitions_before"
     try:
-        _quoted(function, "table name", table)
+        _quote_name(function, "table name", table)
     except _EmptyName as error:
         return Err(str(error))
     if max_days < 0:
@@ -161,13 +163,13 @@ def drop_partition(me: Process, pool: Pool, name: str) -> Running:
     Example: Pg.drop_partition(garden()?, "t_20240101") == Ok(0)
     """
     try:
-        partition = _quoted("drop_partition", "partition name", name)
+        partition = _quote_name("drop_partition", "partition name", name)
     except _EmptyName as error:
         return Err(str(error))
     return (yield from pool.execute(me, f"DROP TABLE IF EXISTS {partition}", ()))
 
 
-def _quoted(function: str, description: str, name: str) -> str:
+def _quote_name(function: str, description: str, name: str) -> str:
     name = name.strip()
     if not name:
         raise _EmptyName(f"Pg.{function}: {description} must not be empty")

@@ -103,6 +103,6 @@ def query_as(
     Example: Pool.query_as(pool()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)?
         == [Ok("1")]
     """
-    from meshrt.sql.rows import converted
+    from meshrt.sql.rows import convert_rows
 
-    return converted((yield from pool.query(me, sql, params.to_python())), from_row)
+    return convert_rows((yield from pool.query(me, sql, params.to_python())), from_row)

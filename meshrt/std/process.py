@@ -90,7 +90,7 @@ def monitor(pid: Pid | int) -> int:
 
     Example: Process.demonitor(Process.monitor(Process.self())) == 0
     """
-    return _caller().watch(_monitored(pid))
+    return _caller().watch(_monitor_target(pid))
 
 
 @mesh("Process.monitor/2", "(Pid, T) -> Int", process=True)
@@ -103,10 +103,10 @@ def monitor_with(pid: Pid | int, message: object) -> int:
 
     Example: Process.demonitor(Process.monitor(Process.self(), "exited")) == 0
     """
-    return _caller().watch(_monitored(pid), message)
+    return _caller().watch(_monitor_target(pid), message)
 
 
-def _monitored(pid: Pid | int) -> Pid:
+def _monitor_target(pid: Pid | int) -> Pid:
     if not isinstance(pid, int):
         return pid
     from meshrt.process.core.process import NULL_PID, local
@@ -167,10 +167,10 @@ def exit_process(pid: Pid, reason: str) -> int:
     Example: Process.exit(Process.whereis("unknown"), "shutdown") == 0
     """
     from meshrt.process.core.process import current
-    from meshrt.process.core.reason import requested
+    from meshrt.process.core.reason import parse_reason
 
     me = current()
-    pid.exit(me, requested(reason), linked=False)
+    pid.exit(me, parse_reason(reason), linked=False)
     me.raise_pending()
     return 0
 

@@ -6,8 +6,16 @@ Each function returns a new query, and `Repo` runs it.
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
-from meshrt.sql.comparison import OPERATORS, compared, with_operator
-from meshrt.sql.fragment import ByDialect, closed, identifier, join, parameter, qualified, raw
+from meshrt.sql.comparison import OPERATORS, comparison_parameter, with_operator
+from meshrt.sql.fragment import (
+    ByDialect,
+    identifier,
+    join,
+    parameter,
+    quote_table_name,
+    raw,
+    terminate_comment,
+)
 from meshrt.sql.query import Query
 from meshrt.sql.unquoted import checked_alias
 from meshrt.values import Panic
@@ -52,7 +60,7 @@ def where_op(query: Query, field: Atom, operator: Atom, value: str) -> Query:
     Example: "${Query.from("t") |> Query.where_op(:a, :gte, "3")}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" >= $1 -- [\\"3\\"]"
     """
-    condition = with_operator(_chosen(operator, OPERATORS, "operator"), value)
+    condition = with_operator(_require_choice(operator, OPERATORS, "operator"), value)
     return query.adding("conditions", identifier(field.name), " ", *condition)
 
 
@@ -177,7 +185,7 @@ def select(query: Query, fields: List) -> Query:
     Example: "${Query.from("t") |> Query.select(["a", "b"])}" \
         == "SELECT \\"a\\", \\"b\\" FROM \\"t\\""
     """
-    return query.changed(columns=tuple((identifier(field),) for field in fields))
+    return query.with_changes(columns=tuple((identifier(field),) for field in fields))
 
 
 @mesh("Query.select_raw", "(Query, List<String>) -> Query")
@@ -187,7 +195,9 @@ def select_raw(query: Query, columns: List) -> Query:
     Example: "${Query.from("t") |> Query.select_raw(["count(*) AS n"])}" \
         == "SELECT count(*) AS n FROM \\"t\\""
     """
-    return query.changed(columns=(*query.columns, *((closed(column),) for column in columns)))
+    return query.with_changes(
+        columns=(*query.columns, *((terminate_comment(column),) for column in columns))
+    )
 
 
 @mesh("Query.select_expr", "(Query, Expr) -> Query")
@@ -207,7 +217,7 @@ def select_exprs(query: Query, columns: List) -> Query:
     Example: "${Query.from("t") |> Query.select_exprs([Expr.column("a"), Expr.null()])}" \
         == "SELECT \\"a\\", NULL FROM \\"t\\""
     """
-    return query.changed(columns=(*query.columns, *(column.pieces for column in columns)))
+    return query.with_changes(columns=(*query.columns, *(column.pieces for column in columns)))
 
 
 @mesh("Query.select_count", "(Query) -> Query")
@@ -289,7 +299,9 @@ def join_(query: Query, type_: Atom, table: str, on: str) -> Query:
     Example: "${Query.from("t") |> Query.join(:left, "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" LEFT JOIN \\"u\\" ON u.id = t.uid"
     """
-    return query.adding("joins", f"{_kind(type_)} JOIN {qualified(table)} ON {closed(on)}")
+    return query.adding(
+        "joins", f"{_kind(type_)} JOIN {quote_table_name(table)} ON {terminate_comment(on)}"
+    )
 
 
 @mesh("Query.join_as", "(Query, Atom, String, String, String) -> Query", choices=_JOINS)
@@ -301,15 +313,15 @@ def join_as(query: Query, type_: Atom, table: str, alias: str, on: str) -> Query
     Example: "${Query.from("t") |> Query.join_as(:inner, "users", "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" INNER JOIN \\"users\\" u ON u.id = t.uid"
     """
-    joined = f"{qualified(table)} {checked_alias(alias)}"
-    return query.adding("joins", f"{_kind(type_)} JOIN {joined} ON {closed(on)}")
+    joined = f"{quote_table_name(table)} {checked_alias(alias)}"
+    return query.adding("joins", f"{_kind(type_)} JOIN {joined} ON {terminate_comment(on)}")
 
 
 def _kind(type_: Atom) -> str:
-    return _chosen(type_, _JOINS, "join").upper()
+    return _require_choice(type_, _JOINS, "join").upper()
 
 
-def _chosen(atom: Atom, choices: Collection[str], description: str) -> str:
+def _require_choice(atom: Atom, choices: Collection[str], description: str) -> str:
     """Return the name of the atom, or panic if it is not among the choices."""
     if atom.name not in choices:
         listing = ", ".join(f":{name}" for name in choices)
@@ -334,7 +346,7 @@ def group_by_raw(query: Query, sql: str) -> Query:
     Example: "${Query.from("t") |> Query.select_count() |> Query.group_by_raw("lower(a)")}" \
         == "SELECT count(*) FROM \\"t\\" GROUP BY lower(a)"
     """
-    return query.adding("groups", closed(sql))
+    return query.adding("groups", terminate_comment(sql))
 
 
 @mesh("Query.having", "(Query, String, String) -> Query")
@@ -346,7 +358,9 @@ def having(query: Query, clause: str, value: str) -> Query:
     Example: "${Query.from("t") |> Query.group_by(:a) |> Query.having("count(*) >", "5")}" \
         == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [\\"5\\"]"
     """
-    return query.adding("group_conditions", f"{closed(clause)} ", *compared(value))
+    return query.adding(
+        "group_conditions", f"{terminate_comment(clause)} ", *comparison_parameter(value)
+    )
 
 
 @mesh("Query.order_by", "(Query, Atom, Atom) -> Query", choices=("asc", "desc"))
@@ -356,7 +370,7 @@ def order_by(query: Query, field: Atom, direction: Atom) -> Query:
     Example: "${Query.from("t") |> Query.order_by(:a, :desc)}" \
         == "SELECT * FROM \\"t\\" ORDER BY \\"a\\" DESC"
     """
-    order = _chosen(direction, ("asc", "desc"), "direction").upper()
+    order = _require_choice(direction, ("asc", "desc"), "direction").upper()
     return query.adding("orders", f"{identifier(field.name)} {order}")
 
 
@@ -367,7 +381,7 @@ def order_by_raw(query: Query, sql: str) -> Query:
     Example: "${Query.from("t") |> Query.order_by_raw("lower(a)")}" \
         == "SELECT * FROM \\"t\\" ORDER BY lower(a)"
     """
-    return query.adding("orders", closed(sql))
+    return query.adding("orders", terminate_comment(sql))
 
 
 @mesh("Query.limit", "(Query, Int) -> Query")
@@ -376,7 +390,7 @@ def limit(query: Query, count: int) -> Query:
 
     Example: "${Query.from("t") |> Query.limit(5)}" == "SELECT * FROM \\"t\\" LIMIT 5"
     """
-    return query.changed(limit=count)
+    return query.with_changes(limit=count)
 
 
 @mesh("Query.offset", "(Query, Int) -> Query")
@@ -385,7 +399,7 @@ def offset(query: Query, count: int) -> Query:
 
     Example: "${Query.from("t") |> Query.offset(5)}" == "SELECT * FROM \\"t\\" OFFSET 5"
     """
-    return query.changed(offset=count)
+    return query.with_changes(offset=count)
 
 
 @mesh("Query.fragment", "(Query, String, List<String>) -> Query")

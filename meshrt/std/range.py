@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, List, Panic, Range
-from meshrt.values.collections.chunked import listed
+from meshrt.values.collections.chunked import build_list
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -90,10 +90,10 @@ def step(numbers: Range, by: int) -> List:
 
     Example: Range.step(0..10, 3) == [0, 3, 6, 9]
     """
-    return List.adopt(listed(stepped(numbers, by), numbers.size() // abs(by)))
+    return List.adopt(build_list(lazy_step(numbers, by), numbers.size() // abs(by)))
 
 
-def stepped(numbers: Range, by: int) -> range:
+def lazy_step(numbers: Range, by: int) -> range:
     """Return `Range.step` lazily, for a loop that may exit early."""
     if not by:
         raise Panic("Range.step: the step must not be 0")

@@ -6,7 +6,7 @@ from meshrt.library.functions import mesh, parks
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
-from meshrt.values.collections.chunked import join, translated
+from meshrt.values.collections.chunked import join, translate_text
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -124,7 +124,7 @@ def escape(text: str) -> str:
 
     Example: Regex.escape("1+1") == "1\\\\+1"
     """
-    return translated(text, _ESCAPED)
+    return translate_text(text, _ESCAPED)
 
 
 _ESCAPED = {ord(character): f"\\{character}" for character in "\\.+*?()|[]{}^$#&-~"}

@@ -8,7 +8,7 @@ from __future__ import annotations
 from meshrt.library.functions import mesh
 from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
-from meshrt.sql.fragment import identifier, parameter, qualified
+from meshrt.sql.fragment import identifier, parameter, quote_table_name
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -45,7 +45,7 @@ def one(me: Process, pool: Pool, query: Query) -> Running:
     Example: Map.get(Repo.one(garden()?, Query.from("beds") |> Query.where(:crop, "kale"))?, "id")
         == "2"
     """
-    return (yield from execute.first(me, pool, query.changed(limit=1).text(), "not found"))
+    return (yield from execute.first(me, pool, query.with_changes(limit=1).text(), "not found"))
 
 
 @mesh(
@@ -71,7 +71,7 @@ def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Runni
 
     Example: Map.get(Repo.get_by(garden()?, "beds", "crop", "kale")?, "id") == "2"
     """
-    statement = (f"SELECT * FROM {qualified(table)}", *by_column(field, value), " LIMIT 1")
+    statement = (f"SELECT * FROM {quote_table_name(table)}", *by_column(field, value), " LIMIT 1")
     return (yield from execute.first(me, pool, statement, "not found"))
 
 
@@ -94,7 +94,7 @@ def exists(me: Process, pool: Pool, query: Query) -> Running:
 
     Example: Repo.exists(garden()?, Query.from("beds") |> Query.where(:crop, "rice"))? == false
     """
-    statement = ("SELECT EXISTS(SELECT 1", *query.filtered(), " LIMIT 1)")
+    statement = ("SELECT EXISTS(SELECT 1", *query.source_clauses(), " LIMIT 1)")
     result = yield from execute.scalar(me, pool, statement, "exists returned no rows")
     return result if result.__class__ is Err else Ok(result._0 in ("t", "1"))
 
@@ -414,7 +414,9 @@ def insert_changeset(me: Process, pool: Pool, table: str, changeset: Changeset) 
     if changeset.errors or not changeset.changes:
         return Err(changeset)
     result = yield from _insert(me, pool, table, changeset.columns(), "insert")
-    return Err(changeset.refused(result._0, table)) if result.__class__ is Err else result
+    return (
+        Err(changeset.with_database_error(result._0, table)) if result.__class__ is Err else result
+    )
 
 
 @mesh(
@@ -437,7 +439,7 @@ def update_changeset(me: Process, pool: Pool, table: str, id: str, changeset: Ch
     statement = dml.update(table, changeset.columns(), by_column("id", id))
     result = yield from execute.rows(me, pool, statement)
     if result.__class__ is Err:
-        return Err(changeset.refused(result._0, table))
+        return Err(changeset.with_database_error(result._0, table))
     if not result._0:
         return Err(changeset.with_error("_base", "not found"))
     return Ok(result._0[0])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
-from meshrt.web.http.response import Deferred, Response, encoded
+from meshrt.web.http.response import Deferred, Response, encode_text
 
 _NOT_IN_MEMORY = "the body is a file or a stream"
 
@@ -66,4 +66,4 @@ def body_bytes(response: Response) -> Variant:
     """
     if isinstance(response, Deferred):
         return Err(_NOT_IN_MEMORY)
-    return Ok(encoded(response.body))
+    return Ok(encode_text(response.body))

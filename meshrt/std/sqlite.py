@@ -113,7 +113,7 @@ def query(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any
 
 def begin_now(db: Database) -> Variant:
     """Run `Sqlite.begin` in a program without processes."""
-    return _done(db.execute("BEGIN", ()))
+    return _discard_value(db.execute("BEGIN", ()))
 
 
 @mesh("Sqlite.begin", "(SqliteConn) -> Result<(), String>", suspends=True, blocking=begin_now)
@@ -127,7 +127,7 @@ def begin(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
 
 def commit_now(db: Database) -> Variant:
     """Run `Sqlite.commit` in a program without processes."""
-    return _done(db.execute("COMMIT", ()))
+    return _discard_value(db.execute("COMMIT", ()))
 
 
 @mesh("Sqlite.commit", "(SqliteConn) -> Result<(), String>", suspends=True, blocking=commit_now)
@@ -142,7 +142,7 @@ def commit(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
 
 def rollback_now(db: Database) -> Variant:
     """Run `Sqlite.rollback` in a program without processes."""
-    return _done(db.execute("ROLLBACK", ()))
+    return _discard_value(db.execute("ROLLBACK", ()))
 
 
 @mesh("Sqlite.rollback", "(SqliteConn) -> Result<(), String>", suspends=True, blocking=rollback_now)
@@ -155,5 +155,5 @@ def rollback(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
     return (yield from db.run(me, "ROLLBACK"))
 
 
-def _done(result: Variant) -> Variant:
+def _discard_value(result: Variant) -> Variant:
     return result if result.__class__ is Err else Ok(None)

@@ -18,10 +18,10 @@ from meshrt.std.string_lazy_split import (
 from meshrt.values import NONE, List, Panic, Some, Variant, display
 from meshrt.values.collections.chunked import (
     CHUNK_SIZE,
-    converted,
-    joined,
-    listed,
-    stripped,
+    build_list,
+    convert_text,
+    join_values,
+    strip_text,
     stripped_end,
     stripped_start,
 )
@@ -100,7 +100,7 @@ def trim(text: str) -> str:
 
     Example: String.trim("  a b\\n") == "a b"
     """
-    return text.strip(WHITE_SPACE) if len(text) <= LONG else stripped(text, WHITE_SPACE)
+    return text.strip(WHITE_SPACE) if len(text) <= LONG else strip_text(text, WHITE_SPACE)
 
 
 @mesh("String.trim_start", "(String) -> String")
@@ -127,7 +127,7 @@ def to_upper(text: str) -> str:
 
     Example: String.to_upper("straße") == "STRASSE"
     """
-    return text.upper() if len(text) <= LONG else converted(str.upper, text)
+    return text.upper() if len(text) <= LONG else convert_text(str.upper, text)
 
 
 @mesh("String.to_lower", "(String) -> String")
@@ -142,7 +142,7 @@ def to_lower(text: str) -> str:
 def _lower_long(text: str) -> str:
     """Return `text.lower()`, computed in chunks."""
     if "Σ" not in text:
-        return converted(str.lower, text)
+        return convert_text(str.lower, text)
     # A sigma becomes ς at the end of a word, however many case-ignorable characters surround it. To
     # preserve that context, each chunk is padded with a letter on each side where the word
     # continues.
@@ -265,7 +265,7 @@ def chars(text: str) -> List:
 
     Example: String.chars("añ👍") == ["a", "ñ", "👍"]
     """
-    return List.adopt(listed(text, len(text)))
+    return List.adopt(build_list(text, len(text)))
 
 
 @mesh("String.pad_start", "(String, Int, String) -> String")
@@ -412,7 +412,7 @@ def codes(text: str) -> List:
 
     Example: String.codes("Añ") == [65, 241]
     """
-    return List.adopt(listed(map(ord, text), len(text)))
+    return List.adopt(build_list(map(ord, text), len(text)))
 
 
 @mesh("String.from_codes", "(List<Int>) -> String")
@@ -435,7 +435,7 @@ def text_of_codes(codes: list[int]) -> str:
         except ValueError:
             pass
     try:
-        text = "".join(map(chr, codes)) if len(codes) <= CHUNK_SIZE else joined(chr, codes, "")
+        text = "".join(map(chr, codes)) if len(codes) <= CHUNK_SIZE else join_values(chr, codes, "")
         if not text.isascii():
             text.encode()  # Fails for a surrogate.
     except (ValueError, OverflowError):

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from itertools import chain, islice
 
-from meshrt.values.collections.chunked import converted, listed, translated
+from meshrt.values.collections.chunked import build_list, convert_text, translate_text
 from meshrt.values.collections.unboxed import without_head
 from meshrt.values.to_string import WHITE_SPACE
 
@@ -31,24 +31,24 @@ _TO_SPACES = dict.fromkeys(map(ord, WHITE_SPACE), " ")
 def split_at(text: str, separator: str) -> list[str]:
     """Return `String.split` as a Python list."""
     if not separator:
-        return listed(chain([""], text, [""]), len(text))
-    return text.split(separator) if len(text) <= LONG else _flattened(_pieces(text, separator))
+        return build_list(chain([""], text, [""]), len(text))
+    return text.split(separator) if len(text) <= LONG else _flatten(_pieces(text, separator))
 
 
 def split_at_lines(text: str) -> list[str]:
     """Return `String.lines` as a Python list."""
-    return _lines(text) if len(text) <= LONG else _flattened(map(_lines, _parts(text, "\n")))
+    return _lines(text) if len(text) <= LONG else _flatten(map(_lines, _parts(text, "\n")))
 
 
 def split_at_whitespace(text: str) -> list[str]:
     """Return `String.words` as a Python list."""
-    return _words(text) if len(text) <= LONG else _flattened(map(_words, _parts(text, WHITE_SPACE)))
+    return _words(text) if len(text) <= LONG else _flatten(map(_words, _parts(text, WHITE_SPACE)))
 
 
 def replace_long(text: str, old: str, new: str) -> str:
     """Return `text.replace(old, new)`, computed in chunks."""
     if not old:
-        return new + converted(lambda part: new.join(part) + new, text) if text else new
+        return new + convert_text(lambda part: new.join(part) + new, text) if text else new
     return new.join([new.join(pieces) for pieces in _pieces(text, old) if pieces])
 
 
@@ -95,11 +95,11 @@ def _lines(text: str) -> list[str]:
 def _words(text: str) -> list[str]:
     if "\x1c" in text or "\x1d" in text or "\x1e" in text or "\x1f" in text:
         # Python's `split` treats these characters as whitespace, and Mesh does not.
-        return [word for word in translated(text, _TO_SPACES).split(" ") if word]
+        return [word for word in translate_text(text, _TO_SPACES).split(" ") if word]
     return text.split()
 
 
-def _flattened(lists: Iterable[list[str]]) -> list[str]:
+def _flatten(lists: Iterable[list[str]]) -> list[str]:
     result: list[str] = []
     for strings in lists:
         result += strings

@@ -46,7 +46,7 @@ class Settings:
         begins: Called with the name and line of each test that is run or listed.
         tested: Called after each test with its name, duration in seconds, failure messages, number,
             line and summary.
-        ended: Called after all tests with the numbers of passed and failed tests.
+        on_finished: Called after all tests with the numbers of passed and failed tests.
         simulate: The implementation of `Sim.run`, which takes the calling process, the test's
             record, the number of seeds and the function.
     """
@@ -71,7 +71,7 @@ class Settings:
         self.begins: Callable[[str, int], object] = lambda _name, _line: None
         self.tested: Callable[[str, float, list[str], int, int, str], object] = lambda *_: None
         self.simulate: Callable[..., Generator[Any, Any, None]] | None = None
-        self.ended: Callable[[int, int], object] = lambda _passed, _failed: None
+        self.on_finished: Callable[[int, int], object] = lambda _passed, _failed: None
         self.started = monotonic()
 
 
@@ -153,7 +153,7 @@ def check_different(left: Any, right: Any) -> None:
     Example: Test.assert_ne("tea", "cake") == ()
     """
     if equal(left, right):
-        record_failed(f"assert_ne failed\n  both sides equal: {shown(left)}", caller())
+        record_failed(f"assert_ne failed\n  both sides equal: {format_operand(left)}", caller())
 
 
 @mesh("Test.assert_raises", "(() -> T) -> ()")
@@ -252,7 +252,7 @@ def attempt(function: Callable[[], Any]) -> None:
             raise
         from meshrt.process import current
 
-        current().pending = None
+        current().pending_exit = None
         record_failed(f"the test received the exit signal {reason.text}", None, position_of(signal))
     if _running is not None and not _running.expected:
         _running.is_aborted = True
@@ -337,7 +337,7 @@ def _both(left: object, right: object) -> str:
     return f"\n  left:  {left}\n  right: {right}"
 
 
-def shown(value: object) -> str:
+def format_operand(value: object) -> str:
     """Format a value for a failure message. A String is shown without quotes."""
     from meshrt.values.printer import format_value
 

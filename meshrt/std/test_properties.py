@@ -75,7 +75,7 @@ def holds(function: Callable[[], Any]) -> None:
     for number in range(1, TRIES + 1):
         choices = Choices(random=random)
         if failures_with(choices)[0]:
-            shrunk_choices = simplest(choices.made, lambda tried: bool(failures_with(tried)[0]))
+            shrunk_choices = simplest(choices.drawn, lambda tried: bool(failures_with(tried)[0]))
             failures, values = failures_with(Choices(shrunk_choices))
             details = "".join(f"\n  with {value}" for value in values)
             for failure in failures or [

@@ -12,7 +12,7 @@ from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.std.test import SETTINGS, Record
 from meshrt.system.redaction import hide_passwords
-from meshrt.system.terminal import escape_controls, styled
+from meshrt.system.terminal import apply_style, escape_controls
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -91,12 +91,12 @@ def _run(
     from meshrt.process.core.reason import KILLED
 
     if SETTINGS.terminal:
-        _print(f"  {_styled(2, 'running:')} {display_name}")
+        _print(f"  {_apply_style(2, 'running:')} {display_name}")
     entity_hooks.reset_test()
     before = set(PROCESSES.values())
     test.begin(record)
     begun = monotonic()
-    process = spawn(_attempted, record, function)
+    process = spawn(_run_and_check_mailbox, record, function)
     stop = scheduler.hooks.stop
 
     def leave(request: BaseException) -> None:
@@ -131,11 +131,11 @@ def _run(
     start = "\r  " if SETTINGS.terminal else "  "
     if not record.failures:
         _passed += 1
-        details = _styled(2, f" ({summary})") if summary else ""
-        _print(f"{start}{_styled(32, '✓')} {display_name}{details}\n")
+        details = _apply_style(2, f" ({summary})") if summary else ""
+        _print(f"{start}{_apply_style(32, '✓')} {display_name}{details}\n")
         return
     _failed += 1
-    _print(f"{start}{_styled(31, '✗')} {display_name}\n" + _messages(record))
+    _print(f"{start}{_apply_style(31, '✗')} {display_name}\n" + _messages(record))
 
 
 _BUSY = ("runnable", "starting", "ending", "computing")
@@ -143,7 +143,7 @@ _SETTLE_TIMEOUT = 0.5
 """Seconds to wait after a test for its remaining processes to exit or become idle."""
 
 
-def _attempted(me: Process, record: Record, function: Callable[[], Any]) -> None:
+def _run_and_check_mailbox(me: Process, record: Record, function: Callable[[], Any]) -> None:
     test.attempt(function)
     if SETTINGS.strict and not record.is_aborted:
         for message in me.mailbox:
@@ -166,7 +166,7 @@ def _report_leaks(me: Process, before: set[Process]) -> Generator[Any, Any, None
         name, file, line = position(other)
         if name:
             test.fail(f"{file}:{line}: {name} is still running after the test")
-            for message in (*other.passed, *other.mailbox):
+            for message in (*other.skipped, *other.mailbox):
                 text = test.format_message(message)
                 test.fail(f"{file}:{line}: {name} left an unread message: {text}")
 
@@ -186,7 +186,7 @@ def finish(me: Process) -> Generator[Any, Any, None]:
         yield from _run(me, record, function, number)
     _waiting.clear()
     if SETTINGS.listing:
-        SETTINGS.ended(0, 0)
+        SETTINGS.on_finished(0, 0)
         return
     if SETTINGS.update:
         from meshrt.std.test_snapshots import keep
@@ -195,11 +195,11 @@ def finish(me: Process) -> Generator[Any, Any, None]:
         keep(is_whole=is_whole)
     seconds = f"{monotonic() - SETTINGS.started:.2f}s"
     if _failed:
-        failed = _styled(31, f"{_failed} failed", bold=True)
+        failed = _apply_style(31, f"{_failed} failed", bold=True)
         _print(f"\n{failed}, {_passed} passed in {seconds}\n")
     else:
-        _print(f"\n{_styled(32, str(_passed), bold=True)} passed in {seconds}\n")
-    SETTINGS.ended(_passed, _failed)
+        _print(f"\n{_apply_style(32, str(_passed), bold=True)} passed in {seconds}\n")
+    SETTINGS.on_finished(_passed, _failed)
 
 
 def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any, bool]:
@@ -217,17 +217,17 @@ def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any,
         me.awaiting = None
         return True
 
-    def ended(process: Process) -> None:
+    def on_exit(process: Process) -> None:
         open_.pop(process, None)
         if not open_:
-            me.answer(token, True)
+            me.resume(token, True)
 
     for process in list(open_):
-        process.at_exit(ended)
+        process.at_exit(on_exit)
     timer = None
     if ms:
         due = monotonic() + ms / 1000
-        timer = scheduler.timers.start(due, lambda _timer: me.answer(token, False), awaited=True)
+        timer = scheduler.timers.start(due, lambda _timer: me.resume(token, False), awaited=True)
     try:
         in_time: bool = yield
     finally:
@@ -243,8 +243,8 @@ def _print(text: str) -> None:
 
 def _messages(record: Record) -> str:
     lines = (line for failure in record.failures for line in failure.split("\n"))
-    return "".join(f"    {_styled(31, escape_controls(line))}\n" for line in lines)
+    return "".join(f"    {_apply_style(31, escape_controls(line))}\n" for line in lines)
 
 
-def _styled(style: int, text: str, *, bold: bool = False) -> str:
-    return styled(text, f"{'1;' if bold else ''}{style}") if SETTINGS.color else text
+def _apply_style(style: int, text: str, *, bold: bool = False) -> str:
+    return apply_style(text, f"{'1;' if bold else ''}{style}") if SETTINGS.color else text

@@ -11,7 +11,7 @@ from meshrt.std.bytes import bytes_of, to_string
 from meshrt.std.string import replace
 from meshrt.std.string_lazy_split import each_split
 from meshrt.values import Err, Map, Ok, Variant
-from meshrt.values.collections.chunked import join, translated
+from meshrt.values.collections.chunked import join, translate_text
 
 # urllib's encoders and decoders are not used, because a process cannot be preempted in them.
 __mesh_preemptible__ = True
@@ -34,7 +34,7 @@ def encode(text: str) -> str:
 
     Example: Url.encode("a b/é+") == "a%20b%2F%C3%A9%2B"
     """
-    return translated(bytes_of(text).decode("latin-1"), _ESCAPES)
+    return translate_text(bytes_of(text).decode("latin-1"), _ESCAPES)
 
 
 @mesh("Url.decode", "(String) -> Result<String, String>")
@@ -43,11 +43,11 @@ def decode(text: str) -> Variant:
 
     Example: Url.decode("a%20b+%C3%A9") == Ok("a b+é")
     """
-    data, is_valid = _unescaped(text)
+    data, is_valid = _percent_decode(text)
     return to_string(data) if is_valid else Err("invalid percent-encoding")
 
 
-def _unescaped(text: str) -> tuple[bytes, bool]:
+def _percent_decode(text: str) -> tuple[bytes, bool]:
     """Return the bytes that `text` encodes, and whether every `%` starts an escape."""
     pieces = iter(each_split(text, "%"))
     data = bytearray(bytes_of(next(pieces)))
@@ -90,11 +90,11 @@ def decode_query(text: str) -> Map:
 def _form_text(text: str) -> str:
     if "%" not in text:
         return text
-    data = _unescaped(text)[0]
+    data = _percent_decode(text)[0]
     try:
         return data.decode()
     except UnicodeDecodeError:
-        return translated(data.decode("utf-8", "surrogateescape"), _INVALID_BYTES)
+        return translate_text(data.decode("utf-8", "surrogateescape"), _INVALID_BYTES)
 
 
 @mesh("Url.parse", "(String) -> Result<Map<String, String>, String>")

@@ -45,7 +45,7 @@ class LineReader:
     must be called from a standard library function that is declared with `parks=True`.
     """
 
-    __slots__ = ("_buffered", "_close", "_ended", "_last", "_reading", "_reads", "read")
+    __slots__ = ("_at_eof", "_buffered", "_close", "_last", "_reading", "_reads", "read")
 
     def __init__(
         self, read: Callable[[int], bytes], close: Callable[[], object] = _nothing
@@ -57,14 +57,14 @@ class LineReader:
         # The incomplete last line.
         self._last = bytearray()
         self._reads = 0
-        self._ended = False
+        self._at_eof = False
         self._reading = allocate_lock()
 
     def next(self) -> Line | None:
         """Return the next line without its `\\n` or `\\r\\n`, or None at EOF. Raises OSError."""
         while True:
             # Read the state before the buffer, because a thread may be adding lines.
-            reads, is_eof = self._reads, self._ended
+            reads, is_eof = self._reads, self._at_eof
             try:
                 return self._buffered[1].popleft()
             except IndexError:
@@ -94,7 +94,7 @@ class LineReader:
         """Return the remaining input unchanged. Raises OSError."""
         pieces: list[bytes] = []
         while True:
-            reads, is_eof = self._reads, self._ended
+            reads, is_eof = self._reads, self._at_eof
             pieces.append(self._take_buffered())
             if is_eof:
                 return b"".join(pieces)
@@ -122,7 +122,7 @@ class LineReader:
                 self._buffered = data, deque(_lines_of(data))
             self._last += chunk[end:]
             if not chunk:
-                self._ended = True
+                self._at_eof = True
                 self._close()
             self._reads += 1
 

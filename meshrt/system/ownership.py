@@ -6,7 +6,7 @@ import os
 from stat import S_IWOTH
 
 
-def is_own(status: os.stat_result) -> bool:
+def is_trusted_owner(status: os.stat_result) -> bool:
     """Return whether a file belongs to the current user or to root."""
     return status.st_uid in (0, os.geteuid())
 
@@ -22,7 +22,7 @@ def is_planted(path: str, status: os.stat_result) -> bool:
     `status` is the result of `os.lstat(path)`. Linux applies the same rule for
     `fs.protected_symlinks` (see proc(5)). Raises OSError if the directory cannot be examined.
     """
-    if is_own(status):
+    if is_trusted_owner(status):
         return False
     directory = os.stat(os.path.dirname(path) or os.curdir)
     return is_shared(directory) and status.st_uid != directory.st_uid

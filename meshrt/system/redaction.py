@@ -11,7 +11,7 @@ Each sink redacts its text in one place, so the code that produces the text does
     admin tools and the dashboard    `meshrt.node.admin_client`
 
 A sink cannot recognize a URL that was cut before its `@`. Shorten text with `abbreviate` or
-`redacted`, and never with a slice.
+`redact`, and never with a slice.
 
 Every program loads this module, so it imports `re` only when it meets a URL.
 """
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 MAX_LINE = 16_384
-"""The default limit of `redacted`, in characters."""
+"""The default limit of `redact`, in characters."""
 
 # The number of characters after a limit that are searched for the rest of a URL.
 _MARGIN = 1024
@@ -64,7 +64,7 @@ def redact_data(value: Any) -> Any:
     return hide_passwords(value) if isinstance(value, str) else value
 
 
-def redacted(text: str, limit: int = MAX_LINE) -> str:
+def redact(text: str, limit: int = MAX_LINE) -> str:
     """Return a message without the passwords of URLs.
 
     A message of more than `limit` characters is truncated, with a count of the omitted characters.

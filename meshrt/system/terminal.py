@@ -6,7 +6,7 @@ the text around it (CVE-2021-42574). Every program loads this module, so it does
 
 from __future__ import annotations
 
-from meshrt.system.redaction import MAX_LINE, redacted
+from meshrt.system.redaction import MAX_LINE, redact
 from meshrt.values.to_string import CONTROLS
 
 CLEAR_SCREEN = "\x1b[H\x1b[2J"
@@ -45,8 +45,8 @@ def escape_lines(text: str) -> str:
 
 
 def safe_line(text: str, limit: int = MAX_LINE) -> str:
-    """Return `redacted(text, limit)` as one line without control characters."""
-    return escape_controls(redacted(text, limit))
+    """Return `redact(text, limit)` as one line without control characters."""
+    return escape_controls(redact(text, limit))
 
 
 def cell_width(char: str) -> int:
@@ -60,7 +60,7 @@ def cell_width(char: str) -> int:
     return 2 if unicodedata.east_asian_width(char) in ("W", "F") else 1
 
 
-def styled(text: str, style: str) -> str:
+def apply_style(text: str, style: str) -> str:
     """Return `text` in a style, given as SGR parameters (ECMA-48): `"1;31"` is bold red.
 
     An empty style leaves the text unchanged.

@@ -135,7 +135,7 @@ class Assertions:
         if divisor and dividend % divisor:
             self._fail(number, f"a multiple of {divisor}", dividend)
 
-    def unmatched(self, value: Any, number: int) -> NoReturn:
+    def fail_unmatched(self, value: Any, number: int) -> NoReturn:
         """Report that no arm of the exhaustive match at the site `number` matches a value."""
         self._fail(number, "a match for one of the arms", value)
 

@@ -52,7 +52,7 @@ def difference(left: Any, right: Any) -> list[str]:
     if not _has_names(left) and max(map(len, format_pair(left, right))) <= _SHORT:
         return []
     lines: list[str] = []
-    for line in _compared("", left, right, 0):
+    for line in _diff_values("", left, right, 0):
         lines.append(line)
         if len(lines) > _MAX_LINES:
             return [*lines[:_MAX_LINES], "  … and more"]
@@ -94,7 +94,7 @@ def _has_names(value: Any) -> bool:
     return False
 
 
-def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
+def _diff_values(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
     """Yield the diff of two values, prefixed with `label`, which is their field name or key."""
     indent = "  " * depth
     if equal(left, right):
@@ -127,7 +127,7 @@ def _parts(left: Any, right: Any, depth: int) -> Iterator[str]:
         parts_of = left.__class__.mesh_parts
         names = left.mesh_fields if isinstance(left, Struct) else ()
         for number, (x, y) in enumerate(zip(parts_of(left), parts_of(right), strict=True)):
-            yield from _compared(f"{names[number]}: " if names else "", x, y, depth)
+            yield from _diff_values(f"{names[number]}: " if names else "", x, y, depth)
     else:
         yield from _elements(list(left), list(right), depth)
 
@@ -142,7 +142,7 @@ def _entries(left: Map, right: Map, depth: int) -> Iterator[str]:
         elif equal(value, right[key]):
             equals.append(f"{_text(key)} => {_text(value)}")
         else:
-            diff_lines += _compared(f"{_text(key)} => ", value, right[key], depth)
+            diff_lines += _diff_values(f"{_text(key)} => ", value, right[key], depth)
     yield from _equals(equals, depth)
     yield from diff_lines
     for key, value in right.pairs():
@@ -152,7 +152,7 @@ def _entries(left: Map, right: Map, depth: int) -> Iterator[str]:
 
 def _elements(left: list[Any], right: list[Any], depth: int) -> Iterator[str]:
     indent = "  " * depth
-    for lefts, rights in _aligned(left, right):
+    for lefts, rights in _align_runs(left, right):
         both = min(len(lefts), len(rights))
         equals: list[str] = []
         for x, y in zip(lefts, rights, strict=False):
@@ -161,13 +161,13 @@ def _elements(left: list[Any], right: list[Any], depth: int) -> Iterator[str]:
                 continue
             yield from _equals(equals, depth)
             equals = []
-            yield from _compared("", x, y, depth)
+            yield from _diff_values("", x, y, depth)
         yield from _equals(equals, depth)
         yield from (f"- {indent}{_text(item)}" for item in lefts[both:])
         yield from (f"+ {indent}{_text(item)}" for item in rights[both:])
 
 
-def _aligned(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], list[Any]]]:
+def _align_runs(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], list[Any]]]:
     """Yield corresponding runs of two lists, so that one insertion does not shift all later
     items.
     """
@@ -218,7 +218,7 @@ def _pointer(left: str, right: str, before: str) -> Iterator[str]:
 
 
 def _lines_of_strings(left: str, right: str, indent: str) -> Iterator[str]:
-    for lefts, rights in _aligned(left.split("\n"), right.split("\n")):
+    for lefts, rights in _align_runs(left.split("\n"), right.split("\n")):
         if lefts == rights:
             yield from (f"  {indent}{_cut(line)}" for line in lefts)
             continue

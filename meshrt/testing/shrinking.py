@@ -22,22 +22,22 @@ _MAX_ATTEMPTS = 2000  # Shrinking almost always converges long before this limit
 class Choices:
     """The choice sequence of one trial.
 
-    It replays `given`, and then draws from `random`, or returns zeros if `random` is None.
+    It replays `prefix`, and then draws from `random`, or returns zeros if `random` is None.
     """
 
     def __init__(self, prefix: Sequence[int] = (), random: Random | None = None) -> None:
-        self.given = prefix
+        self.prefix = prefix
         self.random = random
-        self.made: list[int] = []
+        self.drawn: list[int] = []
 
     def below(self, limit: int) -> int:
         """Return and record the next choice, a number in `range(limit)`."""
-        at = len(self.made)
-        if at < len(self.given):
-            number = min(self.given[at], limit - 1)
+        at = len(self.drawn)
+        if at < len(self.prefix):
+            number = min(self.prefix[at], limit - 1)
         else:
             number = _random(self.random, limit) if self.random is not None else 0
-        self.made.append(number)
+        self.drawn.append(number)
         return number
 
 
@@ -53,7 +53,7 @@ def _random(random: Random, limit: int) -> int:
 
 
 def simplest(failing_choices: Sequence[int], fails: Callable[[Choices], bool]) -> list[int]:
-    """Shrink the failing choice sequence `failing_choices`, and return the simplest one that still fails.
+    """Shrink `failing_choices`, and return the simplest choice sequence that still fails.
 
     `fails` runs the property with the given choices.
     """
@@ -66,9 +66,9 @@ def simplest(failing_choices: Sequence[int], fails: Callable[[Choices], bool]) -
             return False
         tries += 1
         choices = Choices(candidate)
-        if not fails(choices) or _size(choices.made) >= _size(best):
+        if not fails(choices) or _size(choices.drawn) >= _size(best):
             return False
-        best = choices.made
+        best = choices.drawn
         return True
 
     before: list[int] = []
@@ -78,7 +78,7 @@ def simplest(failing_choices: Sequence[int], fails: Callable[[Choices], bool]) -
         for at in range(len(best)):
             if at < len(best):
                 _smaller(at, is_better, lambda: best)
-                _moved(at, is_better, lambda: best)
+                _redistribute(at, is_better, lambda: best)
     return best
 
 
@@ -122,7 +122,9 @@ def _smaller(
             low = middle
 
 
-def _moved(at: int, is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]) -> None:
+def _redistribute(
+    at: int, is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]
+) -> None:
     """Move as much as possible of the choice at `at` to later choices.
 
     This shrinks failures that depend on a sum.

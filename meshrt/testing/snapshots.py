@@ -49,14 +49,14 @@ class Snapshot(NamedTuple):
 class Snapshots:
     """The snapshots in the file at `path`, by name.
 
-    `asked` holds the names that tests have used.
+    `used_names` holds the names that tests have used.
     """
 
     def __init__(self, path: str) -> None:
         """Load the file if it exists. Raises OSError if it cannot be read."""
         self.path = path
         self.entries: dict[str, Snapshot] = {}
-        self.asked: set[str] = set()
+        self.used_names: set[str] = set()
         self.is_changed = False
         lines: list[str] = []
         name = None
@@ -77,7 +77,7 @@ class Snapshots:
 
     def get(self, name: str) -> Snapshot | None:
         """Return the stored snapshot, or None if it does not exist yet, and mark it as used."""
-        self.asked.add(name)
+        self.used_names.add(name)
         return self.entries.get(name)
 
     def put(self, name: str, snapshot: Snapshot) -> None:
@@ -87,7 +87,7 @@ class Snapshots:
 
     def drop_others(self) -> None:
         """Delete the snapshots that no test has used."""
-        for name in sorted(self.entries.keys() - self.asked):
+        for name in sorted(self.entries.keys() - self.used_names):
             del self.entries[name]
             self.is_changed = True
 

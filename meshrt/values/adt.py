@@ -341,10 +341,10 @@ def _items(value: Any) -> Iterator[Any]:
     if cls.mesh_iter is not None:
         iterator = cls.mesh_iter(value)
     following = getattr(iterator.__class__, "mesh_next", None)
-    return iter(iterator) if following is None else _pulled(iterator, following)
+    return iter(iterator) if following is None else _pull_items(iterator, following)
 
 
-def _pulled(iterator: Any, following: Callable[[Any], Any]) -> Iterator[Any]:
+def _pull_items(iterator: Any, following: Callable[[Any], Any]) -> Iterator[Any]:
     while True:
         option = following(iterator)
         if option.mesh_arity == 0:

@@ -18,20 +18,20 @@ class Atom:
     __slots__ = ("name",)
 
     name: str
-    _known: dict[str, Atom] = {}  # noqa: RUF012 - the shared intern table
+    _interned: dict[str, Atom] = {}  # noqa: RUF012 - the shared intern table
 
     def __new__(cls, name: str) -> Atom:
-        atom = cls._known.get(name)
+        atom = cls._interned.get(name)
         if atom is None:
             atom = object.__new__(cls)
             object.__setattr__(atom, "name", name)
-            cls._known[name] = atom
+            cls._interned[name] = atom
         return atom
 
     @classmethod
     def find(cls, name: str) -> Atom | None:
         """Return the existing atom with this name, or None, without creating it."""
-        return cls._known.get(name)
+        return cls._interned.get(name)
 
     def __setattr__(self, name: str, value: object) -> None:
         raise AttributeError("atoms are immutable")

@@ -7,7 +7,7 @@ created.
 
 from __future__ import annotations
 
-from meshrt.values.collections.chunked import stripped
+from meshrt.values.collections.chunked import strip_text
 from meshrt.values.slots import add_aliases
 from meshrt.values.to_string import WHITE_SPACE
 
@@ -45,7 +45,7 @@ class _Exact:
 _exact: _Exact | None = None
 
 
-def _loaded() -> _Exact:
+def _load_exact() -> _Exact:
     global _exact
     if _exact is None:
         _exact = _Exact()
@@ -54,12 +54,12 @@ def _loaded() -> _Exact:
 
 def decimal_of(digits: str | int) -> Decimal:
     """Create a Decimal from an int, or from digits with an optional sign and decimal point."""
-    return Decimal((_exact or _loaded()).number(digits))
+    return Decimal((_exact or _load_exact()).number(digits))
 
 
 def parsed_decimal(text: str) -> Decimal | None:
     """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long."""
-    trimmed = stripped(text, WHITE_SPACE)
+    trimmed = strip_text(text, WHITE_SPACE)
     return (
         decimal_of(trimmed) if len(trimmed) <= MAX_PARSED_LENGTH and is_decimal(trimmed) else None
     )
@@ -87,7 +87,7 @@ def _clamp_places(places: int, magnitude: int) -> int:
 def _without_exponent(number: decimal.Decimal, places: int) -> Decimal:
     """Wrap a rounded number. If `places` is negative, expand its exponent to trailing zeros."""
     if places < 0:
-        exact = _loaded()
+        exact = _load_exact()
         number = exact.context.quantize(number, exact.number(1))
     return Decimal(number)
 
@@ -103,28 +103,28 @@ class Decimal:
     # ------------------------------------------------------------------ arithmetic
 
     def __add__(self, other: Decimal) -> Decimal:
-        return Decimal((_exact or _loaded()).context.add(self.number, other.number))
+        return Decimal((_exact or _load_exact()).context.add(self.number, other.number))
 
     def __sub__(self, other: Decimal) -> Decimal:
-        return Decimal((_exact or _loaded()).context.subtract(self.number, other.number))
+        return Decimal((_exact or _load_exact()).context.subtract(self.number, other.number))
 
     def __mul__(self, other: Decimal) -> Decimal:
-        return Decimal((_exact or _loaded()).context.multiply(self.number, other.number))
+        return Decimal((_exact or _load_exact()).context.multiply(self.number, other.number))
 
     def __neg__(self) -> Decimal:
-        return Decimal((_exact or _loaded()).context.minus(self.number))
+        return Decimal((_exact or _load_exact()).context.minus(self.number))
 
     def __abs__(self) -> Decimal:
         return Decimal(self.number.copy_abs())
 
-    def divided(self, other: Decimal, places: int) -> Decimal:
+    def divide(self, other: Decimal, places: int) -> Decimal:
         """Divide and round to `places` decimal places, half away from zero.
 
         Raises ZeroDivisionError.
         """
         if not other.number:
             raise ZeroDivisionError
-        context = _loaded().context
+        context = _load_exact().context
         places = _clamp_places(places, self.number.adjusted() - other.number.adjusted())
         scaled = context.scaleb(self.number, places)
         quotient, rest = context.divmod(scaled, other.number)
@@ -133,12 +133,12 @@ class Decimal:
             quotient = context.add(quotient, away)
         return _without_exponent(context.scaleb(quotient, -places), places)
 
-    def rounded(self, places: int) -> Decimal:
+    def round_to(self, places: int) -> Decimal:
         """Round to `places` decimal places, half away from zero.
 
         A negative `places` rounds to tens, hundreds and so on.
         """
-        exact = _loaded()
+        exact = _load_exact()
         places = _clamp_places(places, self.number.adjusted())
         unit = exact.number((0, (1,), -places))
         return _without_exponent(exact.context.quantize(self.number, unit), places)

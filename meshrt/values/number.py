@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import math
 
-from meshrt.values.collections.chunked import stripped, stripped_start
+from meshrt.values.collections.chunked import strip_text, stripped_start
 from meshrt.values.panic import Panic
 from meshrt.values.to_string import WHITE_SPACE
 
@@ -107,7 +107,7 @@ def parsed_int(text: str) -> int | None:
     elif len(text) < 19 and text.isascii() and text.isdigit():
         return int(text)
     # Fast path: most non-numeric strings start with a letter.
-    return None if ":" <= text < "\x85" else parse_int(stripped(text, WHITE_SPACE))
+    return None if ":" <= text < "\x85" else parse_int(strip_text(text, WHITE_SPACE))
 
 
 def parse_int(text: str) -> int | None:
@@ -131,7 +131,7 @@ def parsed_float(text: str) -> float | None:
     # Unlike Mesh, `float` accepts non-ASCII digits, underscores, and control characters as
     # whitespace.
     if not (text.isascii() and text.isprintable()):
-        text = stripped(text, WHITE_SPACE)
+        text = strip_text(text, WHITE_SPACE)
         if not (text.isascii() and text.isprintable()):
             return None
     try:

@@ -135,7 +135,7 @@ def _write(tokens: list[Any]) -> str:
         if tokens_of is not None:
             stack.extend(reversed(tokens_of(value)))
         elif cls is tuple:
-            stack.extend(reversed(separated("(", value, ")")))
+            stack.extend(reversed(separated_tokens("(", value, ")")))
         else:
             out.append(_opaque_text(value))
     return "".join(out)
@@ -150,7 +150,7 @@ def _opaque_text(value: Any) -> str:
     return f"#{value.__class__.__name__}" if is_ours else object_text(value)
 
 
-def separated(opening: str, values: Any, closing: str) -> list[Any]:
+def separated_tokens(opening: str, values: Any, closing: str) -> list[Any]:
     """Return the tokens for comma-separated `values` between `opening` and `closing`."""
     tokens: list[Any] = [", "] * (2 * len(values) + 1)
     tokens[1::2] = values

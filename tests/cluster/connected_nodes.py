@@ -36,7 +36,7 @@ class Recorder:
     def messages_received(self, connection: Any, messages: list[Message]) -> None:
         for message in messages:
             if isinstance(message, SendMany):
-                self.messages += message.each()
+                self.messages += message.iter_sends()
             else:
                 self.messages.append(message)
         self.on_messages(connection, messages)

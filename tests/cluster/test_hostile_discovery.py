@@ -43,7 +43,7 @@ class Host:
         identity = Identity(OWN, 1, "secret")
         self.wire = TransportConfig(identity, CREDENTIALS, codec, Reporter(self.lines.append))
 
-    def arrived(self, connection: Any) -> None:
+    def adopt_connection(self, connection: Any) -> None:
         raise AssertionError("no peer should authenticate")
 
     def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
@@ -89,7 +89,7 @@ def test_host_that_claims_a_name_but_never_authenticates_times_out(
             port = listener.getsockname()[1]
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(claim_name_and_stall, listener)
-                await DiscoveryTask(host, host.wire, "seed", port, 1000.0).look()
+                await DiscoveryTask(host, host.wire, "seed", port, 1000.0).resolve_and_dial()
                 nursery.cancel_scope.cancel()
         assert host.failed == [
             (CLAIMED, f"discovery@127.0.0.1:{port} did not authenticate in time")
@@ -116,7 +116,7 @@ def test_addresses_and_concurrent_dials_are_limited(monkeypatch: pytest.MonkeyPa
 
     async def test() -> None:
         host = Host()
-        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
+        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).resolve_and_dial()
         assert (count.all, count.peak) == (MAX_ADDRESSES, MAX_DIALS)
         assert host.lines == [f"discovery: seed has {2 * MAX_ADDRESSES} addresses; nobody there"]
 
@@ -138,7 +138,7 @@ def test_rejection_message_is_truncated_and_escaped_in_the_log(
         host = Host()
         written: list[str] = []
         host.report = Reporter(written.append)  # type: ignore[assignment]
-        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
+        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).resolve_and_dial()
         (line,) = written
         assert len(line) < 400
         assert line.count("\n") == 1
@@ -167,7 +167,7 @@ def test_changing_dns_results_do_not_suppress_other_log_lines(
         finder = DiscoveryTask(host, wire, "seed", 4370, 1000.0)
         for i in range(3 * BURST):
             answers.append(f"10.0.1.{i}")
-            await finder.look()
+            await finder.resolve_and_dial()
         assert len(untrusted_lines) == BURST
         assert host.lines == []
 
@@ -181,7 +181,7 @@ def test_lookup_without_failures_is_not_a_warning(monkeypatch: pytest.MonkeyPatc
 
     async def test() -> None:
         host = Host()
-        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
+        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).resolve_and_dial()
         assert (host.lines, levels) == ([], ["info"])
 
     run(test)

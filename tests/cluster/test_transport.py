@@ -128,7 +128,7 @@ def test_push_that_drains_the_queue_wakes_blocked_senders() -> None:
             for _ in range(LOW_WATER // 10_000 + 1):
                 connection._writer.put(Send(1, 7, "x" * 10_000))
             async with trio.open_nursery() as senders:
-                senders.start_soon(connection.drained)
+                senders.start_soon(connection.wait_drained)
                 await trio.testing.wait_all_tasks_blocked()
                 connection.push()
 
@@ -325,7 +325,7 @@ def test_unknown_type_drops_only_that_message() -> None:
 
             b_lines = b.lines
             codec = a.wire.codec
-            codec.terms.know(Elsewhere, lambda value: {-1: "Other.Thing", "size": 1})
+            codec.terms.register_encoder(Elsewhere, lambda value: {-1: "Other.Thing", "size": 1})
             for value in (1, Elsewhere(), 2, (3, Elsewhere()), 4):
                 connection.send(Send(1, 7, value))
             await b.owner.until(lambda: len(b.owner.messages) == 3)
@@ -384,7 +384,7 @@ def test_messages_sent_before_close_arrive_while_the_peer_is_still_sending() -> 
             async def flood() -> None:
                 while not b.owner.lost:
                     if b.connections[0].full:
-                        await b.connections[0].drained()
+                        await b.connections[0].wait_drained()
                     b.connections[0].send(Send(1, 7, "y" * 500_000))
                     await trio.lowlevel.checkpoint()
 
@@ -427,7 +427,7 @@ def test_peer_that_stops_reading_causes_a_write_timeout() -> None:
                 while not connection.full:
                     connection.send(Send(1, 7, "x" * 100_000))
                 assert connection.queued_bytes > HIGH_WATER
-                await connection.drained()
+                await connection.wait_drained()
             await a.owner.until(lambda: a.owner.lost == ["write timeout"])
             assert connection.closed
 
@@ -440,10 +440,10 @@ def test_drained_returns_at_the_low_water_mark() -> None:
             connection = await connect(a, b, nursery)
             while not connection.full:
                 connection.send(Send(1, 7, "x" * 1000))
-            await connection.drained()
+            await connection.wait_drained()
             assert not connection.closed
             assert connection.queued_bytes <= LOW_WATER + 65536
-            await connection.drained()
+            await connection.wait_drained()
 
     run(test)
 

@@ -140,7 +140,7 @@ class Story:
         The only node that knew both groups may have crashed before it introduced them.
         """
         # A node that is shutting down cannot introduce others.
-        living = [node for node in self.cluster.living() if node.cluster.started]
+        living = [node for node in self.cluster.living() if node.cluster.is_started]
         if not living:
             return
         known = {living[0].name}

@@ -65,7 +65,7 @@ class SimulatedCalls:
             self._check_outcome(at, call, session, began + timeout, reply)
 
         def begin(key: int) -> None:
-            if session is None and not (node.cluster.started and at == node.name):
+            if session is None and not (node.cluster.is_started and at == node.name):
                 node.resolve(key, CallReply(0, False, None, "noconnection"))
                 return
             message = Call(key, number, "f", 3, "()", "()", (call, behaviour, delay))

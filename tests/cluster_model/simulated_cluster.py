@@ -164,7 +164,9 @@ class SimulatedCluster:
         for name, pid in first.items():
             if not self.alive(pid):
                 raise Violation(f"{name} is {pid}, which has exited")
-            owners = [str(node) for node in self.living() if node.cluster._names.table.own(name)]
+            owners = [
+                str(node) for node in self.living() if node.cluster._names.table.own_entry(name)
+            ]
             if owners != [str(self.nodes[pid.node])]:
                 raise Violation(f"{name} is {pid}, but these nodes own an entry: {owners}")
 

@@ -58,7 +58,7 @@ class SimulatedConnection:
     def push(self) -> None:
         return
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         return
 
     def close(self, reason: str = "") -> None:

@@ -383,7 +383,7 @@ class SimulatedNode:
 
         def reach() -> None:
             peer = self._find(effect.name)
-            if peer is None or not peer.cluster.started:
+            if peer is None or not peer.cluster.is_started:
                 fail(Outcome.NO_ANSWER, "connection refused")
             else:
                 here, there = self.network.connect(self.name, effect.name)
@@ -402,7 +402,7 @@ class SimulatedNode:
     def discover(self, name: str) -> None:
         """Dial a node's address without expecting a particular name, as DNS discovery does."""
         peer = self._find(name)
-        if peer and peer.cluster.started and self.network.reachable(self.name, name):
+        if peer and peer.cluster.is_started and self.network.reachable(self.name, name):
             here, there = self.network.connect(self.name, name)
             Accepting(peer, there)
             Discovering(self, here, peer.certificate)

@@ -97,7 +97,7 @@ def items(path: str, text: str) -> list[tuple[str, str]]:
     scanned = scan(source.text, problems)
     mark_test_words(source, scanned)
     tokens, _ = layout(source.text, scanned, problems)
-    assert not problems.found
+    assert not problems.reported
     return [
         (
             tokens.kinds[start:end].translate(LINE_END_ARROW),

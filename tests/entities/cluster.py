@@ -18,7 +18,7 @@ from urllib.parse import urlsplit
 
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.store.interface import encode_key
-from meshrt.node.placement import ranked
+from meshrt.node.placement import rank_nodes
 from tests.cluster.mesh_programs import (
     TIMEOUT,
     Program,
@@ -320,7 +320,7 @@ class Cluster:
     def successors(self, type_name: str, key: str) -> list[Node]:
         """Return the running nodes in the order in which they would own an entity."""
         nodes = {node.name: node for node in self.nodes}
-        return [nodes[name] for name in ranked(shard_of(type_name, encode_key(key)), nodes)]
+        return [nodes[name] for name in rank_nodes(shard_of(type_name, encode_key(key)), nodes)]
 
     def homes(self) -> dict[str, Node]:
         """Return the running node on which each account belongs."""
@@ -331,7 +331,7 @@ class Cluster:
 
         def settled() -> dict[str, tuple[str | None, str]]:
             shards, names = self.shards(), [node.name for node in self.nodes]
-            placed = all(node == ranked(name, names)[0] for name, (node, _) in shards.items())
+            placed = all(node == rank_nodes(name, names)[0] for name, (node, _) in shards.items())
             return shards if placed and len(shards) == 3 * 256 else {}
 
         return wait_until(settled, "all shards are placed")

@@ -55,7 +55,7 @@ class FuzzConnection:
     def push(self) -> None:
         return
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         return
 
     def close(self, reason: str = "") -> None:

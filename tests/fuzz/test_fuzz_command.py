@@ -112,7 +112,8 @@ def test_authentication_bypass_is_detected(monkeypatch: pytest.MonkeyPatch) -> N
 @pytest.mark.slow
 def test_leaked_state_of_a_lost_peer_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "meshrt.node.state.name_registration.GlobalNames.closed", lambda self, session, now: None
+        "meshrt.node.state.name_registration.GlobalNames.on_session_closed",
+        lambda self, session, now: None,
     )
     assert any("leaked" in text for text in failures_of("states", 300))
 

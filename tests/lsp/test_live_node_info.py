@@ -85,7 +85,7 @@ def test_lookup_does_not_block_while_a_query_is_pending(monkeypatch: pytest.Monk
         released.wait(60)
         responded.set()
 
-    monkeypatch.setattr(live_node_info.LiveNodeInfo, "_ask", query)
+    monkeypatch.setattr(live_node_info.LiveNodeInfo, "_query_node", query)
     info = live_node_info.LiveNodeInfo("shop@127.0.0.1:1", "")
     try:
         assert queried.wait(60)

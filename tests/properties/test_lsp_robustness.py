@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from meshc.tools.lsp.dispatch import answer
-from meshc.tools.lsp.features.diagnostics import published
+from meshc.tools.lsp.dispatch import dispatch_request
+from meshc.tools.lsp.features.diagnostics import lsp_diagnostics
 from meshc.tools.lsp.projects import Projects
 from meshc.tools.lsp.protocol import ResponseError
 from tests.properties.source_edits import ROOT, edited
@@ -45,10 +45,10 @@ def send_all_requests(projects: Projects, uri: str, random: Random, text: str) -
         "context": {"includeDeclaration": True},
         "range": {"start": position, "end": position},
     }
-    published(projects.view(uri))
+    lsp_diagnostics(projects.view(uri))
     for method in (*POSITION_METHODS, *DOCUMENT_METHODS):
         try:
-            answer(projects, f"textDocument/{method}", params)
+            dispatch_request(projects, f"textDocument/{method}", params)
         except ResponseError:
             continue
 
@@ -59,18 +59,18 @@ def run(program: str, seed: int, count: int, directory: Path) -> None:
     uri = (directory / "main.mpl").as_uri()
     (directory / "main.mpl").write_text(text)
     projects = Projects()
-    projects.opened(uri, 0, text)
-    first = published(projects.view(uri))
+    projects.open_document(uri, 0, text)
+    first = lsp_diagnostics(projects.view(uri))
     for version in range(1, count + 1):
         text = original if random.random() < 0.25 else edited(random, text)
-        projects.changed(uri, version, text)
+        projects.change_document(uri, version, text)
         try:
             send_all_requests(projects, uri, random, text)
         except Exception as failure:
             failure.add_note(f"{program} {seed} {version}")
             raise
-    projects.changed(uri, count + 1, original)
-    assert published(projects.view(uri)) == first, (
+    projects.change_document(uri, count + 1, original)
+    assert lsp_diagnostics(projects.view(uri)) == first, (
         f"{program} {seed}: diagnostics changed after restoring the original source"
     )
 

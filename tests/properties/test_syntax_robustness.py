@@ -306,7 +306,7 @@ def token_kinds(text: str) -> list[str]:
         tokens, _ = layout(text, scan(text, problems), problems)
     except TooDeep:
         return []
-    if problems.found:
+    if problems.reported:
         return []
     return [tokens.kinds[start:end] for start, end in tokens.items]
 

@@ -71,8 +71,8 @@ class ListVersions(RuleBasedStateMachine):
     @rule(position=at, more=st.lists(keys, max_size=9))
     def built(self, position: int, more: list[int]) -> None:
         items, model = self.pick(position)
-        self.versions.append((items.extended(more[:]), model + more))
-        self.versions.append((items.prepended(more[:]), more[::-1] + model))
+        self.versions.append((items.append_all(more[:]), model + more))
+        self.versions.append((items.prepend_all(more[:]), more[::-1] + model))
 
     @rule(position=at)
     def tail(self, position: int) -> None:
@@ -112,7 +112,7 @@ class ListVersions(RuleBasedStateMachine):
     def replaced(self, position: int, index: int, item: int) -> None:
         items, model = self.pick(position)
         if index < len(model):
-            mine = items.replaced(index, item)
+            mine = items.with_item(index, item)
             self.versions.append((mine, [*model[:index], item, *model[index + 1 :]]))
 
     @rule(position=at, count=st.integers(-1, 20))
@@ -187,7 +187,7 @@ class MapVersions(RuleBasedStateMachine):
                 opened[key] = -3
                 mine[key] = -3
             assert (key in opened, len(opened)) == (not deleted, len(mine))
-        entries = Map.closed(opened)
+        entries = Map.from_transient(opened)
         self.versions.append((entries, mine))
 
     @rule(position=at, other=at)
@@ -277,14 +277,14 @@ def test_updates_of_long_lists_leave_all_versions_unchanged(
         elif operation == 1:
             items, model = items.prepend(item), [item, *model]
         elif operation == 2:
-            items, model = items.extended(more[:]), model + more
+            items, model = items.append_all(more[:]), model + more
         elif operation == 3:
-            items, model = items.prepended(more[:]), more[::-1] + model
+            items, model = items.prepend_all(more[:]), more[::-1] + model
         elif operation == 4:
             items, model = items.drop(len(more)), model[len(more) :]
         elif model:
             index %= len(model)
-            items, model = items.replaced(index, item), [*model[:index], item, *model[index + 1 :]]
+            items, model = items.with_item(index, item), [*model[:index], item, *model[index + 1 :]]
             assert index_in(items, item) == index
             assert items.between(index, index + 5).to_python() == model[index : index + 5]
         versions.append((items, model))
@@ -306,18 +306,18 @@ def test_in_place_operations_keep_a_python_list_as_the_buffer(steps: list[tuple[
         elif operation == 1:
             items, model = items.prepend_in_place(item), [item, *model]
         elif operation == 2:
-            items, model = items.extended_in_place(more[:]), model + more
+            items, model = items.append_all_in_place(more[:]), model + more
         elif operation == 3:
-            items, model = items.prepended_in_place(more[:]), more[::-1] + model
+            items, model = items.prepend_all_in_place(more[:]), more[::-1] + model
         elif operation == 4:
-            other = List.from_iterable([-1, *more]).replaced(0, item)
+            other = List.from_iterable([-1, *more]).with_item(0, item)
             items, model = items.concat_in_place(other), [*model, item, *more]
         elif operation == 5:
             items, model = items.drop_in_place(count), model[count:]
         elif operation == 6 and model:
             items, model = items.tail_in_place(), model[1:]
         elif count < len(model):
-            items, model[count] = items.replaced_in_place(count, item), item
+            items, model[count] = items.with_item_in_place(count, item), item
         assert items.items.__class__ is list
         assert items.items[items.start :] == items.to_python() == model
     assert (EMPTY_LIST.items, EMPTY_LIST.start, EMPTY_LIST.stop) == ([], 0, 0)

@@ -153,7 +153,7 @@ def each(received: list[Message]) -> list[Send]:
     sends: list[Send] = []
     for message in received:
         if isinstance(message, SendMany):
-            sends += message.each()
+            sends += message.iter_sends()
         elif isinstance(message, Send):
             sends.append(message)
     return sends

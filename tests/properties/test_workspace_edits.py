@@ -52,7 +52,7 @@ def compare(path: str, seed: int, count: int) -> list[str]:
     workspace = Workspace(inputs)
     texts = {file.relative: file.data.decode() for file in inputs.files}
     originals = dict(texts)
-    shown = {file.relative: file.shown for file in inputs.files}
+    shown = {file.relative: file.display_path for file in inputs.files}
     wrong = []
     for number in range(count):
         name = random.choice(sorted(texts))

@@ -14,7 +14,7 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.python import MeshCallError
-from meshrt.python.exception_mapping import raised
+from meshrt.python.exception_mapping import to_python_exception
 from tests.support import forking
 
 BANK = """\
@@ -113,7 +113,7 @@ def test_failed_call_raises_an_error_with_its_kind(tmp_path: Path) -> None:
     ],
 )
 def test_kind_is_the_name_of_the_variant(failure: Exception, kind: str) -> None:
-    error = pickle.loads(pickle.dumps(raised(failure)))
+    error = pickle.loads(pickle.dumps(to_python_exception(failure)))
     assert isinstance(error, MeshCallError)
     assert (error.kind, str(error)) == (kind, str(failure))
 

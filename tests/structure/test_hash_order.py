@@ -23,7 +23,6 @@ ALLOWED = {
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "sockets/sharing.py: self._open[key]": "a pair that contains a set",
-    "sql/sqlite/numbers.py: found": "a set of ints",
     "system/forking.py: _owners": "collected into a set of ints",
     "system/forking.py: descriptors - {null}": "a set of ints",
     "values/adt.py: hash((self.__class__, part))": "implements `__hash__`",

@@ -258,7 +258,7 @@ instance = pydevd.PyDB()
 assert pydevd.get_global_debugger() is instance
 assert instance.gui_in_use is False
 
-debugger.go_on_under_debugpy()
+debugger.install_debugpy_hook()
 assert pydevd.PyDB.do_wait_suspend.__code__ in PARKS
 assert get_inputhook() is debugger._park_stopped_process
 

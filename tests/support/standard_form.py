@@ -9,7 +9,7 @@ from pathlib import Path
 
 from meshc.cli.commands.fmt import Options, files_at, format_paths
 from meshc.source import Source
-from meshc.tools.formatter import formatted
+from meshc.tools.formatter import format_source
 
 ROOT = Path(__file__).parents[2]
 
@@ -48,7 +48,7 @@ def document(text: str) -> str:
         if name != "\n" and not name.endswith(".mpl\n"):
             return found[0]
         path = name.strip() or "main.mpl"
-        return name + (formatted(Source(path, program)) or program)
+        return name + (format_source(Source(path, program)) or program)
 
     return _BLOCK.sub(block, text)
 

@@ -14,16 +14,16 @@ from meshrt.node.wire.peer_log import printable
 
 def cluster(options: argparse.Namespace) -> int:
     """Run the command and return the exit status. With `--watch`, repeat until interrupted."""
-    return show_replies("cluster", options, partial(_answer, options), options.watch)
+    return show_replies("cluster", options, partial(_query_output, options), options.watch)
 
 
-def _answer(options: argparse.Namespace, cookie: str, timeout: float) -> str:
+def _query_output(options: argparse.Namespace, cookie: str, timeout: float) -> str:
     target = options.target
     if options.action == "status":
         status = query_status(target, cookie, timeout)
         return _json(as_json(target, status), options) if options.json else as_text(target, status)
     limit = cluster_continuity.LIMIT if options.limit is None else options.limit
-    response = cluster_continuity.ask(
+    response = cluster_continuity.query_continuity(
         options.action, options.key or "", limit, target, cookie, timeout
     )
     return _json(response, options) if options.json else cluster_continuity.as_text(response)

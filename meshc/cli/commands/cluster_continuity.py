@@ -11,7 +11,9 @@ LIMIT = 100
 """The default of `--limit`."""
 
 
-def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: float) -> Any:
+def query_continuity(
+    subject: str, key: str, limit: int, target: str, cookie: str, timeout: float
+) -> Any:
     """Query a node and return its response in the structure that `--json` prints.
 
     Raises:
@@ -27,7 +29,7 @@ def as_text(response: dict[str, Any]) -> str:
     """Format a response as human-readable text."""
     if "record" in response:
         lines = [f"{name}: {_text(value)}" for name, value in response["record"].items()]
-        return _joined([f"target: {response['target']}", *lines])
+        return _join_lines([f"target: {response['target']}", *lines])
     kind = "records" if "records" in response else "entries"
     lines = [f"{name}: {_text(value)}" for name, value in response.items() if name != kind]
     for entry in response[kind]:
@@ -37,13 +39,13 @@ def as_text(response: dict[str, Any]) -> str:
         lines += [f"    {pair['key']}: {pair['value']}" for pair in metadata]
     if not response[kind]:
         lines.append(f"{kind}: (none)")
-    return _joined(lines)
+    return _join_lines(lines)
 
 
 def _text(value: Any) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
-def _joined(lines: list[str]) -> str:
+def _join_lines(lines: list[str]) -> str:
     # Keys are arbitrary strings, so escape control characters and newlines.
     return "".join(f"{printable(line)}\n" for line in lines)

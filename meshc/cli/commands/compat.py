@@ -7,7 +7,7 @@ from typing import get_args
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.cli.commands.check import add_library_entry
-from meshc.cli.node_client import written
+from meshc.cli.node_client import try_write
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, discover
 from meshc.tools.compat.comparison import Severity, differences
@@ -40,5 +40,5 @@ def compat(old: str, new: str, *, strict: bool = False, no_color: bool = False) 
     ]
     counts = Counter(difference.severity for difference in changes)
     lines.append(", ".join(f"{counts[severity]} {severity}" for severity in get_args(Severity)))
-    written("".join(f"{safe_line(line)}\n" for line in lines))
+    try_write("".join(f"{safe_line(line)}\n" for line in lines))
     return 1 if counts["breaking"] or (strict and counts["staged"]) else 0

@@ -72,7 +72,7 @@ class _Packages:
     """Installer for the Mesh packages of one project.
 
     Attributes:
-        found: The resolved packages, which `lock` writes to the lock file.
+        resolved: The resolved packages, which `lock` writes to the lock file.
         changed: Whether an installed package or the lock file has changed.
     """
 
@@ -82,7 +82,7 @@ class _Packages:
         self.reporter = reporter
         self.locked = read_lock(root)
         self.update = update
-        self.found: list[Locked] = []
+        self.resolved: list[Locked] = []
         self.changed = False
 
     def locate(self, wish: Requirement) -> str:
@@ -93,7 +93,7 @@ class _Packages:
         except InvalidPackage as error:
             message = f"the package `{wish.dependency.name}` cannot be unpacked: {error}"
             raise wish.dependency_error(message, "this package") from None
-        self.found.append(locked)
+        self.resolved.append(locked)
         return directory
 
     def _local(self, wish: Requirement) -> tuple[str, Locked]:
@@ -107,10 +107,12 @@ class _Packages:
         directory = checkout_directory(self.root, name)
         commit = (
             lock_entry.revision
-            if lock_entry and lock_entry.answers(dependency) and not self.update
+            if lock_entry and lock_entry.satisfies(dependency) and not self.update
             else None
         )
-        if commit is None or not self._restored(name, restore_commit(self.root, directory, commit)):
+        if commit is None or not self._report_restore(
+            name, restore_commit(self.root, directory, commit)
+        ):
             self.reporter.status(f"  Fetching {name} from {source}")
             commit = fetch_commit(wish, self.root, directory, commit)
         return directory, Locked(name, "", source, commit, dependency.revision)
@@ -126,7 +128,7 @@ class _Packages:
             and lock_entry.sha256 is not None
         ):
             lock_entry = lock_entry._replace(source=without_credentials(lock_entry.source))
-            if self._restored(name, restore_release(self.root, directory, lock_entry)):
+            if self._report_restore(name, restore_release(self.root, directory, lock_entry)):
                 return directory, lock_entry
             if not self.registry and "://" in lock_entry.source:
                 # Only the lock file names this server, so the user should see it.
@@ -145,7 +147,7 @@ class _Packages:
                 _remove(writable(beside, other))
         return directory, locked
 
-    def _restored(self, name: str, had_changed: bool | None) -> bool:
+    def _report_restore(self, name: str, had_changed: bool | None) -> bool:
         """Report the result of restoring a package, and return whether the package is installed."""
         if had_changed:
             self.reporter.status(f"  Restoring {name}, which was modified locally")
@@ -178,7 +180,7 @@ class _Packages:
     def lock(self) -> None:
         """Write `mesh.lock` if its content changes. Raises ProjectError and OSError."""
         path = os.path.join(self.root, LOCK)
-        text = lock_text(self.found)
+        text = lock_text(self.resolved)
         if not os.path.exists(path) or lock_text(self.locked.values()) != text:
             with open(writable(self.root, LOCK), "w", encoding="utf-8") as file:
                 file.write(text)

@@ -45,7 +45,7 @@ def _full_name(function: LibraryFunction) -> str:
 
 
 def _page(function: LibraryFunction) -> str:
-    lines = [function.heading, "", *_wrapped(function.doc, "  ")]
+    lines = [function.heading, "", *_wrap_text(function.doc, "  ")]
     if function.example:
         lines += ["", f"  Example: {function.example}"]
     if function.suspends or function.parks:
@@ -56,14 +56,14 @@ def _page(function: LibraryFunction) -> str:
 def _module_page(name: str, functions: Iterable[LibraryFunction]) -> str:
     lines = [f"{name}: {SUMMARIES[name]}", ""]
     if traits := traits_of(name):
-        lines += [*_wrapped(f"This type implements {', '.join(traits)}.", ""), ""]
+        lines += [*_wrap_text(f"This type implements {', '.join(traits)}.", ""), ""]
     return "\n".join([*lines, *_entries(functions)]) + "\n"
 
 
 def _entries(functions: Iterable[LibraryFunction]) -> list[str]:
     lines = []
     for function in functions:
-        lines += [f"  {function.heading}", *_wrapped(function.summary, "      ")]
+        lines += [f"  {function.heading}", *_wrap_text(function.summary, "      ")]
     return lines
 
 
@@ -71,12 +71,12 @@ def _listing() -> str:
     lines = ["Standard library modules. Try `meshc doc String` or `meshc doc String.split`.", ""]
     width = max(map(len, SUMMARIES)) + 2
     for name, summary in SUMMARIES.items():
-        first, *more = _wrapped(summary, "  " + " " * width)
+        first, *more = _wrap_text(summary, "  " + " " * width)
         lines += [f"  {name:{width}}{first.lstrip()}", *more]
     return "\n".join(lines) + "\n"
 
 
-def _wrapped(text: str, indent: str) -> list[str]:
+def _wrap_text(text: str, indent: str) -> list[str]:
     return wrap(text, 80, initial_indent=indent, subsequent_indent=indent) or [indent]
 
 

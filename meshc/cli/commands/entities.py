@@ -12,7 +12,7 @@ import trio
 from meshc.cli.entities import inspection, repair
 from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.entities.terminal import Interrupted
-from meshc.cli.node_client import failure, written
+from meshc.cli.node_client import failure, try_write
 from meshrt.entities.store.interface import StoreError
 from meshrt.entities.store.opening import existing_store
 from meshrt.system import settings
@@ -20,7 +20,7 @@ from meshrt.system import settings
 _READING: Final = {
     "list": inspection.list_entities,
     "show": inspection.show,
-    "failed": inspection.failed,
+    "failed": inspection.list_failed,
 }
 _WRITING: Final = {
     "upgrade": inspection.upgrade,
@@ -40,7 +40,7 @@ def entities(options: argparse.Namespace) -> int:
     except Interrupted as interruption:
         failure("entities", str(interruption))
         return interruption.status
-    written(json.dumps(report, indent=2) + "\n" if options.json else as_text(report))
+    try_write(json.dumps(report, indent=2) + "\n" if options.json else as_text(report))
     return 1 if report.get("failed") else 0
 
 

@@ -76,7 +76,7 @@ class _Run:
         self.changed = 0
         self.broken = 0
 
-    def formatted(self, display_path: str, data: bytes) -> bytes | None:
+    def format_data(self, display_path: str, data: bytes) -> bytes | None:
         """Return the formatted source of a file, or report its errors and return None."""
         if data in self.texts:
             return data
@@ -84,11 +84,11 @@ class _Run:
         gc.disable()
         from meshc.source import SourceError, decode_source
         from meshc.syntax import parse
-        from meshc.tools.formatter import FormatterBug, Style, formatted
+        from meshc.tools.formatter import FormatterBug, Style, format_source
 
         try:
             source = decode_source(data, display_path)
-            text = formatted(source, Style(self.options.width, self.options.indent))
+            text = format_source(source, Style(self.options.width, self.options.indent))
         except (SourceError, FormatterBug) as error:
             self.reporter.status(f"error: {error}")
             text = None
@@ -114,7 +114,7 @@ class _Run:
                 # The next output overwrites this line.
                 _show(f"{number} of {len(files)} files{ERASE_TO_END_OF_LINE}\r")
             data = _read(path)
-            new = self.formatted(path, data)
+            new = self.format_data(path, data)
             if new is not None and new != data:
                 self.report_change(path, data, new)
                 if not self.dry_run:
@@ -135,7 +135,7 @@ class _Run:
     def standard_input(self) -> int:
         """Format standard input to standard output, and return the exit status."""
         data = sys.stdin.buffer.read()
-        new = self.formatted(_name_of(data), data)
+        new = self.format_data(_name_of(data), data)
         self.texts.save()
         if new is not None and new != data:
             self.report_change(_STDIN, data, new)

@@ -31,7 +31,7 @@ class FormattedSources:
         self.seed = blake2b(style.encode() + sources_fingerprint(*folders)).digest()
         folder = cache_directory()
         self.path = None if folder is None else os.path.join(folder, _NAME)
-        self.known = _read(self.path)
+        self.hashes = _read(self.path)
         self.new: dict[bytes, None] = {}
 
     def hash_of(self, data: bytes) -> bytes:
@@ -39,7 +39,7 @@ class FormattedSources:
         return blake2b(data, digest_size=HASH_BYTES, key=self.seed).digest()
 
     def __contains__(self, data: bytes) -> bool:
-        return self.hash_of(data) in self.known
+        return self.hash_of(data) in self.hashes
 
     def add(self, data: bytes) -> None:
         """Record that a source is formatted."""

@@ -54,7 +54,8 @@ def create(name: str, clustered: bool, template: str | None, database: str | Non
     sys.stdout.write(f"Created {kind} '{escape_controls(name)}'\n")
     if not is_name(project_name):
         reporter.status(
-            f"note: other projects cannot depend on a package named '{project_name}'; set a valid name, "
+            f"note: other projects cannot depend on a package named '{project_name}'; "
+            "set a valid name, "
             f"such as `shapes`, in {MANIFEST}"
         )
     return 0
@@ -87,19 +88,19 @@ def _option_error(clustered: bool, template: str | None, database: str | None) -
     return None
 
 
-def _name_error(project_name: str, folders: list[str]) -> str | None:
-    """Return an error message if `project_name` is not a valid name for a project from these templates."""
-    if not project_name.isprintable():
-        return f"the name {project_name!r} contains unprintable characters"
+def _name_error(name: str, folders: list[str]) -> str | None:
+    """Return an error message if `name` is not a valid name for a project from these templates."""
+    if not name.isprintable():
+        return f"the name {name!r} contains unprintable characters"
     inside = {path.name for folder in folders for path in (TEMPLATES / folder).iterdir()}
-    if project_name in {MANIFEST, "target", *inside}:
+    if name in {MANIFEST, "target", *inside}:
         return (
-            f"a project cannot be called '{project_name}': `meshc build` names the executable after the "
+            f"a project cannot be called '{name}': `meshc build` names the executable after the "
             "project, and that name is already used by another file or directory"
         )
-    if CLUSTER in folders and not re.fullmatch(KUBERNETES_NAME, project_name):
+    if CLUSTER in folders and not re.fullmatch(KUBERNETES_NAME, name):
         return (
-            f"a {CLUSTER} project cannot be called '{project_name}', because its Kubernetes objects are "
+            f"a {CLUSTER} project cannot be called '{name}', because its Kubernetes objects are "
             "named after it: use at most 57 lowercase letters, digits and hyphens that start "
             "with a letter and do not end with a hyphen, such as `my-shop`"
         )

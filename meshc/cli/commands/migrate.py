@@ -111,7 +111,7 @@ class _Run:
         if not files:
             say(f"No migration files found in {FOLDER}/")
             return
-        seen = {migration.version for migration in self.applied()}
+        seen = {migration.version for migration in self.applied_migrations()}
         pending = [migration for migration in files if migration.version not in seen]
         if not pending:
             say("No pending migrations")
@@ -131,7 +131,7 @@ class _Run:
 
     def down(self) -> None:
         """Roll back the last applied migration."""
-        applied = self.applied()
+        applied = self.applied_migrations()
         if not applied:
             self.reporter.status("No migrations to roll back")
             return
@@ -149,7 +149,7 @@ class _Run:
 
     def status(self) -> None:
         """Print the status of each migration, including applied ones whose file was deleted."""
-        applied = {migration.version: migration for migration in self.applied()}
+        applied = {migration.version: migration for migration in self.applied_migrations()}
         migrations = applied | {migration.version: migration for migration in self.files()}
         self.reporter.status("Migration Status:")
         for version, migration in sorted(migrations.items()):
@@ -174,11 +174,11 @@ class _Run:
                 raise _Failed(f"two migrations have the version {first.version}: {first}, {other}")
         return {migration: paths[migration] for migration in ordered}
 
-    def applied(self) -> list[Migration]:
-        from meshrt.sql.migrations import MigrationFailed, applied
+    def applied_migrations(self) -> list[Migration]:
+        from meshrt.sql.migrations import MigrationFailed, applied_migrations
 
         try:
-            return applied(self.url)
+            return applied_migrations(self.url)
         except MigrationFailed as failure:
             raise _Failed(str(failure)) from None
 
@@ -204,12 +204,12 @@ class _Run:
             inputs = discover(path)
         except ProjectError as error:
             raise _Failed(str(error)) from None
-        entry = next(file for file in inputs.files if file.shown == path)
+        entry = next(file for file in inputs.files if file.display_path == path)
         entry.data += _ENTRY
         key = key_of(inputs)
         program = fetch(key)
         if program is None:
-            program = self.compiled(inputs, entry)
+            program = self.compile_migration(inputs, entry)
             store(key, program)
         from importlib import import_module
 
@@ -218,7 +218,7 @@ class _Run:
         install(program.codes)
         return import_module(ENTRY_MODULE).main()
 
-    def compiled(self, inputs: Inputs, entry: InputFile) -> Program:
+    def compile_migration(self, inputs: Inputs, entry: InputFile) -> Program:
         """Compile a migration. Errors refer to the original file, without the added entry point."""
         # Import lazily: in most runs, all migrations are cached or none is pending.
         from meshc.build.incremental import compile_program
@@ -244,6 +244,6 @@ class _Run:
             if not lacking:
                 self.reporter.failure(str(failed), failed.diagnostics)
                 raise _Failed("") from None
-            raise _Failed(f"{entry.shown} must define {lacking}") from None
+            raise _Failed(f"{entry.display_path} must define {lacking}") from None
         self.reporter.diagnostics(warnings)
         return program

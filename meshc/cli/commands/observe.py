@@ -25,7 +25,7 @@ def observe(options: argparse.Namespace) -> int:
     # Measuring the memory of all processes is too expensive to repeat every second.
     live = sys.stdout.isatty() and not (options.once or options.json or options.by == "memory")
 
-    def ask(cookie: str, timeout: float) -> str:
+    def query_output(cookie: str, timeout: float) -> str:
         response = _query(options, cookie, timeout, wait_for_sample=not live)
         if options.json:
             return json_text({"target": options.target, **response}, indent=2)
@@ -35,10 +35,10 @@ def observe(options: argparse.Namespace) -> int:
         # Messages and names are untrusted. Escapes make a line wider, so they come first.
         lines = [printable(line) for line in lines]
         if live:
-            lines = fitted(lines, *shutil.get_terminal_size())
+            lines = crop_to_screen(lines, *shutil.get_terminal_size())
         return "".join(f"{line}\n" for line in lines)
 
-    return show_replies("observe", options, ask, _REFRESH_SECONDS if live else None)
+    return show_replies("observe", options, query_output, _REFRESH_SECONDS if live else None)
 
 
 def _query(
@@ -47,16 +47,16 @@ def _query(
     if options.process:
         return query_process(options.process, options.target, cookie, timeout)
 
-    def ask(order: str) -> dict[str, Any]:
+    def query_sorted(order: str) -> dict[str, Any]:
         return query_processes(order, options.limit, options.target, cookie, timeout)
 
-    response = ask("mailbox" if options.by == "memory" else options.by)
+    response = query_sorted("mailbox" if options.by == "memory" else options.by)
     if wait_for_sample and any(process["time"] is None for process in response["processes"]):
         # The first request only starts the CPU sampler.
         time.sleep(_REFRESH_SECONDS)
-        response = ask(options.by)
+        response = query_sorted(options.by)
     elif options.by == "memory":
-        response = ask("memory")
+        response = query_sorted("memory")
     if options.by == "memory":
         metrics = query_snapshot(options.target, cookie, timeout)["metrics"]
         response["entities"] = with_backlogs(response["entities"] or [], metrics)
@@ -180,7 +180,7 @@ def process_lines(details: dict[str, Any]) -> list[str]:
     return [*lines, "last messages:", *(f"  {text}" for text in details["messages"] or ["(none)"])]
 
 
-def fitted(lines: list[str], columns: int, rows: int) -> list[str]:
+def crop_to_screen(lines: list[str], columns: int, rows: int) -> list[str]:
     """Crop lines to the screen size, dropping the last rows of the process table first."""
     most = max(rows - 1, 1)
     if len(lines) > most and "" in lines:

@@ -36,7 +36,7 @@ from meshrt.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.program import run
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
-from meshrt.repl.process_queries import answer
+from meshrt.repl.process_queries import run_command
 from meshrt.repl.tracing import Tracer
 from meshrt.std import load as load_library
 from meshrt.system.crash_mode import show_values_by_default
@@ -49,7 +49,7 @@ class LocalEvaluator:
 
     def __init__(self) -> None:
         self.evaluator = Evaluator()
-        self._tracer = Tracer(_tell)
+        self._tracer = Tracer(_print_trace)
 
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input and return its outcome."""
@@ -65,10 +65,10 @@ class LocalEvaluator:
             await done.wait()
         return outcomes[0]
 
-    async def ask(self, command: str, argument: str) -> str:
+    async def query(self, command: str, argument: str) -> str:
         """Run a process inspection command and return its output."""
         assert self.evaluator.process is not None
-        return answer(self.evaluator.process, self._tracer, command, argument)
+        return run_command(self.evaluator.process, self._tracer, command, argument)
 
     def interrupt(self) -> None:
         """Interrupt the current evaluation."""
@@ -78,7 +78,7 @@ class LocalEvaluator:
         """Do nothing: the evaluator stops when this OS process exits."""
 
 
-def _tell(text: str) -> None:
+def _print_trace(text: str) -> None:
     """Print trace output without blocking any process."""
     with suppress(OSError, ValueError):
         OUTPUT.write(sys.stdout, text, True)
@@ -108,7 +108,7 @@ def repl(options: argparse.Namespace) -> int:
     local_evaluator = LocalEvaluator()
     lines = lines_for(lambda before: complete(shell.session, before))
 
-    async def connected(node: str) -> Backend:
+    async def connect_to_node(node: str) -> Backend:
         try:
             machine = RemoteEvaluator(node, cookie_source(options, node))
             await machine.open()
@@ -124,7 +124,7 @@ def repl(options: argparse.Namespace) -> int:
         files=files,
         command=command,
         documentation=lambda name: doc(name, no_color=options.no_color) == 0,
-        connected=connected,
+        connected=connect_to_node,
     )
     status = 0
 

@@ -13,7 +13,7 @@ import trio
 from meshrt.node.admin_client import AdminRequestError, request
 from meshrt.process.core.scheduler import scheduler
 from meshrt.repl.evaluation import Job, Outcome
-from meshrt.repl.remote import packed
+from meshrt.repl.remote import pack_job
 from meshrt.system.stdio import write_out
 
 _SECONDS = 10.0
@@ -36,14 +36,14 @@ class RemoteEvaluator:
             user = f"{getpass.getuser()}@{socket.gethostname()}"
         except (KeyError, OSError):
             user = socket.gethostname()
-        await self._ask("open", user)
+        await self._request("open", user)
 
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input on the node, and print its output locally."""
         try:
-            await self._ask("run", text, packed(job))
+            await self._request("run", text, pack_job(job))
             while True:
-                printed, kind, outcome_text = await self._ask("result")
+                printed, kind, outcome_text = await self._request("result")
                 if printed:
                     write_out(printed)
                 if kind:
@@ -51,10 +51,10 @@ class RemoteEvaluator:
         except AdminRequestError as failure:
             return Outcome("signal", str(failure))
 
-    async def ask(self, command: str, argument: str) -> str:
+    async def query(self, command: str, argument: str) -> str:
         """Run a process inspection command on the node and return its output."""
         try:
-            reply: str = (await self._ask(f"{command} {argument}"))[0]
+            reply: str = (await self._request(f"{command} {argument}"))[0]
             return reply
         except AdminRequestError as failure:
             return f"Error: {failure}"
@@ -74,10 +74,10 @@ class RemoteEvaluator:
     async def _quietly(self, action: str) -> None:
         with trio.move_on_after(_SECONDS):
             try:
-                await self._ask(action)
+                await self._request(action)
             except AdminRequestError:
                 return
 
-    async def _ask(self, action: str, text: str = "", data: bytes = b"") -> tuple[Any, ...]:
+    async def _request(self, action: str, text: str = "", data: bytes = b"") -> tuple[Any, ...]:
         arguments = (self._name, action, text, data)
         return await request("repl", arguments, self._target, self._cookie(), _SECONDS)

@@ -63,9 +63,9 @@ def start_program(program: Program, path: str, program_arguments: list[str], hal
 
     if "debugpy" in sys.modules:
         # Either `--debug` imported debugpy, or an editor started meshc under it.
-        from meshrt.debugger import go_on_under_debugpy
+        from meshrt.debugger import install_debugpy_hook
 
-        go_on_under_debugpy()
+        install_debugpy_hook()
     sys.argv = [path, *program_arguments]
     show_values_by_default()
     install(program.codes)

@@ -33,7 +33,7 @@ def instrument(options: argparse.Namespace) -> bool:
         except OSError as error:
             reporter.failure(f"cannot write '{options.profile}': {error.strerror}")
             return False
-        AROUND.append(lambda start: _profiled(start, options.profile, reporter))
+        AROUND.append(lambda start: _with_profiler(start, options.profile, reporter))
     return True
 
 
@@ -55,7 +55,7 @@ def _wait_for_debugger(port: int, reporter: Reporter) -> bool:
     return True
 
 
-def _profiled(start: Callable[..., int], file: str, reporter: Reporter) -> Callable[..., int]:
+def _with_profiler(start: Callable[..., int], file: str, reporter: Reporter) -> Callable[..., int]:
     from cProfile import Profile
 
     def run(*arguments: Any, **options: Any) -> int:

@@ -79,11 +79,11 @@ class Monitor:
 
     def start(self, target: str) -> None:
         """Start with the node `target`. Raises `AdminRequestError` if it does not answer."""
-        self._target = self.ask(query_status, target)["name"]
+        self._target = self.run_query(query_status, target)["name"]
         with self._lock:
             self._discover(self._target, target)
 
-    def ask(self, query: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
+    def run_query(self, query: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
         """Return the result of `query(*arguments, cookie, timeout)`."""
         with self._lock:
             cookie = self._cookie()
@@ -102,7 +102,7 @@ class Monitor:
                 self._resume(name)
             now = time.time()
             since = max(since, now - HISTORY)
-            nodes = [_described(name, node, since) for name, node in self._nodes.items()]
+            nodes = [_describe_node(name, node, since) for name, node in self._nodes.items()]
         return {"time": now, "target": self._target, "nodes": nodes}
 
     def _discover(self, name: str, address: str) -> None:
@@ -134,7 +134,7 @@ class Monitor:
 
     def _poll(self, node: Node) -> None:
         node.due_at = time.monotonic()
-        status = self.ask(query_status, node.address)
+        status = self.run_query(query_status, node.address)
         with self._lock:
             node.listed_at = time.monotonic()
             node.due_at = node.listed_at + REFRESH_TIMEOUT
@@ -142,7 +142,7 @@ class Monitor:
             node.latest |= {"uptime": status["uptime_ms"] / 1000, "peers": peers}
             for peer in peers:
                 self._discover(peer["name"], peer["name"])
-        snapshot = self.ask(query_snapshot, node.address)
+        snapshot = self.run_query(query_snapshot, node.address)
         sample = summarize(snapshot["metrics"])
         if len(json.dumps(sample)) > MAX_SAMPLE_BYTES:
             raise AdminRequestError(f"{node.address} has too many metrics for the dashboard")
@@ -200,7 +200,7 @@ def _peer(session: dict[str, Any]) -> dict[str, Any]:
     return {"round_trip": round_trip, **{name: session[name] for name in fields}}
 
 
-def _described(name: str, node: Node, since: float) -> dict[str, Any]:
+def _describe_node(name: str, node: Node, since: float) -> dict[str, Any]:
     error, due_at = node.error, node.due_at
     if not error and due_at is not None and time.monotonic() > due_at + PATIENCE:
         error = f"no response from {name} within {PATIENCE:g} s"

@@ -17,7 +17,7 @@ from typing import Any
 from urllib.parse import parse_qsl
 
 from meshc.cli.dashboard.monitor import Monitor
-from meshc.cli.node_client import cookie_source, exit_on_interrupt, failure, written
+from meshc.cli.node_client import cookie_source, exit_on_interrupt, failure, try_write
 from meshc.cli.observe_client import NoSuchProcess, query_process, query_processes
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
@@ -51,7 +51,7 @@ def serve(options: argparse.Namespace) -> int:
     except OSError as error:
         return failure("observe", f"cannot listen on port {options.port or 0}: {error.strerror}")
     with server:
-        written(f"http://127.0.0.1:{server.server_address[1]}/#token={server.token}\n")
+        try_write(f"http://127.0.0.1:{server.server_address[1]}/#token={server.token}\n")
         server.serve_forever()
     return 0
 
@@ -139,8 +139,8 @@ class _Handler(BaseHTTPRequestHandler):
         if address is None:
             return 404, {"error": "no such node"}
         if path == "/api/process":
-            return 200, monitor.ask(query_process, query["process"], address)
-        return 200, monitor.ask(query_processes, order, _PROCESS_LIMIT, address)
+            return 200, monitor.run_query(query_process, query["process"], address)
+        return 200, monitor.run_query(query_processes, order, _PROCESS_LIMIT, address)
 
     def send_error(self, code: int, message: str | None = None, explain: str | None = None) -> None:
         """Send an error as JSON."""

@@ -6,7 +6,14 @@ import argparse
 import re
 from contextlib import aclosing
 
-from meshc.cli.entities.reports import Rejected, Report, address, key_value, limited, message_row
+from meshc.cli.entities.reports import (
+    Rejected,
+    Report,
+    address,
+    key_value,
+    limited_table,
+    message_row,
+)
 from meshc.cli.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
@@ -32,7 +39,7 @@ async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
     entities = [
         {"key": key_value(row.key), "state_type": row.state_type, "bytes": row.size} for row in rows
     ]
-    return limited("entities", entities, options.limit)
+    return limited_table("entities", entities, options.limit)
 
 
 async def show(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -49,12 +56,14 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
                 "key": key_value(key),
                 "state_type": row and row.state_type,
                 "state": row and term_text(row.state or b""),
-            } | limited("messages", [message_row(message) for message in pending], options.limit)
+            } | limited_table(
+                "messages", [message_row(message) for message in pending], options.limit
+            )
     key_phrase = "without a key" if options.key is None else f"with the key {options.key}"
     raise await not_found(store, options.type, f"the store has no {options.type} {key_phrase}")
 
 
-async def failed(store: SqlStore, options: argparse.Namespace) -> Report:
+async def list_failed(store: SqlStore, options: argparse.Namespace) -> Report:
     """List the oldest failed messages that match the filters."""
     ids: list[int] = []
     async with aclosing(messages.scan(store, message_filter(options))) as pages:
@@ -64,7 +73,7 @@ async def failed(store: SqlStore, options: argparse.Namespace) -> Report:
                 break
     failed_messages = await messages.read(store, ids[: options.limit + 1])
     rows = [message_row(message, with_address=True) for message in failed_messages]
-    return limited("messages", rows, options.limit) | (
+    return limited_table("messages", rows, options.limit) | (
         {} if ids else await no_match(store, options)
     )
 

@@ -111,9 +111,9 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
             finally:
                 meter.count = work.deleted
     report["deleted"] = work.deleted
-    if work.kept or options.json:
-        failures = islice(work.kept.items(), options.limit)
-        report["kept"] = len(work.kept)
+    if work.skip_reasons or options.json:
+        failures = islice(work.skip_reasons.items(), options.limit)
+        report["kept"] = len(work.skip_reasons)
         report["failed"] = [
             {"key": key_value(key), "error": hide_passwords(error)} for key, error in failures
         ]

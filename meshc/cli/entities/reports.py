@@ -57,7 +57,7 @@ def _due(due: int) -> str | None:
     return format_instant(from_microseconds(due * 1000)) if due > 0 else None
 
 
-def limited(name: str, rows: list[Report], limit: int) -> Report:
+def limited_table(name: str, rows: list[Report], limit: int) -> Report:
     """Return a table of the first `limit` rows, and whether there are more."""
     return {name: rows[:limit], "more": len(rows) > limit}
 

@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from typing import Final
 
 from meshc.cli.entities.reports import Rejected, Report, as_text
-from meshc.cli.node_client import written
+from meshc.cli.node_client import try_write
 from meshrt.entities.admin.statements import Progress
 from meshrt.entities.store.interface import StoreError
 
@@ -31,7 +31,7 @@ def show(preview: Report, options: argparse.Namespace) -> Report:
     """Print the preview of a change, and return the part that the final report must still have."""
     if options.json:
         return preview
-    written(as_text(preview))
+    try_write(as_text(preview))
     return {}
 
 

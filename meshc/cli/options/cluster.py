@@ -47,14 +47,14 @@ def execute(options: argparse.Namespace) -> int:
     from meshc.cli.commands.cluster import cluster
 
     if options.key is not None and options.action != "continuity":
-        return _misused(f"{options.action} does not take a KEY")
+        return _report_usage_error(f"{options.action} does not take a KEY")
     if options.limit is not None and (options.action == "status" or options.key is not None):
-        return _misused("--limit cannot be used with status or with a KEY")
+        return _report_usage_error("--limit cannot be used with status or with a KEY")
 
     return cluster(options)
 
 
-def _misused(text: str) -> int:
+def _report_usage_error(text: str) -> int:
     sys.stderr.write(f"meshc cluster: {text}\n")
     return 2
 

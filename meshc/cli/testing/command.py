@@ -8,7 +8,7 @@ from tempfile import TemporaryDirectory
 from time import monotonic
 
 from meshc.cli.report import Reporter
-from meshc.cli.testing.console import say
+from meshc.cli.testing.console import write_stdout
 from meshc.cli.testing.last_failed import WHOLE, load_failed, save_failed
 from meshc.cli.testing.pool import in_parallel
 from meshc.cli.testing.results import FileResult
@@ -39,10 +39,10 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
     now = stamps(root)
     _run(path, options, reporter, None)
     while True:
-        say("\nWaiting for changes; press Ctrl-C to stop.\n")
+        write_stdout("\nWaiting for changes; press Ctrl-C to stop.\n")
         changed, now = changes(root, now)
         names = ", ".join(sorted(map(os.path.relpath, changed)))
-        say(f"\nChanged: {escape_controls(names)}\n")
+        write_stdout(f"\nChanged: {escape_controls(names)}\n")
         _run(path, options, Reporter(no_color=options.no_color), changed)
 
 
@@ -89,7 +89,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
 def _nothing(options: Options, reporter: Reporter, reason: str) -> int:
     """Print why there are no tests to run, and return the exit status."""
     if not options.json:
-        say(reason + "\n")
+        write_stdout(reason + "\n")
     return _write_junit([], 0.0, options, reporter)
 
 
@@ -111,7 +111,9 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
         run.parallel_files = min(options.jobs, len(files))
         run.log = os.dup(2)
         try:
-            results = in_parallel(run.captured, files, options.jobs, fail_fast=options.fail_fast)
+            results = in_parallel(
+                run.run_captured, files, options.jobs, fail_fast=options.fail_fast
+            )
         finally:
             os.close(run.log)
             run.log = 2
@@ -123,7 +125,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
                 break
     seconds = monotonic() - started
     if options.quiet:
-        say("\n")
+        write_stdout("\n")
     if not (options.listing or options.json):
         _summarize(run, results, seconds)
     if not options.listing:
@@ -139,7 +141,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
         except OSError as error:
             return reporter.failure(f"Failed to write the coverage report: {error}")
         if not options.json:
-            say("\n" + table)
+            write_stdout("\n" + table)
     failed = not all(result.passed for result in results)
     return _write_junit(results, seconds, options, reporter) or int(failed)
 
@@ -171,12 +173,12 @@ def _annotate(result: FileResult, reporter: Reporter) -> None:
 def _summarize(run: Runner, results: list[FileResult], seconds: float) -> None:
     """Print the summary line and, with `--slowest`, the slowest tests."""
     good = sum(result.passed for result in results)
-    passed = run.styled("1;32", str(good)) + " passed"
+    passed = run.style_text("1;32", str(good)) + " passed"
     bad = len(results) - good
-    failed = run.styled("1;31", f"{bad} failed") + ", " if bad else ""
+    failed = run.style_text("1;31", f"{bad} failed") + ", " if bad else ""
     count = sum(len(result.tests) for result in results)
     tests = f"{count} test" + ("" if count == 1 else "s")
-    say(f"\n{failed}{passed} in {seconds:.2f}s ({tests})\n")
+    write_stdout(f"\n{failed}{passed} in {seconds:.2f}s ({tests})\n")
     if run.options.slowest:
         longest = sorted(
             ((test.seconds, result.file, test.name) for result in results for test in result.tests),
@@ -186,4 +188,4 @@ def _summarize(run: Runner, results: list[FileResult], seconds: float) -> None:
             escape_controls(f"  {time:.2f}s  {file}: {name}") + "\n"
             for time, file, name in longest[:SLOWEST]
         ]
-        say("".join(["\nSlowest:\n", *lines]))
+        write_stdout("".join(["\nSlowest:\n", *lines]))

@@ -6,7 +6,7 @@ import os
 import sys
 
 
-def say(text: str) -> None:
+def write_stdout(text: str) -> None:
     """Write to standard output and flush, so that the text precedes any output of a child.
 
     Write errors are ignored, because the exit status still reports the result.

@@ -27,7 +27,7 @@ from meshrt.system.terminal import escape_controls
 
 
 @contextmanager
-def measured(directory: str) -> Iterator[None]:
+def record_coverage(directory: str) -> Iterator[None]:
     """Record in `directory` which lines of Mesh modules this process runs inside the block."""
     noting = Coverage(
         data_file=os.path.join(directory, str(os.getpid())),

@@ -10,7 +10,7 @@ import json
 import os
 from tempfile import TemporaryFile
 
-from meshc.cli.testing.console import say
+from meshc.cli.testing.console import write_stdout
 from meshc.cli.testing.results import FileResult, TestResult
 from meshc.diagnostics import Diagnostic, render_json
 from meshrt.system.terminal import escape_controls
@@ -37,7 +37,7 @@ class Events:
         """Emit the `run` event of a test, or its `list` event with `--list`."""
         self._emit("list" if self._listing else "run", test=test, line=line)
 
-    def tested(self, test: TestResult, output_size: int) -> None:
+    def emit_test_result(self, test: TestResult, output_size: int) -> None:
         """Emit the result of a test. `output_size` is the size of the output so far, in bytes."""
         self._emit(
             "fail" if test.failures else "pass",
@@ -52,7 +52,7 @@ class Events:
             output=self._output(output_size),
         )
 
-    def ended(self, result: FileResult) -> None:
+    def emit_file_result(self, result: FileResult) -> None:
         """Emit the result of the file."""
         self._emit(
             "pass" if result.passed else "fail",
@@ -72,4 +72,4 @@ class Events:
     def _emit(self, action: str, **fields: object) -> None:
         event: dict[str, object] = {"action": action, "file": self._file}
         event |= {name: value for name, value in fields.items() if value not in ("", [])}
-        say(escape_controls(json.dumps(event, ensure_ascii=False)) + "\n")
+        write_stdout(escape_controls(json.dumps(event, ensure_ascii=False)) + "\n")

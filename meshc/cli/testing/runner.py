@@ -23,7 +23,7 @@ from meshc.build.module_store import ModuleStore
 from meshc.build.pipeline import CompilationFailed
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.cli.report import Reporter, wants_colour
-from meshc.cli.testing.console import say
+from meshc.cli.testing.console import write_stdout
 from meshc.cli.testing.events import Events
 from meshc.cli.testing.last_failed import WHOLE, Failed
 from meshc.cli.testing.results import FileResult, TestResult
@@ -31,7 +31,7 @@ from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import Inputs, ProjectError
 from meshc.sim_options import SimOptions
-from meshrt.system.terminal import escape_controls, safe_line, styled
+from meshrt.system.terminal import apply_style, escape_controls, safe_line
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,7 +122,7 @@ class Runner:
             measured=bool(self.coverage_directory),
         )
 
-    def captured(self, file: str) -> FileResult:
+    def run_captured(self, file: str) -> FileResult:
         """Compile and run a file whose output is captured, not written to a terminal."""
         self.terminal = False
         return self.file(file)
@@ -132,25 +132,28 @@ class Runner:
         options = self.options
         events = Events(file, listing=options.listing) if options.json else None
         if not (options.quiet or options.json):
-            say(self.styled("1", file) + "\n")
+            write_stdout(self.style_text("1", file) + "\n")
         started = monotonic()
         result = FileResult(file)
-        program = self.compiled(result, events)
+        program = self.compile_file(result, events)
         if program is not None:
             self.run(program, result, events)
         result.seconds = monotonic() - started
         error_kind, _, reason = result.error.partition(": ")
         if events is not None:
-            events.ended(result)
+            events.emit_file_result(result)
         elif reason:
-            say(
-                f"{self.styled('1;31', error_kind)}: {escape_controls(file)}\n  {safe_line(reason)}\n"
+            write_stdout(
+                f"{self.style_text('1;31', error_kind)}: {escape_controls(file)}\n"
+                f"  {safe_line(reason)}\n"
             )
         if options.quiet:
-            say(self.styled("32", ".") if result.passed else self.styled("31", "F"))
+            write_stdout(
+                self.style_text("32", ".") if result.passed else self.style_text("31", "F")
+            )
         return result
 
-    def compiled(self, result: FileResult, events: Events | None) -> Program | None:
+    def compile_file(self, result: FileResult, events: Events | None) -> Program | None:
         """Compile a test file, or report its errors and return None."""
         program = None
         diagnostics: list[Diagnostic] = []
@@ -190,7 +193,7 @@ class Runner:
                         test = TestResult(*result_fields)
                         result.tests.append(test)
                         if events is not None:
-                            events.tested(test, output_size)
+                            events.emit_test_result(test, output_size)
                     case "ended", _, int(failed):
                         failures = failed
         _, status = os.waitpid(child, 0)
@@ -210,15 +213,15 @@ class Runner:
         from meshrt.std.test import SETTINGS
         from meshrt.system.crash_mode import show_values_by_default
 
-        def tell(*fields: object) -> None:
+        def send_event(*fields: object) -> None:
             line = json.dumps(fields).encode() + b"\n"
             while line:
                 line = line[os.write(writing, line) :]
 
-        def tested(*fields: object) -> None:
+        def on_test_result(*fields: object) -> None:
             # Output from Python code may still be buffered.
             sys.stdout.flush()
-            tell("tested", 0 if events is None else os.fstat(events.output).st_size, *fields)
+            send_event("tested", 0 if events is None else os.fstat(events.output).st_size, *fields)
 
         options = self.options
         try:
@@ -248,13 +251,16 @@ class Runner:
             SETTINGS.color = self.color
             SETTINGS.terminal = self.terminal
             SETTINGS.silent = options.silent or events is not None
-            SETTINGS.begins = partial(tell, "begins")
-            SETTINGS.tested = tested
-            SETTINGS.ended = partial(tell, "ended")
+            SETTINGS.begins = partial(send_event, "begins")
+            SETTINGS.tested = on_test_result
+            SETTINGS.on_finished = partial(send_event, "ended")
             sys.argv = [file]
             show_values_by_default()
             install(program.codes)
-            with self.measured(), self.simulating(program, file, stdin) as SETTINGS.simulate:
+            with (
+                self.coverage_context(),
+                self.simulating(program, file, stdin) as SETTINGS.simulate,
+            ):
                 status = start(
                     ENTRY_MODULE, uses_processes=program.uses_processes, halt=True, admin=False
                 )
@@ -264,7 +270,7 @@ class Runner:
                     from meshrt.std.test_snapshots import keep
 
                     keep(is_whole=True)
-                tell("ended", 0, 0)
+                send_event("ended", 0, 0)
             sys.stdout.flush()
         except SystemExit as leaving:
             status = leaving.code if isinstance(leaving.code, int) else 1
@@ -272,13 +278,13 @@ class Runner:
             status = self.reporter.failure(f"{type(defect).__name__}: {defect}")
         return status
 
-    def measured(self) -> AbstractContextManager[None]:
+    def coverage_context(self) -> AbstractContextManager[None]:
         """Return a context manager that records coverage in the child, if coverage is on."""
         if not self.coverage_directory:
             return nullcontext()
-        from meshc.cli.testing.coverage_run import measured
+        from meshc.cli.testing.coverage_run import record_coverage
 
-        return measured(self.coverage_directory)
+        return record_coverage(self.coverage_directory)
 
     @contextmanager
     def simulating(
@@ -311,9 +317,9 @@ class Runner:
         with ExitStack() as cleanup:
             yield lambda *arguments: client().run(*arguments)
 
-    def styled(self, style: str, text: str) -> str:
+    def style_text(self, style: str, text: str) -> str:
         """Return `text` with its control characters escaped, in `style` if colours are on."""
-        return styled(escape_controls(text), style if self.color else "")
+        return apply_style(escape_controls(text), style if self.color else "")
 
 
 @cache

@@ -127,7 +127,7 @@ class SimClient:
         # A replay has no progress, and leaves the terminal to the debugger.
         progress = Progress(self.file, record.name, self.log, is_hidden=request.replay is not None)
         try:
-            verdict: Verdict = yield from me.trio(self._ask, request, progress.update)
+            verdict: Verdict = yield from me.trio(self._request_verdict, request, progress.update)
         finally:
             _replace_line("")
             if record.is_aborted and progress.state:
@@ -192,7 +192,9 @@ class SimClient:
             traces=settings.SIM_TRACES.get(),
         )
 
-    async def _ask(self, request: Request, progress: Callable[[str], object]) -> Verdict:
+    async def _request_verdict(
+        self, request: Request, progress: Callable[[str], object]
+    ) -> Verdict:
         """Return the verdict. A cancellation, such as a timeout, stops the simulator."""
         async with self._lock:
             reply: Verdict | str = "0 seeds"

@@ -54,7 +54,7 @@ def select(path: str | None) -> Selection:
             )
         root = target
     files = [target] if is_file else _below(target, TEST_SUFFIX)
-    return Selection(root, [_shown(file) for file in files])
+    return Selection(root, [_display_path(file) for file in files])
 
 
 def snapshots_of(file: str) -> str:
@@ -73,7 +73,7 @@ def orphaned_snapshots(path: str | None) -> list[str]:
         return []
     snapshots = _below(target, TEST_SUFFIX.removesuffix(".mpl") + SNAPSHOTS)
     return [
-        _shown(file)
+        _display_path(file)
         for file in snapshots
         if not os.path.exists(file.removesuffix(SNAPSHOTS) + ".mpl")
     ]
@@ -107,6 +107,6 @@ def _below(directory: str, suffix: str) -> list[str]:
     return [os.path.join(directory, *parts) for parts in relative_paths]
 
 
-def _shown(path: str) -> str:
+def _display_path(path: str) -> str:
     relative = os.path.relpath(path)
     return path if relative.startswith(os.pardir) else relative

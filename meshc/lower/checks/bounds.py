@@ -12,7 +12,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable
 
-from meshc.lower.checks.overflow import unchecked
+from meshc.lower.checks.overflow import strip_overflow_check
 from meshc.lower.core import Lowerer
 from meshc.lower.pyast.queries import is_stable
 from meshc.ranges.intervals import FULL
@@ -35,7 +35,7 @@ def item_at(
     if isinstance(index, ast.Constant) and isinstance(index.value, int):
         low = high = index.value
     # An index that overflows is out of bounds, so the bounds check subsumes the overflow check.
-    exact = unchecked(index)
+    exact = strip_overflow_check(index)
     if exact is not index:
         low, high = FULL
     if low == high >= 0 and is_stable(index):
@@ -45,7 +45,7 @@ def item_at(
         tests.append(("<", size))
     if not tests:
         return item(index)
-    first, at = f.named(exact, "at")
+    first, at = f.bind_for_reuse(exact, "at")
     compared = [
         py.compare(at if number else first, op, other) for number, (op, other) in enumerate(tests)
     ]

@@ -27,7 +27,7 @@ class _Check:
     wrap: ast.Call
 
 
-def unchecked(value: ast.expr) -> ast.expr:
+def strip_overflow_check(value: ast.expr) -> ast.expr:
     """Strip the overflow check from `value`, if any. The caller must wrap the final result."""
     check = _check(value)
     return value if check is None else check.value
@@ -61,7 +61,7 @@ def compare_ints(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> as
     )
     if check.high == (op in ("<", "<=")):
         return py.any_of([first, py.all_of([outside, again])])
-    return py.all_of([first, py.any_of([py.negated(outside), again])])
+    return py.all_of([first, py.any_of([py.negate(outside), again])])
 
 
 def _check(value: ast.expr) -> _Check | None:

@@ -3,7 +3,7 @@
     def Till_init(start): …
     def Till_on_peek(me, cash): …
     Till = Service("Main.Till")
-    Till_peek = Till.call("peek", Till_on_peek, "() -> Int", brief=True)
+    Till_peek = Till.call("peek", Till_on_peek, "() -> Int", inline=True)
     def Till_start(start):
         return Till.start(Till_init(start))
 
@@ -40,7 +40,7 @@ from meshc.types.typed import Handler, Service
 
 def service(module: ModuleContext, definition: Service) -> Statements:
     """Return the statements that define a service."""
-    py, names = module.python, module.own.names
+    py, names = module.python, module.own_exports.names
     name = definition.definition.name
     before = py.at(definition.definition.span)
     out: Statements = []
@@ -76,7 +76,7 @@ def service(module: ModuleContext, definition: Service) -> Statements:
 
 
 def _entity(module: ModuleContext, definition: Service) -> Statements:
-    py, names, entity = module.python, module.own.names, definition.entity
+    py, names, entity = module.python, module.own_exports.names, definition.entity
     assert entity is not None
     name = definition.definition.name
 
@@ -125,7 +125,7 @@ def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt
     state = node.state or tree.PWildcard(node.name_span)
     params = (tree.Param(state.span, state, None), *node.params)
     clause = tree.Clause(node.span, params, None, node.body)
-    name = module.own.names[("handler", service_, handler.client.name)]
+    name = module.own_exports.names[("handler", service_, handler.client.name)]
     result = process_function(module, name, [clause], node)
     module.python.back(before)
     return result
@@ -143,7 +143,7 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
         destructure(f, node.state, py.name(state), body)
     take(f, node, message, RETURN, body, [py.return_(py.name(state))])
     body = as_generator(py, body)
-    name = module.own.names[("messages", service_)]
+    name = module.own_exports.names[("messages", service_)]
     result = py.function(name, py.arguments(["me", state, message]), body)
     py.back(before)
     return result
@@ -151,7 +151,7 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
 
 def _terminate(module: ModuleContext, service_: str, node: tree.Terminate) -> Statements:
     """Lower a service's `terminate` block to a function of the state, and register it."""
-    py, names = module.python, module.own.names
+    py, names = module.python, module.own_exports.names
     before = py.at(node.span)
     state = node.state or tree.PWildcard(node.span)
     clause = tree.Clause(node.span, (tree.Param(state.span, state, None),), None, node.body)
@@ -164,12 +164,12 @@ def _terminate(module: ModuleContext, service_: str, node: tree.Terminate) -> St
 
 
 def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
-    py, names, effects = module.python, module.own.names, module.effects
+    py, names, effects = module.python, module.own_exports.names, module.effects
     node = handler.definition
     client = handler.client.name
     before = py.at(node.span)
     options: list[tuple[str, ast.expr]] = []
-    if node in effects.brief:
+    if node in effects.inline_handlers:
         options.append(("inline", py.constant(True)))
     if node in effects.suspending:
         options.append(("suspends", py.constant(True)))
@@ -185,7 +185,7 @@ def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
 
 
 def _start(module: ModuleContext, definition: Service) -> ast.stmt:
-    py, names = module.python, module.own.names
+    py, names = module.python, module.own_exports.names
     name = definition.definition.name
     locals_ = Locals(module.names, None)
     params: list[str] = []

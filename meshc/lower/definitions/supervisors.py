@@ -37,7 +37,7 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     settings = [py.constant(value) for value in (node.name, strategy, restarts, seconds)]
     started = py.call(supervise, [py.name("me"), *settings, py.list_(children)])
     body.append(py.expression(py.yield_from(started)))
-    name = module.own.names[("supervisor", node.name)]
+    name = module.own_exports.names[("supervisor", node.name)]
     result = py.function(name, py.arguments(["me", *params]), body)
     mark = f.runtime("meshrt.process.behaviours.supervisor", "supervising")
     result.decorator_list.append(py.name(mark))
@@ -50,7 +50,7 @@ def _child(f: Lowerer, node: tree.ChildSpec, out: Statements) -> ast.expr:
     before = py.at(node.span)
     start: ast.expr = py.constant(None)
     if node.start is not None:
-        start = f.saved(f.value(node.start, out), out, "start")
+        start = f.spill(f.value(node.start, out), out, "start")
     restart = node.restart.name if node.restart is not None else _RESTART
     shutdown: int | None = _SHUTDOWN
     if node.shutdown is not None:

@@ -34,7 +34,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
         facts += _field_tables(module, info)
         if has_plain_fields(info):
             facts.append(py.assign("mesh_plain", py.constant(True)))
-    name = module.own.names[("struct", ref.name)]
+    name = module.own_exports.names[("struct", ref.name)]
     base = module.runtime("meshrt.values", "Struct")
     result = py.class_(
         name, base, [*facts, *_init(module, slots), *struct_encoder(module, definition)]
@@ -66,11 +66,11 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             *_init(module, slots),
             *variant_encoder(module, definition, variant.name),
         ]
-        name = module.own.names[("variant", type_name, variant.name)]
+        name = module.own_exports.names[("variant", type_name, variant.name)]
         if variant.arity:
             out.append(py.class_(name, base, body))
         else:
-            cls = module.own.names[("class", type_name, variant.name)]
+            cls = module.own_exports.names[("class", type_name, variant.name)]
             out.append(py.class_(cls, base, body))
             out.append(py.assign(name, py.call(cls, [])))
     py.back(before)
@@ -112,7 +112,8 @@ def _field_tables(module: ModuleContext, info: StructInfo) -> Statements:
         for name in info.optional_fields
     }
     defaults: dict[str, ast.expr] = {
-        name: py.name(module.own.names["default", info.name, name]) for name in info.defaults
+        name: py.name(module.own_exports.names["default", info.name, name])
+        for name in info.defaults
     }
     required = {name: type_ for name, type_ in info.fields.items() if name not in optional}
     out = _shape(module, info.variables, required)
@@ -136,7 +137,7 @@ def _default_functions(module: ModuleContext, definition: Struct) -> Statements:
             f = Lowerer(module, Locals(module.names, None), None, False)
             body: Statements = []
             body.append(py.return_(f.value(field.default, body)))
-            name = module.own.names["default", definition.ref.name, field.name]
+            name = module.own_exports.names["default", definition.ref.name, field.name]
             out.append(py.function(name, py.arguments([]), body))
     return out
 

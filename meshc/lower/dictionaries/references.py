@@ -92,7 +92,7 @@ def service_of(f: Lowerer, ref: ClientRef) -> ServiceInfo:
 
 def dictionaries_of(f: Lowerer, node: tree.Expr) -> list[ast.expr]:
     """Return the dictionary arguments for the function that `node` refers to."""
-    return _passed_values(f, f.passed(node))
+    return _passed_values(f, f.dictionary_arguments(node))
 
 
 def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr]:
@@ -282,8 +282,8 @@ def library_name(f: Lowerer, function: LibraryFunction) -> str:
     """Import a standard library function and return its global name."""
     base_name = mangle(function.name.replace("/", "_"))
     name = function.python_name
-    if function.alone is not None and not f.module.effects.uses_processes:
-        name = function.alone.__name__
+    if function.blocking is not None and not f.module.effects.uses_processes:
+        name = function.blocking.__name__
     return f.module.names.import_name(function.python_module, name, base_name)
 
 

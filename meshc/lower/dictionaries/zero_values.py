@@ -62,9 +62,9 @@ def map_get(
         missing = None
     if isinstance(missing, ast.Constant):
         entries, key = values
-        return f.keyed(f.py.operation(entries, "get", [key, missing]))
+        return f.tag_native_keys(f.py.operation(entries, "get", [key, missing]))
     if missing is None:
-        return f.keyed(f.py.entry(*values))
+        return f.tag_native_keys(f.py.entry(*values))
     return get_or_zero(f, values, missing)
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import ast
 
-from meshc.lower.checks.overflow import unchecked
+from meshc.lower.checks.overflow import strip_overflow_check
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
 from meshc.lower.pyast.facts import Quotient
@@ -55,7 +55,7 @@ def generic(f: Lowerer, name: str, operands: list[ast.expr]) -> ast.expr:
 
 def arithmetic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     """Lower a chain of arithmetic operators."""
-    return wrapped(f, *wide(f, node, out))
+    return wrap_on_overflow(f, *wide(f, node, out))
 
 
 def wide(f: Lowerer, node: tree.Expr | ast.expr, out: Statements) -> tuple[ast.expr, Interval]:
@@ -78,20 +78,20 @@ def wide(f: Lowerer, node: tree.Expr | ast.expr, out: Statements) -> tuple[ast.e
         else:
             right, other = f.value(link.right, more), f.module.ranges.of(link.right)
         if more:
-            result = f.saved(result, out)
+            result = f.spill(result, out)
             out.extend(more)
         before = f.py.at(link.op_span)
         if f.module.assertions is None:
             result, interval = _link(f, link, result, right, interval, other)
         else:
             # Each link is wrapped and stored, so that its value can be asserted.
-            operands = [wrapped(f, result, interval), wrapped(f, right, other)]
+            operands = [wrap_on_overflow(f, result, interval), wrap_on_overflow(f, right, other)]
             f.save(operands, out)
             out += f.module.assertions.division(link, *operands)
-            result = wrapped(f, *_link(f, link, operands[0], operands[1], FULL, FULL))
-            result, interval = f.module.assertions.checked(result, link), FULL
+            result = wrap_on_overflow(f, *_link(f, link, operands[0], operands[1], FULL, FULL))
+            result, interval = f.module.assertions.check_value(result, link), FULL
         if i % MAX_CHAIN_LENGTH == 0:
-            result = f.saved(result, out)
+            result = f.spill(result, out)
         f.py.back(before)
     return result, interval
 
@@ -111,7 +111,7 @@ def _link(
 ) -> tuple[ast.expr, Interval]:
     ref = f.ref(link)
     if isinstance(ref, FunctionRef):
-        return call_function(f, ref, [left, right], f.passed(link)), FULL
+        return call_function(f, ref, [left, right], f.dictionary_arguments(link)), FULL
     if f.type_name(link) == "Float":
         return _float(f, link, left, right), FULL
     if f.type_name(link) == "Decimal":
@@ -127,14 +127,14 @@ def _link(
     if fits(interval):
         return result, meet(interval, f.module.ranges.of(link)) or interval
     if interval[0] < -_MAX_MAGNITUDE or interval[1] > _MAX_MAGNITUDE:
-        return wrapped(f, result, interval), FULL
+        return wrap_on_overflow(f, result, interval), FULL
     return result, interval
 
 
 def _float(f: Lowerer, link: tree.Binary, left: ast.expr, right: ast.expr) -> ast.expr:
     op = link.op
     if op == "/" and not (isinstance(link.right, tree.Float) and link.right.value):
-        first, by = f.named(right, "divisor")
+        first, by = f.bind_for_reuse(right, "divisor")
         zero = f.py.call(f.runtime("meshrt.values.number", "ZeroDivisor"), [by])
         return f.py.binary(left, op, f.py.any_of([first, zero]))
     if op == "%":
@@ -157,7 +157,7 @@ def _division(
         if a[0] >= 0 and fits(a):
             return py.binary(left, floor, right)
         if link in f.module.ranges.exact:
-            return py.binary(wrapped(f, left, a), floor, right)
+            return py.binary(wrap_on_overflow(f, left, a), floor, right)
         if fits(a) and is_stable(left) and is_stable(right):
             # To truncate, floor-divide the absolute value and restore the sign.
             negative = py.negative(py.binary(py.negative(left), floor, right))
@@ -181,7 +181,7 @@ def _division(
             other = usual if fits(a) else _wrap(f, usual)
         unusual = py.call(f.runtime("meshrt.values", helper), [other, right])
         return Quotient(py.all_of(checks), py.binary(usual, floor, right), unusual, **py.place)
-    left = wrapped(f, left, a)
+    left = wrap_on_overflow(f, left, a)
     return py.call(f.runtime("meshrt.values", helper), [left, right])
 
 
@@ -208,16 +208,16 @@ def is_zero_remainder(f: Lowerer, node: tree.Binary, out: Statements) -> ast.exp
     dividend, interval = wide(f, left.left, out)
     divisor = f.value(left.right, more)
     if more:
-        dividend = f.saved(dividend, out)
+        dividend = f.spill(dividend, out)
         out.extend(more)
     if low != high or low & (low - 1):
         # Wrapping adds a multiple of 2^64, so it can be skipped only for a power-of-two divisor.
-        dividend = wrapped(f, dividend, interval)
+        dividend = wrap_on_overflow(f, dividend, interval)
     rest = f.py.binary(dividend, "%", divisor)
     return f.py.compare(rest, node.op, f.py.constant(0))
 
 
-def wrapped(f: Lowerer, value: ast.expr, interval: Interval) -> ast.expr:
+def wrap_on_overflow(f: Lowerer, value: ast.expr, interval: Interval) -> ast.expr:
     """Wrap `value` to 64 bits if its interval shows that it may overflow."""
     if fits(interval):
         return value
@@ -244,12 +244,12 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
     """Lower unary `-` and `not`."""
     ref = f.ref(node)
     if node.op != "not" and _is_int(f, node):
-        return wrapped(f, *wide(f, node, out))
+        return wrap_on_overflow(f, *wide(f, node, out))
     operand = f.value(node.operand, out)
     if node.op == "not":
         return f.py.not_(operand)
     if isinstance(ref, FunctionRef):
-        return call_function(f, ref, [operand], f.passed(node))
+        return call_function(f, ref, [operand], f.dictionary_arguments(node))
     if f.type_name(node) in ("Float", "Decimal"):
         return f.py.negative(operand)
     return generic(f, "negate", [operand])
@@ -270,15 +270,15 @@ def inline_numeric_call(
     if not isinstance(type_, TFun) or type_.result != INT:
         return None
     if name == "Math.abs":
-        return wrapped(f, f.py.call("abs", values), (0, -INT_MIN))
+        return wrap_on_overflow(f, f.py.call("abs", values), (0, -INT_MIN))
     if name == "List.sum":
         items = as_eager_iterable(f, values[0])
         if isinstance(items, ast.ListComp):
             # The total is wrapped at the end, so the terms need no overflow checks.
-            items = ast.ListComp(unchecked(items.elt), items.generators, **f.py.place)
-        return wrapped(f, f.py.call("sum", [items]), (-_MAX_MAGNITUDE, _MAX_MAGNITUDE))
+            items = ast.ListComp(strip_overflow_check(items.elt), items.generators, **f.py.place)
+        return wrap_on_overflow(f, f.py.call("sum", [items]), (-_MAX_MAGNITUDE, _MAX_MAGNITUDE))
     # A conditional expression is three times as fast as calling Python's `min`.
-    (a, first), (b, second) = (f.named(value, "number") for value in values)
+    (a, first), (b, second) = (f.bind_for_reuse(value, "number") for value in values)
     return f.py.choose(f.py.compare(a, _OF_INTS[name], b), first, second)
 
 

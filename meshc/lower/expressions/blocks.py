@@ -16,7 +16,7 @@ from meshc.lower.core import (
 )
 from meshc.lower.expressions.functions import alias, closure, nested_functions
 from meshc.lower.matching.sequential import destructure
-from meshc.lower.matching.unpacking import can_unpack, declared
+from meshc.lower.matching.unpacking import can_unpack, declare_targets
 from meshc.lower.pyast.queries import is_stable
 from meshc.syntax import tree
 
@@ -107,7 +107,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
         elif generic is None:
             f.into(node.value, Assign(local), out)
         else:
-            value = f.coerced(node.value, _generic(f, node.value, pattern, out))
+            value = f.apply_coercion(node.value, _generic(f, node.value, pattern, out))
             out.append(f.py.assign(local, value))
         value = f.py.name(local)
         f.env[pattern.name] = Local(value)
@@ -116,7 +116,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
         if isinstance(value, ast.Tuple) and all(map(is_stable, value.elts)):
             destructure(f, pattern, value, out)
         else:
-            out.append(f.py.unpack(declared(f, pattern), value))
+            out.append(f.py.unpack(declare_targets(f, pattern), value))
     else:
         value = f.value(node.value, out)
         if not isinstance(value, ast.Name | ast.Constant):
@@ -126,7 +126,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
         destructure(f, pattern, value, out)
     f.assert_bindings(node, out)
     if dest is not DISCARD:
-        f.finish(f.coerced(node, value), dest, out)
+        f.finish(f.apply_coercion(node, value), dest, out)
 
 
 def _generic(f: Lowerer, node: tree.Expr, bound: tree.PName, out: Statements) -> ast.expr:

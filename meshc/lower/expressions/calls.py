@@ -99,14 +99,16 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
     value: ast.expr = f.value(at, out)
     for i, stage in enumerate(reversed(stages), 1):
         before = f.py.at(stage.op_span)
-        value = f.record_constructor(_invoke(f, stage, _piped(f, stage, value, out), out), stage)
+        value = f.record_constructor(
+            _invoke(f, stage, _pipe_arguments(f, stage, value, out), out), stage
+        )
         if f.module.assertions is not None and stage is not node:
-            value = f.module.assertions.checked(value, stage)
+            value = f.module.assertions.check_value(value, stage)
         f.module.value_types[value] = f.type_of(stage)
         if stage is not node:
-            value = f.coerced(stage, value)
+            value = f.apply_coercion(stage, value)
         if i % 20 == 0:
-            value = f.saved(value, out)
+            value = f.spill(value, out)
         f.py.back(before)
     return value
 
@@ -114,7 +116,7 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
 @into_rule(tree.Pipe)
 def pipe_into(f: Lowerer, node: tree.Pipe, dest: Destination, out: Statements) -> None:
     if dest is RETURN and _is_jump(f, node.callee):
-        _jump(f, node, _piped(f, node, f.value(node.left, out), out), out)
+        _jump(f, node, _pipe_arguments(f, node, f.value(node.left, out), out), out)
     else:
         _deliver(f, node.callee, pipe(f, node, out), dest, out)
 
@@ -135,7 +137,7 @@ def _operands(f: Lowerer, node: tree.Call | tree.Pipe) -> Operands:
     return list(arguments[:-1] if node.keywords else arguments)
 
 
-def _piped(f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements) -> Operands:
+def _pipe_arguments(f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements) -> Operands:
     """Return the positional arguments of a pipe stage, with `left` as the piped value.
 
     The piped value is evaluated before the callee and the explicit arguments.
@@ -143,10 +145,10 @@ def _piped(f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements) -> Oper
     operands = _operands(f, node)
     position = operands.index(node.left)
     earlier = operands[:position]
-    if f.module.typed.named(node.callee) is None:
+    if f.module.typed.name_target(node.callee) is None:
         earlier.append(node.callee)
     if not all(isinstance(operand, _PURE_OPERANDS) for operand in earlier):
-        left = f.saved(left, out)
+        left = f.spill(left, out)
     operands[position] = left
     return operands
 
@@ -212,7 +214,7 @@ def _arguments(
 
 def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statements) -> ast.expr:
     callee, keywords = node.callee, node.keywords
-    ref = f.module.typed.named(callee)
+    ref = f.module.typed.name_target(callee)
     if isinstance(ref, LocalRef):
         local = f.env[ref.name]
         values = _arguments(f, args, keywords, out)
@@ -260,7 +262,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
         if ref.function.name in ("List.get", "String.slice"):
             f.module.positions.update(zip(values, map(f.module.ranges.of, args), strict=True))
         if special is None and f.module.is_enabled("inline-stdlib"):
-            special = _inlined(f, ref, values, f.type_of(node))
+            special = _inline_library_call(f, ref, values, f.type_of(node))
         if special is not None:
             return special
     colour = suspends(f, ref)
@@ -268,7 +270,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     return apply(f, target(f, ref), values, colour, takes_me=colour or isinstance(ref, ActorRef))
 
 
-def _inlined(
+def _inline_library_call(
     f: Lowerer, ref: LibraryRef, values: list[ast.expr], type_: Type | None
 ) -> ast.expr | None:
     """Return the inlined form of a standard library call with result type `type_`, or None."""
@@ -307,10 +309,10 @@ def _item_of_literal(
 def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -> ast.expr:
     """Lower `Map.get_or`. A default that only allocates is evaluated only if the key is absent."""
     if not (isinstance(default, ast.Call) and is_pure_construction(f, default)):
-        return f.keyed(f.py.operation(table, "get", [key, default]))
+        return f.tag_native_keys(f.py.operation(table, "get", [key, default]))
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
     name = f.temporary("found")
-    lookup = f.py.walrus(name, f.keyed(f.py.operation(table, "get", [key, absent])))
+    lookup = f.py.walrus(name, f.tag_native_keys(f.py.operation(table, "get", [key, absent])))
     return f.py.choose(f.py.compare(lookup, "is not", absent), f.py.name(name), default)
 
 
@@ -368,7 +370,7 @@ def _dispatch(f: Lowerer, ref: TraitRef, values: list[ast.expr], out: Statements
     only = sole_implementation(f.module, ref)
     if only is not None:
         return apply(f, target(f, only), values, colour, takes_me=colour)
-    values[0] = f.saved(values[0], out)
+    values[0] = f.spill(values[0], out)
     function = f.py.subscript(table(f, ref), f.py.attribute(values[0], "__class__"))
     return apply(f, function, values, colour, takes_me=colour)
 
@@ -382,7 +384,7 @@ def _call_by_class(
         total = by_result_type(f, "List.sum", values, type_)
         if total is not None:
             return total
-    values[0] = f.saved(values[0], out)
+    values[0] = f.spill(values[0], out)
     may_get_entry = any(function.name == "Map.get" for _, function in ref.functions)
     missing = zero(f, type_) if may_get_entry else None
     if missing is not None:
@@ -445,7 +447,7 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
         message = checked
     kind = f.module.typed.near_sends.get(node)
     if kind is not None:
-        near = f.runtime("meshrt.process.core.sendable", "near")
+        near = f.runtime("meshrt.process.core.sendable", "require_local")
         pid = f.py.call(near, [pid, f.py.constant(kind)])
     return f.py.call(Sending(pid, "send", LOAD, **f.py.place), [message])
 
@@ -462,7 +464,7 @@ def spawn(f: Lowerer, node: tree.Spawn, out: Statements) -> ast.expr:
 
 
 def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.expr:
-    ref = f.module.typed.named(node.target)
+    ref = f.module.typed.name_target(node.target)
     suffix = "_link" if link else ""
     if isinstance(ref, SupervisorRef):
         start = f.py.name(f.runtime("meshrt.process.behaviours.supervisor", "start_supervisor"))
@@ -508,6 +510,6 @@ def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Stateme
     else:
         entry = entry_of(f, remote.target)
         if not is_stable(entry):
-            entry = f.saved(entry, out, "entry")
+            entry = f.spill(entry, out, "entry")
         values = [*where, *map(py.constant, called), entry, py.tuple_(args)]
     return apply(f, py.name(helper), values, True, takes_me=True)

@@ -15,7 +15,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements
-from meshc.lower.matching.unpacking import can_unpack, declared, is_irrefutable
+from meshc.lower.matching.unpacking import can_unpack, declare_targets, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import never_falls_through
 from meshc.lower.stdlib_inliner import Variant, has_effects, known_variant
@@ -37,7 +37,7 @@ def lower_known_case(
     second = _body(f, orelse, variants.orelse, dest)
     test = variants.test
     if node.arms.index(then[0]) > node.arms.index(orelse[0]):
-        first, second, test = second, first, f.py.negated(test)
+        first, second, test = second, first, f.py.negate(test)
     if dest is RETURN and never_falls_through(first):
         out.append(f.py.if_(test, first))
         out.extend(second)
@@ -78,7 +78,7 @@ def _is_simple(f: Lowerer, pattern: tree.Pattern) -> bool:
     return not isinstance(pattern, tree.PTuple) and is_irrefutable(f, pattern, [])
 
 
-def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:
+def _destructure(f: Lowerer, names: Names, value: ast.expr) -> Statements:
     """Destructure a value into new locals. A tuple display is assigned element by element."""
     if (
         isinstance(value, ast.Tuple)
@@ -86,7 +86,7 @@ def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:
         and len(names) == len(value.elts)
     ):
         pairs = zip(names, value.elts, strict=True)
-        return [statement for name, part in pairs for statement in _unpacked(f, name, part)]
+        return [statement for name, part in pairs for statement in _destructure(f, name, part)]
     return [f.py.unpack(names, value)]
 
 
@@ -105,7 +105,7 @@ def _body(f: Lowerer, arms: list[tree.Arm], variant: Variant, dest: Destination)
             else:
                 f.bind(part.name, variant.payload, out)
         elif isinstance(part, tree.PTuple):
-            out += _unpacked(f, declared(f, part), variant.payload)
+            out += _destructure(f, declare_targets(f, part), variant.payload)
         elif has_effects(variant.payload):
             out.append(f.py.expression(variant.payload))
     if arm.guard is None:

@@ -20,12 +20,12 @@ from meshc.lower.expressions.case_of_known import lower_known_case
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.sequential import destructure
 from meshc.lower.matching.strategy import choose
-from meshc.lower.matching.unpacking import declared, is_irrefutable
+from meshc.lower.matching.unpacking import declare_targets, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.facts import Changing
 from meshc.lower.pyast.option_result import ERR, NONE, OK, SOME
 from meshc.lower.pyast.queries import contains_walrus, contains_yield
-from meshc.lower.pyast.rewriting import assigned
+from meshc.lower.pyast.rewriting import as_assignment
 from meshc.lower.stdlib_inliner import (
     KnownVariant,
     as_eager_iterable,
@@ -160,14 +160,14 @@ def case(f: Lowerer, node: tree.Case, dest: Destination, out: Statements) -> Non
         f.save(parts, out)
         subject = f.py.tuple_(parts)
     elif not isinstance(subject, ast.Name | ast.Constant):
-        subject = _named(f, subject, out, "subject")
+        subject = _assign_temporary(f, subject, out, "subject")
     panic = f.py.call(f.runtime("meshrt.values", "Panic"), [f.py.constant("non-exhaustive match")])
     rows = [[arm.pattern] for arm in node.arms]
     arms = [Arm(arm.guard, arm.body) for arm in node.arms]
     choose(f, subject, rows, arms, dest, out, [f.py.raise_(panic)])
 
 
-def _named(f: Lowerer, value: ast.expr, out: Statements, hint: str) -> ast.expr:
+def _assign_temporary(f: Lowerer, value: ast.expr, out: Statements, hint: str) -> ast.expr:
     name = f.temporary(hint)
     out.append(f.py.assign(name, value))
     return f.py.name(name)
@@ -182,7 +182,7 @@ def while_(f: Lowerer, node: tree.While, dest: Destination, out: Statements) -> 
     saved = _enter_loop(f)
     condition = f.value(node.condition, body)
     if not (isinstance(condition, ast.Constant) and condition.value):
-        body.append(f.py.if_(f.py.negated(condition), [f.py.break_()]))
+        body.append(f.py.if_(f.py.negate(condition), [f.py.break_()]))
     f.block(node.body, DISCARD, body)
     _leave_loop(f, saved)
     out.append(f.py.forever(body))
@@ -221,7 +221,7 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
     else:
         item = f.temporary("item")
         inner = f.block_statements(node.body, Assign(item))
-        last = assigned(inner[-1]) if inner else None
+        last = as_assignment(inner[-1]) if inner else None
         if last is not None and last[0] == item:
             inner[-1] = f.py.change(f.py.name(acc), "append", [last[1]])
         elif not inner or not isinstance(inner[-1], ast.Break | ast.Continue | ast.Return):
@@ -234,11 +234,11 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
         return
     simple = _comprehension(f, acc, targets, iterable, body)
     if simple is not None:
-        f.finish(f.adopted(simple), dest, out)
+        f.finish(f.adopt_list(simple), dest, out)
         return
     out.append(f.py.assign(acc, f.py.list_([])))
     out.append(f.py.for_(targets, iterable, body))
-    f.finish(f.adopted(f.py.name(acc)), dest, out)
+    f.finish(f.adopt_list(f.py.name(acc)), dest, out)
 
 
 def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> Sequence[Names]:
@@ -252,7 +252,7 @@ def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> Sequence[Na
         and len(pattern.items) > 1
         and is_irrefutable(f, pattern, [])
     ):
-        return [declared(f, part, "unused") for part in pattern.items]
+        return [declare_targets(f, part, "unused") for part in pattern.items]
     name = f.temporary("item")
     destructure(f, pattern, f.py.name(name), body)
     return [name]
@@ -325,7 +325,7 @@ def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
     if taken is not None:
         return _known_try(f, node, taken, out)
     if not isinstance(result, ast.Name):
-        result = _named(f, result, out, "result")
+        result = _assign_temporary(f, result, out, "result")
     is_option = f.type_name(node.operand) == "Option"
     if is_option:
         failed = py.compare(result, "is", target(f, NONE))
@@ -339,7 +339,7 @@ def _known_try(f: Lowerer, node: tree.Try, taken: KnownVariant, out: Statements)
     """Lower `?` on an inlined standard library call without allocating the successful result."""
     failed, failure, success = taken
     if failure.name in ("Some", "Ok"):
-        failed, failure, success = f.py.negated(failed), success, failure
+        failed, failure, success = f.py.negate(failed), success, failure
     _return_early(f, node, failed, construct_variant(f, failure), failure.payload, out)
     assert success.payload is not None
     return success.payload
@@ -358,11 +358,13 @@ def _return_early(
     conversion = f.module.typed.conversions.get(node)
     if conversion is not None:
         assert error is not None
-        converted = call_function(f, conversion, [error], f.passed(node))
+        converted = call_function(f, conversion, [error], f.dictionary_arguments(node))
         early = py.call(f.runtime("meshrt.values", "Err"), [converted])
-    if f.ending is not None:
+    if f.try_failure_handler is not None:
         before = py.at(tree.Span(node.span.end - 1, node.span.end))
-        early = py.call(f.module.names.import_name(*f.ending, f.ending[1]), [early])
+        early = py.call(
+            f.module.names.import_name(*f.try_failure_handler, f.try_failure_handler[1]), [early]
+        )
         out.append(py.if_(failed, [py.return_(early)]))
         py.back(before)
     else:

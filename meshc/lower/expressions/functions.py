@@ -36,7 +36,7 @@ from meshc.lower.loops.tail_calls import as_loop
 from meshc.lower.loops.tail_modulo_cons import is_cons_step, prepend_collected, returns_in_operand
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.strategy import choose
-from meshc.lower.matching.unpacking import can_unpack, declared
+from meshc.lower.matching.unpacking import can_unpack, declare_targets
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import as_generator
@@ -65,7 +65,7 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     unit = (module.typed.name, definition.name, definition.arity)
     suspends = unit in module.effects.suspending
     f = Lowerer(module, Locals(module.names, None), unit, suspends)
-    name = module.own.names[("fn", definition.name, definition.arity)]
+    name = module.own_exports.names[("fn", definition.name, definition.arity)]
     ref = FunctionRef(*unit)
     f.rebinds = module.in_cycle(ref)
     clauses = [d.clause for d in definition.clauses]
@@ -118,7 +118,7 @@ def process_function(
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
     f.has_me = True
     if void:
-        f.void, f.ending = True, PROCESS_ENDING
+        f.void, f.try_failure_handler = True, PROCESS_ENDING
     return _define(f, name, clauses, None, title or name)
 
 
@@ -129,8 +129,8 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     suspends = unit in module.effects.suspending
     f = Lowerer(module, Locals(module.names, None), unit, suspends)
     f.has_me = f.void = True
-    f.ending = PROCESS_ENDING
-    name = module.own.names[("actor", node.name)]
+    f.try_failure_handler = PROCESS_ENDING
+    name = module.own_exports.names[("actor", node.name)]
     ref = ActorRef(module.typed.name, node.name, len(node.params))
     f.rebinds = module.in_cycle(ref)
     before = f.py.at(node.span)
@@ -229,7 +229,7 @@ def _define_in_factory(f: Lowerer, functions: list[ast.FunctionDef], out: Statem
     """Define functions inside a factory, so that they capture variables by value."""
     names = [function.name for function in functions]
     captured = sorted(
-        {n for definition in functions for n in _captured(f, definition)} - set(names)
+        {n for definition in functions for n in _captured_locals(f, definition)} - set(names)
     )
     if not captured:
         out += functions
@@ -262,13 +262,13 @@ def closure(
         if short is not None:
             return short
     child = _child(f, node, suspends)
-    child.ending = f.module.discarded_results.get(node)
+    child.try_failure_handler = f.module.discarded_results.get(node)
     dictionary_params = _take_bound(child, bound)
     name = f.names.claim("closure")
     arity = len(node.clauses[0].params)
     result = _define(child, name, node.clauses, None, f"closure/{arity}")
     add_dictionaries(child, result.args, dictionary_params)
-    captured = _captured(f, result)
+    captured = _captured_locals(f, result)
     if f.rebinds and captured:
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
     _record_portable(f.module, node, result)
@@ -295,7 +295,7 @@ def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.ex
     arguments = f.py.arguments(names)
     add_dictionaries(child, arguments, dictionary_params)
     result = f.py.lambda_(arguments, f.py.call(function, [f.py.name(name) for name in names]))
-    captured = _captured(f, result)
+    captured = _captured_locals(f, result)
     if f.rebinds and captured:
         arguments.kwonlyargs, arguments.kw_defaults = _defaults(f, captured)
     return result
@@ -320,7 +320,7 @@ def _lambda(
         return None
     result = ast.Lambda(f.py.arguments(params), value, **f.py.place)
     add_dictionaries(child, result.args, dictionary_params)
-    captured = _captured(f, result)
+    captured = _captured_locals(f, result)
     if f.rebinds and captured:
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
     _record_portable(f.module, node, result)
@@ -334,7 +334,7 @@ def _child(f: Lowerer, unit: Unit | None, suspends: bool) -> Lowerer:
     return child
 
 
-def _captured(f: Lowerer, function: ast.AST) -> set[str]:
+def _captured_locals(f: Lowerer, function: ast.AST) -> set[str]:
     """Return the locals of the enclosing Python function that `function` reads."""
     return loaded_names(function) & f.names.used
 
@@ -386,7 +386,7 @@ def _define(
         for param, pattern in zip(params, patterns, strict=True):
             if not is_binding(f, pattern):
                 before = py.at(pattern.span)
-                body.append(py.unpack(declared(f, pattern), py.name(param)))
+                body.append(py.unpack(declare_targets(f, pattern), py.name(param)))
                 py.back(before)
         f.block(clauses[0].body, RETURN, body)
     else:
@@ -456,7 +456,7 @@ def refers_to(
     f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef
 ) -> bool:
     """Return whether a callee refers to the function `ref`."""
-    callee_ref = f.module.typed.named(callee)
+    callee_ref = f.module.typed.name_target(callee)
     if isinstance(callee_ref, TraitRef):
         return isinstance(ref, FunctionRef) and _inherits(f, callee_ref, ref)
     if isinstance(ref, tree.FunctionDef):

@@ -57,7 +57,7 @@ def interpolation(f: Lowerer, node: tree.Interpolation, out: Statements) -> ast.
         else:
             kind = "Python" if _is_foreign(f, part) else f.type_name(part)
             parts.append(text(f, next(values), kind))
-    return f.py.formatted(parts)
+    return f.py.f_string(parts)
 
 
 def _is_foreign(f: Lowerer, node: tree.Expr) -> bool:
@@ -80,7 +80,7 @@ def text(f: Lowerer, value: ast.expr, kind: str | None) -> ast.expr:
         return py.choose(value, py.constant("true"), py.constant("false"))
     if kind == "Float":
         return py.call(f.runtime("meshrt.values", "float_text"), [value])
-    return f.inspected("display", [value], kind)
+    return f.inspecting_call("display", [value], kind)
 
 
 @value_rule(tree.Tuple)
@@ -170,7 +170,7 @@ def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.e
         update = f.module.names.import_name("meshrt.values", "update", "update_struct")
         named = list(zip(map(slot_name, field_names), values, strict=True))
         return f.py.call(update, [base], named)
-    base = f.saved(base, out, "base")
+    base = f.spill(base, out, "base")
     base_fields = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
     return _construct(f, ref, field_names, values, base_fields, out)
 
@@ -185,8 +185,8 @@ def _construct(
 ) -> ast.expr:
     """Return a call to a struct's constructor.
 
-    `values` belong to the fields named in `field_names` and are evaluated in that order. The remaining
-    fields come from `other_fields`.
+    `values` belong to the fields named in `field_names` and are evaluated in that order. The
+    remaining fields come from `other_fields`.
     """
     places = [ref.fields.index(name) for name in field_names]
     if places != sorted(places):

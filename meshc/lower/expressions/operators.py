@@ -69,7 +69,7 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     left, right = f.values([node.left, node.right], out)
     if op == "::":
         if not (is_stable(right) or is_pure(left)):
-            left = f.saved(left, out, "item")
+            left = f.spill(left, out, "item")
         return f.py.operation(right, "prepend", [left])
     ref = f.ref(node)
     if isinstance(ref, FunctionRef):
@@ -89,7 +89,7 @@ def binary_into(f: Lowerer, node: tree.Binary, dest: Destination, out: Statement
         left = f.value(node.left, out)
         decided: Statements = []
         f.finish(f.py.constant(node.op == "or"), dest, decided)
-        out.append(f.py.if_(f.py.negated(left) if node.op == "and" else left, decided))
+        out.append(f.py.if_(f.py.negate(left) if node.op == "and" else left, decided))
         f.into(node.right, dest, out)
     elif (
         dest is RETURN
@@ -110,7 +110,7 @@ def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
         return False
     is_cons = partial(is_cons_step, f) if f.tail and f.tail.front else None
     for callee in tail_callees(tree.Block(node.span, (node,)), is_cons):
-        if f.module.in_cycle(f.module.typed.named(callee)) or (
+        if f.module.in_cycle(f.module.typed.name_target(callee)) or (
             f.tail and refers_to(f, callee, f.tail.ref)
         ):
             return True
@@ -132,7 +132,7 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     kind = f.type_name(node)
     open_ = is_generic(f, node)
     if kind == "String" and (len(values) > 2 or isinstance(values[0], ast.JoinedStr)):
-        return f.py.formatted([_text(v) for v in values])
+        return f.py.f_string([_text(v) for v in values])
     result = values[0]
     for i, value in enumerate(values[1:], 1):
         if kind == "List":
@@ -142,7 +142,7 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         else:
             result = f.py.binary(result, "+", value)
         if i % MAX_CHAIN_LENGTH == 0:
-            result = f.saved(result, out)
+            result = f.spill(result, out)
     return result
 
 
@@ -150,7 +150,7 @@ def _joined_lists(f: Lowerer, left: ast.expr, right: ast.expr) -> ast.expr:
     """Return `left ++ right`, without allocating a Mesh list for a freshly built operand."""
     if f.module.is_enabled("typed-operations"):
         if as_python(left) is not left and as_python(right) is not right:
-            return f.adopted(f.py.binary(as_python(left), "+", as_python(right)))
+            return f.adopt_list(f.py.binary(as_python(left), "+", as_python(right)))
         if (item := only_item(right)) is not None:
             return f.py.operation(left, "append", [item])
     return f.py.operation(left, "concat", [right])
@@ -182,7 +182,7 @@ def _comparison(
             return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
         if kind in _PYTHON_EQUAL:
             return py.compare(left, op, right)
-        same = f.inspected("equal", [left, right], kind)
+        same = f.inspecting_call("equal", [left, right], kind)
         return same if op == "==" else py.not_(same)
     if kind == "Float":
         return py.compare_floats(left, op, right)
@@ -192,7 +192,7 @@ def _comparison(
         pair = [left, right]
         f.save(pair, out)
         left, right = pair[1], pair[0]
-    before = f.inspected("less", [left, right], kind)
+    before = f.inspecting_call("less", [left, right], kind)
     return before if op in ("<", ">") else py.not_(before)
 
 
@@ -237,10 +237,10 @@ def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast
             payload: ast.expr | None
             # Only a comparison is guaranteed to produce a Bool.
             if either is None or not isinstance(either.test, ast.Compare):
-                first, left = f.named(left, "option")
+                first, left = f.bind_for_reuse(left, "option")
                 test, payload = py.class_is(first, "Some"), py.field(left, "_0", SOME)
             elif either.then.payload is None:
-                test, payload = py.negated(either.test), either.orelse.payload
+                test, payload = py.negate(either.test), either.orelse.payload
             else:
                 test, payload = either.test, either.then.payload
             assert payload is not None
@@ -263,7 +263,7 @@ def _user_comparison(
     if op in (">", "<="):
         f.save(pair, out)
         pair.reverse()
-    result = call_function(f, ref, pair, f.passed(node))
+    result = call_function(f, ref, pair, f.dictionary_arguments(node))
     return result if op in ("==", "<", ">") else f.py.not_(result)
 
 
@@ -284,7 +284,9 @@ def _logic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             # This operand needs statements, which must not run if the operator short-circuits.
             name = f.temporary("value")
             out.append(
-                f.py.assign(name, _joined(f, op, done) if done else f.py.constant(op == "and"))
+                f.py.assign(
+                    name, _join_operands(f, op, done) if done else f.py.constant(op == "and")
+                )
             )
             inner = [*more, f.py.assign(name, value)]
             rest = operands[i + 1 :]
@@ -297,8 +299,8 @@ def _logic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             out.append(f.py.if_(test, inner))
             return f.py.name(name)
         done.append(value)
-    return _joined(f, op, done)
+    return _join_operands(f, op, done)
 
 
-def _joined(f: Lowerer, op: str, operands: list[ast.expr]) -> ast.expr:
+def _join_operands(f: Lowerer, op: str, operands: list[ast.expr]) -> ast.expr:
     return f.py.all_of(operands) if op == "and" else f.py.any_of(operands)

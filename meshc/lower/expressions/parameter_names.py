@@ -22,16 +22,16 @@ def parameter_name(f: Lowerer, patterns: Sequence[tree.Pattern], at: int) -> str
     """Choose a name for parameter `at` (zero-based), given its pattern in each clause."""
     names = [p.name for p in patterns if isinstance(p, tree.PName) and f.ref(p) is None]
     names += [p.name for p in patterns if isinstance(p, tree.PAs)]
-    names += [name for p in patterns if (name := _described(f, p)) is not None]
+    names += [name for p in patterns if (name := _name_for_pattern(f, p)) is not None]
     if not names and all(isinstance(p, tree.PWildcard) for p in patterns):
         return "unused"
     return names[0] if names else f"arg{at + 1}"
 
 
-def _described(f: Lowerer, pattern: tree.Pattern) -> str | None:
+def _name_for_pattern(f: Lowerer, pattern: tree.Pattern) -> str | None:
     """Return a name that describes the values that a pattern matches, or None."""
     if isinstance(pattern, tree.POr):
-        return _described(f, pattern.alternatives[0])
+        return _name_for_pattern(f, pattern.alternatives[0])
     if isinstance(pattern, tree.PCons | tree.PList):
         return "elements"
     if isinstance(pattern, tree.PTuple):

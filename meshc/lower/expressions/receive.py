@@ -96,7 +96,11 @@ class _Arms:
         """Emit code that replaces a system message which the only arm must not bind."""
         py = self.f.py
         if self.rows[0].condition is not None:
-            arguments = [py.name(self.message), self._accepted(), py.constant(self._discarded())]
+            arguments = [
+                py.name(self.message),
+                self._accepted_kinds(),
+                py.constant(self._discarded_kinds()),
+            ]
             later = py.yield_from(py.call(_me(self.f, "receive_past"), arguments))
             out.append(py.if_(self._is_system(), [py.assign(self.message, later)]))
 
@@ -119,7 +123,7 @@ class _Arms:
     def reject(self) -> Statements:
         """Return code that discards an unmatched system message, or restores its class."""
         py = self.f.py
-        discarded = self._discarded() if self.is_possible else ()
+        discarded = self._discarded_kinds() if self.is_possible else ()
         then: Statements = []
         if self.system:
             then.append(py.assign(self.message, py.name(self.system)))
@@ -148,7 +152,7 @@ class _Arms:
         py = self.f.py
         if condition == OF_MESSAGE_TYPE:
             kind = py.attribute(py.name(self.system), "kind")
-            return py.any_of([self._was_system("is"), self._is_in(kind, self._accepted())])
+            return py.any_of([self._was_system("is"), self._is_in(kind, self._accepted_kinds())])
         has_parts = self.f.runtime(_SYSTEM_MESSAGES, "has_system_parts")
         return py.call(has_parts, [py.name(self.message), py.constant(condition)])
 
@@ -162,11 +166,11 @@ class _Arms:
     def _is_in(self, kind: ast.expr, kinds: ast.expr) -> ast.expr:
         return ast.Compare(kind, [ast.In()], [kinds], **self.f.py.place)
 
-    def _accepted(self) -> ast.expr:
+    def _accepted_kinds(self) -> ast.expr:
         """Return the values of `SystemMessage.kind` whose content has the message type."""
         return self.f.py.constant(("", *sorted(self.f.module.typed.bound_kinds.get(self.node, ()))))
 
-    def _discarded(self) -> tuple[str, ...]:
+    def _discarded_kinds(self) -> tuple[str, ...]:
         module = self.f.module
         if module.discarded_kinds is None:
             module.discarded_kinds = discarded_kinds(module.typed)
@@ -225,7 +229,7 @@ def _select(
     passed, queued, arm = f.temporary("passed"), f.temporary("queued"), f.temporary("arm")
     wait: Statements = [py.assign(message, py.yield_()), py.assign(queued, py.constant(False))]
     if node.timeout is not None:
-        timeout = f.saved(f.value(node.timeout, out), out, "timeout")
+        timeout = f.spill(f.value(node.timeout, out), out, "timeout")
         wait.insert(0, py.expression(py.call(_me(f, "start_timer"), [timeout])))
         expired = py.compare(
             py.name(message), "is", py.name(f.runtime("meshrt.process", "TIMEOUT"))
@@ -275,7 +279,7 @@ class _MessageTree(Tree):
         test = self.f.value(guard, inner)
         holds = self.f.temporary("holds")
         attempt = py.assign(holds, test)
-        out += [*inner, py.guarded(attempt, py.assign(holds, py.constant(False)))]
+        out += [*inner, py.try_except(attempt, py.assign(holds, py.constant(False)))]
         return py.name(holds)
 
 
@@ -284,7 +288,7 @@ class _Selection(_MessageTree):
 
     arm = ""
 
-    def chosen(self, row: Row, env: dict[str, Local], out: Statements) -> None:
+    def emit_leaf(self, row: Row, env: dict[str, Local], out: Statements) -> None:
         out += [
             self.f.py.assign(self.arm, self.f.py.constant(row.number)),
             self.f.py.break_(),

@@ -30,7 +30,7 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
     is_alone = not f.module.effects.uses_processes
     match name, values:
         case "compare", [a, b] if is_plain_type(f.type_of(a), ordered=True):
-            (a, left), (b, right) = f.named(a, "left"), f.named(b, "right")
+            (a, left), (b, right) = f.bind_for_reuse(a, "left"), f.bind_for_reuse(b, "right")
             less, equal, greater = (
                 py.name(f.runtime("meshrt.values", ordering))
                 for ordering in ("LESS", "EQUAL", "GREATER")
@@ -46,23 +46,23 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
             entries = py.call(counted, [python_list(f, items)])
             return py.call(f.runtime("meshrt.values.collections.map", "Map"), [entries])
         case "List.sort/1", [items] if is_alone and is_plain_type(_item(f, items), ordered=True):
-            return f.adopted(py.call("sorted", [as_eager_iterable(f, items)]))
+            return f.adopt_list(py.call("sorted", [as_eager_iterable(f, items)]))
         case "List.uniq", [items] if is_alone and is_plain_type(_item(f, items)):
             keys = py.method(py.name("dict"), "fromkeys", [as_eager_iterable(f, items)])
-            return f.adopted(py.call("list", [keys]))
+            return f.adopt_list(py.call("list", [keys]))
         case _, [text, *arguments] if is_alone and name in _STRING_METHODS:
             return py.method(text, _STRING_METHODS[name], arguments)
         case "String.split", [text, ast.Constant(str(separator))] if is_alone and separator:
-            return f.adopted(py.method(text, "split", values[1:]))
+            return f.adopt_list(py.method(text, "split", values[1:]))
         case "String.join", [pieces, separator] if is_alone and is_stable(separator):
             return py.method(separator, "join", [python_list(f, pieces)])
         case "String.from_codes", [codes] if (code := only_item(codes)) is not None:
-            first, code = f.named(code, "code")
+            first, code = f.bind_for_reuse(code, "code")
             is_scalar = ast.Compare(
                 py.constant(0), [ast.LtE(), ast.Lt()], [first, py.constant(_SURROGATES)], **py.place
             )
             from_codes = f.module.names.imports["meshrt.std.string", "from_codes"]
-            other = py.call(from_codes, [f.adopted(py.list_([code]))])
+            other = py.call(from_codes, [f.adopt_list(py.list_([code]))])
             return py.choose(is_scalar, py.call("chr", [code]), other)
         case "List.head" | "List.last", [items] if _is_split(as_python(items)):
             return py.subscript(as_python(items), py.constant(0 if name == "List.head" else -1))

@@ -59,11 +59,11 @@ class _Call:
         expression = self.expression(out)
         attempt: Statements = []
         if "with" in self.node.options:
-            attempt.append(self.managed(expression))
+            attempt.append(self.lower_with(expression))
         elif self.crosses_threads:
             self.offload(expression, out, attempt)
         else:
-            self.checked(expression, attempt)
+            self.emit_checked_return(expression, attempt)
         failure = self.f.names.claim("failure")
         # When the call suspends, the runtime distinguishes Python exceptions from process
         # termination, which must not be caught here.
@@ -99,7 +99,7 @@ class _Call:
 
     # ------------------------------------------------------------------ the result
 
-    def checked(self, expression: ast.expr, out: Statements) -> None:
+    def emit_checked_return(self, expression: ast.expr, out: Statements) -> None:
         """Emit code that checks, converts and returns the value of `expression`."""
         f, py = self.f, self.f.py
         if self.result == UNIT:
@@ -128,17 +128,17 @@ class _Call:
         arguments = [py.name("me"), py.name(call)]
         place = next((o for o in self.node.options if o in ("trio", "asyncio")), None)
         if place is None:
-            self.checked(expression, body)
+            self.emit_checked_return(expression, body)
             out.append(py.function(call, py.arguments([]), body))
             entry = self.runtime("thread", "in_thread")
             arguments.insert(1, self.site())
         else:
-            self.checked(ast.Await(expression, **py.place), body)
+            self.emit_checked_return(ast.Await(expression, **py.place), body)
             out.append(py.async_function(call, body))
             entry = self.runtime(place, f"by_{place}")
         attempt.append(py.return_(py.yield_from(py.call(entry, arguments))))
 
-    def managed(self, expression: ast.expr) -> ast.stmt:
+    def lower_with(self, expression: ast.expr) -> ast.stmt:
         """Lower a `:with` declaration: call the last parameter with the context manager's value."""
         f, py = self.f, self.f.py
         assert self.node.parameters is not None
@@ -151,7 +151,7 @@ class _Call:
         arguments = [converted, f.env[body].value]
         if self.crosses_threads:
             make = py.lambda_(py.arguments([]), expression)
-            entry = self.runtime("threaded_context_managers", "managed")
+            entry = self.runtime("threaded_context_managers", "run_with_manager")
             result = py.yield_from(py.call(entry, [py.name("me"), make, *arguments]))
         else:
             result = py.call(
@@ -199,16 +199,18 @@ class _Names(ast.NodeTransformer):
 
     def __init__(self, f: Lowerer, substitutions: dict[str, str]) -> None:
         self.f = f
-        self.given = substitutions
+        self.arguments = substitutions
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
-        return parse_expression(self.f, self.given.get(node.id) or resolve_dotted(self.f, node.id))
+        return parse_expression(
+            self.f, self.arguments.get(node.id) or resolve_dotted(self.f, node.id)
+        )
 
     def visit_Attribute(self, node: ast.Attribute) -> ast.expr:
         first: ast.expr = node
         while isinstance(first, ast.Attribute):
             first = first.value
-        if isinstance(first, ast.Name) and first.id not in self.given:
+        if isinstance(first, ast.Name) and first.id not in self.arguments:
             return parse_expression(self.f, resolve_dotted(self.f, ast.unparse(node)))
         self.generic_visit(node)
         return node

@@ -123,7 +123,7 @@ class Conversions:
         if converted == (key, item):
             key_type = prune(type_.args[0])
             is_plain = isinstance(key_type, TCon) and key_type.built_in in _PLAIN
-            return f"dict({value}.{'ordered' if is_plain else 'pairs'}())"
+            return f"dict({value}.{'ordered_entries' if is_plain else 'pairs'}())"
         return f"{{{converted[0]}: {converted[1]} for {key}, {item} in {value}.pairs()}}"
 
     def _address(self, type_: TCon, value: str) -> str:
@@ -146,24 +146,26 @@ class Conversions:
             called = f"{function_name}({', '.join(arguments)})"
             if converted != result:
                 called = f"(lambda {result}: {converted})({called})"
-            function = bound(function_name, value, f"lambda {', '.join(names)}: {called}")
+            function = bind_early(function_name, value, f"lambda {', '.join(names)}: {called}")
         module = (
             "meshrt.python.thread" if self.crosses_threads else "meshrt.python.exception_mapping"
         )
         guarded = self.f.names.claim("function")
         listed = ", ".join(names)
-        wrapper = bound(
+        wrapper = bind_early(
             guarded,
             f"{self.runtime('callback', module)}({function})",
             f"lambda {listed}: {guarded}({listed})",
         )
-        return self.annotated(wrapper, names, [*map(self._hint, (*type_.params, type_.result))])
+        return self.annotate_function(
+            wrapper, names, [*map(self._hint, (*type_.params, type_.result))]
+        )
 
-    def annotated(self, function: str, names: list[str], hints: list[str]) -> str:
+    def annotate_function(self, function: str, names: list[str], hints: list[str]) -> str:
         """Return `function` with `hints` for the parameters `names` and for its result."""
         pairs = zip([*names, "return"], hints, strict=True)
         listed = ", ".join(f"{name!r}: {hint}" for name, hint in pairs)
-        return f"{self.runtime('annotated')}({function}, {{{listed}}})"
+        return f"{self.runtime('annotate_callback')}({function}, {{{listed}}})"
 
     def _hint(self, type_: Type) -> str:
         """Return the Python type of the values that a callback takes or returns for `type_`."""
@@ -202,7 +204,7 @@ class Conversions:
             return self._tuple(type_, value) if type_.items else "None"
         assert isinstance(type_, TCon), "the type checker rejects function results"
         if type_.module is not None:
-            return self._own(type_, value)
+            return self._from_user_type(type_, value)
         match type_.built_in:
             case "Python":
                 return value
@@ -267,12 +269,12 @@ class Conversions:
             "meshrt.python.thread" if self.crosses_threads else "meshrt.python.exception_mapping"
         )
         iterator = f"{self.runtime('to_iterator')}({value})"
-        items = f"{self.runtime('pulled', module)}({iterator}, {self.function!r})"
+        items = f"{self.runtime('pull_items', module)}({iterator}, {self.function!r})"
         name = self.f.names.claim("item")
         converted = self.received(type_.args[0], name)
         if converted != name:
             # An item of the wrong type is also reported as a panic in this function.
-            checked = self.runtime("pulled", "meshrt.python.exception_mapping")
+            checked = self.runtime("pull_items", "meshrt.python.exception_mapping")
             items = f"{checked}(({converted} for {name} in {items}), {self.function!r})"
         return f"{iter_class}({items})"
 
@@ -295,12 +297,12 @@ class Conversions:
 
     # ------------------------------------------------------------------ user-defined types
 
-    def _own(self, type_: TCon, value: str) -> str:
+    def _from_user_type(self, type_: TCon, value: str) -> str:
         module = self.f.module
         assert type_.module is not None
         python = class_of(module, type_)
         if python is not None:
-            refused = f"{self.runtime('wrong')}({value}, {_printed(type_.name)!r})"
+            refused = f"{self.runtime('wrong')}({value}, {_unqualified_name(type_.name)!r})"
             return (
                 f"({value} if isinstance({value}, {resolve_dotted(self.f, python)}) else {refused})"
             )
@@ -310,7 +312,7 @@ class Conversions:
             types = [substitute(t, fields) for t in info.fields.values()]
             variables = set(free_variables(types))
             # Exclude structs that contain iterators, which are tied to the call that returned them.
-            crossing = Marshalling(variables, is_async=True, given=variables)
+            crossing = Marshalling(variables, is_async=True, passed_to_python=variables)
             if types and crossing.first(types, to_python=False) is None:
                 return f"{self._struct_reader(type_, info, types)}({value})"
         return f"{self.runtime('to_own')}({value}, {f'{type_.module}.{type_.name}'!r})"
@@ -321,7 +323,7 @@ class Conversions:
         key = f"from Python {type_!r}"
         if key in module.constants:
             return module.constants[key][0]
-        name = _printed(info.name)
+        name = _unqualified_name(info.name)
         # Register the name before converting the fields, because the struct may be recursive.
         constant = module_constant(self.f, key, f"{name}_from_python", self.f.py.constant(None))
         alias = ast.unparse(constant)
@@ -354,7 +356,7 @@ def or_default(
     return f"({default}() if {value} is ... else {converted})"
 
 
-def bound(name: str, value: str, function: str) -> str:
+def bind_early(name: str, value: str, function: str) -> str:
     """Return source for `function` with `name` bound to the current result of `value`.
 
     This avoids late binding: `value` may be a comprehension variable, which would refer to the last
@@ -397,6 +399,6 @@ def holds_object(module: ModuleContext, type_: Type) -> bool:
     return False
 
 
-def _printed(name: str) -> str:
+def _unqualified_name(name: str) -> str:
     """Return the name of a type without its inline module qualifier."""
     return name.rpartition(".")[2]

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from meshc.lower.core import Assign, Lowerer, Statements
 from meshc.lower.dictionaries.references import sole_implementation, suspends, table, target
-from meshc.lower.matching.unpacking import declared, is_irrefutable
+from meshc.lower.matching.unpacking import declare_targets, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import is_name
 from meshc.lower.stdlib_inliner import inline_stdlib_call
@@ -34,21 +34,21 @@ class InlinedCallback(NamedTuple):
 
     Attributes:
         patterns: The parameter patterns.
-        does: The body to inline, or a function that builds the result from the arguments.
+        body: The body to inline, or a function that builds the result from the arguments.
         named: Whether the body belongs to a named function.
     """
 
     patterns: list[tree.Pattern]
-    does: tree.Block | Callable[[list[ast.expr]], ast.expr]
+    body: tree.Block | Callable[[list[ast.expr]], ast.expr]
     named: bool = False
 
     def inline(self, f: Lowerer, name: str) -> Statements:
         """Lower the body in the current scope, assigning its value to `name`."""
-        assert isinstance(self.does, tree.Block)
+        assert isinstance(self.body, tree.Block)
         if not self.named:
-            return f.block_statements(self.does, Assign(name))
-        f.module.inlining_stack.append(self.does)
-        statements = f.block_statements(self.does, Assign(name))
+            return f.block_statements(self.body, Assign(name))
+        f.module.inlining_stack.append(self.body)
+        statements = f.block_statements(self.body, Assign(name))
         f.module.inlining_stack.pop()
         return statements
 
@@ -67,26 +67,30 @@ def inlinable_callback(
         return None
     ref = f.ref(function)
     patterns: list[tree.Pattern] = [tree.PWildcard(function.span)] * count
-    if isinstance(ref, LibraryRef) and not f.passed(function):
+    if isinstance(ref, LibraryRef) and not f.dictionary_arguments(function):
         names = [f.py.name(str(at)) for at in range(count)]
         if inline_stdlib_call(f, ref.function, names) is not None:
             return InlinedCallback(
                 patterns,
                 lambda values: inline_stdlib_call(f, ref.function, values),  # type: ignore[arg-type, return-value]
             )
-    if isinstance(ref, TraitRef) and not suspends(f, ref) and not f.passed(function):
+    if isinstance(ref, TraitRef) and not suspends(f, ref) and not f.dictionary_arguments(function):
         only = sole_implementation(f.module, ref)
         if only is not None:
             return InlinedCallback(patterns, lambda values: f.py.call(target(f, only), values))
         return InlinedCallback(patterns, lambda values: _by_class(f, ref, values))
-    if isinstance(ref, FunctionRef) and not suspends(f, ref) and not f.passed(function):
+    if (
+        isinstance(ref, FunctionRef)
+        and not suspends(f, ref)
+        and not f.dictionary_arguments(function)
+    ):
         clause = _short_clause(f, ref)
         inlined = _from_clause(f, clause, count) if clause is not None else None
         if inlined is not None:
-            f.module.inlined.add(f.module.own.names["fn", ref.name, ref.arity])
+            f.module.inlined.add(f.module.own_exports.names["fn", ref.name, ref.arity])
             return inlined._replace(named=True)
         return InlinedCallback(patterns, lambda values: f.py.call(target(f, ref), values))
-    if isinstance(ref, LocalRef) and not f.passed(function):
+    if isinstance(ref, LocalRef) and not f.dictionary_arguments(function):
         value = f.value(function, [])
         if isinstance(value, ast.Name):
             return InlinedCallback(patterns, lambda values: f.py.call(value, values))
@@ -173,11 +177,11 @@ class Scope:
         self._saved = f.env, f.in_python_loop, f.rebinds
         f.env = dict(f.env)
         f.in_python_loop = f.rebinds = True
-        self.names = [declared(f, pattern, "item") for pattern in function.patterns]
+        self.names = [declare_targets(f, pattern, "item") for pattern in function.patterns]
 
     def body(self, name: str) -> Statements:
         """Return statements that assign the callback's result to `name`."""
-        f, callback_body = self._f, self._function.does
+        f, callback_body = self._f, self._function.body
         if isinstance(callback_body, tree.Block):
             return self._function.inline(f, name)
         return [f.py.assign(name, callback_body([rebuild(f, names) for names in self.names]))]

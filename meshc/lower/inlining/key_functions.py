@@ -44,17 +44,17 @@ def with_keys(
     if function is None:
         return None
     py = f.py
-    items = f.saved(python_list(f, f.value(args[0], out)), out, "items")
+    items = f.spill(python_list(f, f.value(args[0], out)), out, "items")
     keys = mapped(items, function)
     if name == "List.group_by":
-        return py.call(f.runtime("meshrt.std.list_groups", "grouped"), [items, keys])
+        return py.call(f.runtime("meshrt.std.list_groups", "group_by_keys"), [items, keys])
     is_plain = is_plain_type(_result(f, args[1]), ordered=True)
     if name == "List.sort_by":
         sort = f.runtime(
             "meshrt.values.collections.sorting", "by_plain_keys" if is_plain else "by_keys"
         )
-        return f.adopted(py.call(sort, [items, keys]))
-    keys = f.saved(keys, out, "keys")
+        return f.adopt_list(py.call(sort, [items, keys]))
+    keys = f.spill(keys, out, "keys")
     which = "min" if name == "List.min_by" else "max"
     if is_plain:
         place = py.method(keys, "index", [py.call(which, [keys])])

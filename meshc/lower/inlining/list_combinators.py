@@ -20,12 +20,12 @@ from meshc.lower.inlining.callbacks import (
     rebuild,
 )
 from meshc.lower.inlining.key_functions import WITH_KEYS, with_keys
-from meshc.lower.inlining.map_combinators import merged_with, updated
+from meshc.lower.inlining.map_combinators import inline_map_update, merged_with
 from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import (
     CHAINED,
-    chained,
     find_map,
+    inline_chained_call,
     leading,
     min_or_max,
     search,
@@ -33,7 +33,7 @@ from meshc.lower.inlining.search_combinators import (
 from meshc.lower.loops.parallel_assignment import assign_in_parallel
 from meshc.lower.pyast.option_result import SOME
 from meshc.lower.pyast.queries import contains_walrus
-from meshc.lower.pyast.rewriting import as_python, assigned, is_name, replace
+from meshc.lower.pyast.rewriting import as_assignment, as_python, is_name, replace
 from meshc.lower.stdlib_inliner import as_eager_iterable, as_iterable, known_variant, python_list
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
@@ -61,9 +61,9 @@ def inline_call(
     Return None if the call cannot be inlined.
     """
     if name in CHAINED and len(args) == 2:
-        return chained(f, name, args, type_, out)
+        return inline_chained_call(f, name, args, type_, out)
     if name in WITH_KEYS and len(args) == 2:
-        return with_keys(f, name, args, type_, partial(_mapped, f, out), out)
+        return with_keys(f, name, args, type_, partial(_map_items, f, out), out)
     if name == "Map.map_values" and len(args) == 2:
         return _map_values(f, args, out)
     if name in ("List.min", "List.max"):
@@ -72,17 +72,17 @@ def inline_call(
         name in ("Range.to_list", "List.collect", "Iter.collect")
         and f.type_name(args[0]) == "Range"
     ):
-        return f.adopted(f.py.call("list", [as_iterable(f, f.value(args[0], out))]))
+        return f.adopt_list(f.py.call("list", [as_iterable(f, f.value(args[0], out))]))
     if name in ("List.flatten", "List.unzip"):
         return (_flatten if name == "List.flatten" else _unzip)(f, f.value(args[0], out), out)
     if name == "Map.update" and len(args) == 4:
-        return updated(f, args, out)
+        return inline_map_update(f, args, out)
     if name == "Map.merge_with" and len(args) == 3:
         return merged_with(f, args, out)
     if name == "Map.filter" and len(args) == 2:
         return _filter_entries(f, args, out)
     if name in _PARTS and len(args) == 1:
-        return f.adopted(f.py.operation(f.values(args, out)[0], _PARTS[name], []))
+        return f.adopt_list(f.py.operation(f.values(args, out)[0], _PARTS[name], []))
     count = _PARAMETERS.get(name)
     if count is None or len(args) != count + 1:
         return None
@@ -116,7 +116,7 @@ def _source(f: Lowerer, items: ast.expr, out: Statements) -> ast.expr:
     """Return the iterable of a loop over all of `items`."""
     items = as_eager_iterable(f, items)
     # Python allows no walrus in the iterable of a comprehension.
-    return f.saved(items, out, "items") if contains_walrus(items) else items
+    return f.spill(items, out, "items") if contains_walrus(items) else items
 
 
 def _loop_parts(
@@ -143,10 +143,10 @@ def _filter_map(
     if value is not None and (either := known_variant(value)):
         test, success, other = either
         if success.payload is None:
-            test, success = py.negated(test), other
+            test, success = py.negate(test), other
         assert success.payload is not None
         return _collect(f, scope, source, [], success.payload, out, test)
-    last = assigned(body[-1])
+    last = as_assignment(body[-1])
     if last is not None and last[0] == option and isinstance(last[1], ast.Name):
         body, option = body[:-1], last[1].id
     is_some = py.compare(py.name(option), "is not", py.name(f.runtime("meshrt.values", "NONE")))
@@ -160,7 +160,7 @@ def _map(
     value = only_value(body, item)
     if value is None or flat:
         return _collect(f, scope, source, body, f.py.name(item), out, flat=flat)
-    return f.adopted(f.py.comprehension(value, scope.names[-1], source, []))
+    return f.adopt_list(f.py.comprehension(value, scope.names[-1], source, []))
 
 
 def _flatten(f: Lowerer, lists: ast.expr, out: Statements) -> ast.expr:
@@ -169,19 +169,19 @@ def _flatten(f: Lowerer, lists: ast.expr, out: Statements) -> ast.expr:
     flat, inner = f.temporary("items"), f.temporary("item")
     extend = py.change(py.name(flat), "extend", [python_list(f, py.name(inner))])
     out += [py.assign(flat, py.list_([])), py.for_(inner, source, [extend])]
-    return f.adopted(py.name(flat))
+    return f.adopt_list(py.name(flat))
 
 
 def _unzip(f: Lowerer, pairs: ast.expr, out: Statements) -> ast.expr:
     py = f.py
-    both, pair = f.saved(python_list(f, pairs), out, "pairs"), f.temporary("pair")
+    both, pair = f.spill(python_list(f, pairs), out, "pairs"), f.temporary("pair")
     halves = (py.comprehension(py.component(py.name(pair), at), pair, both, []) for at in (0, 1))
-    return py.tuple_([*map(f.adopted, halves)])
+    return py.tuple_([*map(f.adopt_list, halves)])
 
 
-def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: InlinedCallback) -> ast.expr:
+def _map_items(f: Lowerer, out: Statements, items: ast.expr, function: InlinedCallback) -> ast.expr:
     """Return an expression that maps a callback over the Python list `items`."""
-    return as_python(_map(f, f.adopted(items), function, out, flat=False))
+    return as_python(_map(f, f.adopt_list(items), function, out, flat=False))
 
 
 def _map_values(
@@ -190,8 +190,8 @@ def _map_values(
     function = inlinable_callback(f, args[1], 1)
     if function is None:
         return None
-    table = f.saved(f.value(args[0], out), out, "table")
-    values = _mapped(f, out, f.py.operation(table, "values", []), function)
+    table = f.spill(f.value(args[0], out), out, "table")
+    values = _map_items(f, out, f.py.operation(table, "values", []), function)
     return f.py.operation(table, "with_values", [values])
 
 
@@ -202,7 +202,7 @@ def _filter(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Stateme
     condition = only_value(body, holds)
     if condition is None:
         return _collect(f, scope, source, body, item, out, f.py.name(holds))
-    return f.adopted(f.py.comprehension(item, names, source, [condition]))
+    return f.adopt_list(f.py.comprehension(item, names, source, [condition]))
 
 
 def _partition(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements) -> ast.expr:
@@ -215,7 +215,7 @@ def _partition(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Stat
     branches = ([py.change(py.name(name), "append", [item])] for name in lists)
     out += [py.assign(name, py.list_([])) for name in lists]
     out.append(py.for_(scope.names[-1], source, [*body, py.if_(test, *branches)]))
-    return py.tuple_([f.adopted(py.name(name)) for name in lists])
+    return py.tuple_([f.adopt_list(py.name(name)) for name in lists])
 
 
 def _filter_entries(
@@ -226,13 +226,13 @@ def _filter_entries(
     if function is None:
         return None
     pattern = tree.PTuple(function.patterns[0].span, tuple(function.patterns))
-    body = function.does
+    body = function.body
     if not isinstance(body, tree.Block):
         of_two = body
         body = lambda values: of_two(values[0].elts)  # type: ignore[attr-defined]  # noqa: E731
     (table,) = f.values(args[:1], out)
     pairs = f.py.operation(table, "pairs", [])
-    chosen = as_python(_filter(f, pairs, function._replace(patterns=[pattern], does=body), out))
+    chosen = as_python(_filter(f, pairs, function._replace(patterns=[pattern], body=body), out))
     return f.py.operation(
         f.py.name(f.runtime("meshrt.values.collections.map", "Map")), "of_list", [chosen]
     )
@@ -243,7 +243,7 @@ def _reduce(
 ) -> ast.expr:
     source = as_eager_iterable(f, items)
     if not is_pure_construction(f, initial):
-        source = f.saved(source, out, "items")
+        source = f.spill(source, out, "items")
     scope = Scope(f, function)
     accumulated, names = scope.names
     accumulator = accumulated if isinstance(accumulated, str) else f.temporary("result")
@@ -263,7 +263,7 @@ def _reduce(
 
 
 def _assigning(f: Lowerer, body: Statements, accumulator: str, parts: Sequence[str]) -> Statements:
-    """Rewrite the assignments to `accumulator` in `body` as assignments to the loop variables `parts`."""
+    """Make `body` assign to the loop variables `parts` instead of `accumulator`."""
     out: Statements = []
     for statement in body:
         before = f.py.move_to(statement)
@@ -302,7 +302,7 @@ def _collect(
     """
     py = f.py
     items = f.temporary("items")
-    last = assigned(body[-1]) if body and condition is None else None
+    last = as_assignment(body[-1]) if body and condition is None else None
     if last is not None and is_name(item, last[0]):
         body, item = body[:-1], last[1]
     method = "extend" if flat else "append"
@@ -312,4 +312,4 @@ def _collect(
     body = [*body, append]
     out.append(py.assign(items, py.list_([])))
     out.append(py.for_(scope.names[-1], source, body))
-    return f.adopted(py.name(items))
+    return f.adopt_list(py.name(items))

@@ -22,17 +22,17 @@ from meshc.syntax import tree
 Operands = Sequence[tree.Expr | ast.expr]
 
 
-def updated(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
+def inline_map_update(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
     """Inline `Map.update`, or return None if that is not possible."""
     function = _of_names(f, args[-1], 1)
     if function is None:
         return None
     table, key, initial = f.values(args[:-1], out)
-    table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
+    table, key = f.spill(table, out, "table"), f.spill(key, out, "key")
     if not is_pure_construction(f, initial):
-        initial = f.saved(initial, out)
+        initial = f.spill(initial, out)
     value = _next_value(f, Scope(f, function), table, key, initial, out)
-    return f.keyed(f.py.operation(table, "put", [key, value]))
+    return f.tag_native_keys(f.py.operation(table, "put", [key, value]))
 
 
 def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
@@ -51,7 +51,9 @@ def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
     assert isinstance(other_value, str)
     body: Statements = []
     value = _next_value(f, scope, table, py.name(key), py.name(other_value), body)
-    body.append(py.assign(name, f.keyed(py.operation(table, "put", [py.name(key), value]))))
+    body.append(
+        py.assign(name, f.tag_native_keys(py.operation(table, "put", [py.name(key), value])))
+    )
     out.append(py.for_([key, other_value], py.operation(other, "pairs", []), body))
     return table
 
@@ -79,7 +81,7 @@ def _next_value(
     body = scope.body(value)
     scope.leave()
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
-    lookup = f.keyed(f.py.operation(table, "get", [key, absent]))
+    lookup = f.tag_native_keys(f.py.operation(table, "get", [key, absent]))
     changed = only_value(body, value)
     if changed is not None:
         is_present = f.py.compare(f.py.walrus(before, lookup), "is not", absent)

@@ -21,7 +21,7 @@ def is_struct_literal(f: Lowerer, value: ast.expr) -> bool:
     key = ("struct", type_.name)
     match value:
         case ast.Call(ast.Name(name)) if key in f.module.exports(type_.module).names:
-            return name == f.module.imported(type_.module, key)
+            return name == f.module.imported_name(type_.module, key)
     return False
 
 
@@ -42,7 +42,7 @@ def is_pure_construction(f: Lowerer, value: ast.expr) -> bool:
 def _returns_literal(f: Lowerer, name: str) -> bool:
     """Return whether `name` is a nullary function of this module that returns a literal."""
     for function in f.module.typed.functions:
-        if not function.arity and f.module.own.names["fn", function.name, 0] == name:
+        if not function.arity and f.module.own_exports.names["fn", function.name, 0] == name:
             clause = function.clauses[0].clause
             return clause.guard is None and _is_literal(f, clause.body)
     return False

@@ -99,7 +99,7 @@ def search(
         result = distinct(
             f, construct_variant(f, Variant("Some", rebuild(f, payload_names))), type_
         )
-    decides = py.negated(test) if combinator == "all" else test
+    decides = py.negate(test) if combinator == "all" else test
     body.append(py.if_(decides, [py.assign(result_name, result), py.break_()]))
     out += [py.assign(result_name, otherwise), py.for_(names, items, body)]
     return py.name(result_name)
@@ -110,14 +110,14 @@ def leading(
 ) -> ast.expr:
     """Inline `take_while` or `drop_while` by counting the prefix and calling `method`."""
     py = f.py
-    items = f.saved(items, out, "items")
+    items = f.spill(items, out, "items")
     scope = Scope(f, function)
     holds, count = f.temporary("holds"), f.temporary("count")
     body = scope.body(holds)
     scope.leave()
     test = only_value(body, holds)
     body, test = (body, py.name(holds)) if test is None else ([], test)
-    body += [py.if_(py.negated(test), [py.break_()]), py.augment(count, "+", py.constant(1))]
+    body += [py.if_(py.negate(test), [py.break_()]), py.augment(count, "+", py.constant(1))]
     out += [py.assign(count, py.constant(0)), py.for_(scope.names[0], items, body)]
     return py.operation(items, method, [py.name(count)])
 
@@ -141,7 +141,7 @@ def min_or_max(
 ) -> ast.expr:
     """Inline `List.min` or `List.max`."""
     py = f.py
-    first, named = f.named(python_list(f, f.value(operand, out)), "items")
+    first, named = f.bind_for_reuse(python_list(f, f.value(operand, out)), "items")
     if isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True):
         best = py.call(which, [named])
     else:
@@ -154,7 +154,7 @@ def min_or_max(
     return distinct(f, EITHER(first, some, construct_variant(f, _NOTHING), **f.py.place), type_)
 
 
-def chained(
+def inline_chained_call(
     f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
 ) -> ast.expr | None:
     """Inline a call to a function in `CHAINED`, or return None if that is not possible."""
@@ -166,14 +166,14 @@ def chained(
     value = f.value(args[0], out)
     either = known_variant(value)
     if either is None:
-        value = f.saved(value, out, "outcome")
+        value = f.spill(value, out, "outcome")
         test = py.class_is(value, f.runtime("meshrt.values", ref.name))
         payload: ast.expr | None = py.field(value, "_0", ref)
         failure = value if ref is OK else construct_variant(f, _NOTHING)
     else:
         test, success, other = either
         if success.name != ref.name:
-            test, success, other = py.negated(test), other, success
+            test, success, other = py.negate(test), other, success
         payload, failure = success.payload, construct_variant(f, other)
     assert payload is not None
     scope = Scope(f, function)

@@ -37,7 +37,7 @@ def _runtime(module: ModuleContext, name: str) -> ast.expr:
     return module.python.name(module.runtime("meshrt.json.decode", name))
 
 
-def _decoded(
+def _decode_composite(
     module: ModuleContext, type_: TCon, value: ast.expr, params: _Parameters, depth: int
 ) -> ast.expr:
     """Return an expression that decodes `value` as a generic or composite type."""
@@ -66,7 +66,7 @@ def decoder(
     if type_.module is None and type_.name in _LEAVES:
         return _runtime(module, _LEAVES[type_.name])
     tree = "tree" if depth == 1 else f"tree_{depth}"
-    body = _decoded(module, type_, py.name(tree), params, depth)
+    body = _decode_composite(module, type_, py.name(tree), params, depth)
     return py.lambda_(py.arguments([tree]), body)
 
 
@@ -109,12 +109,14 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
             _or_default(module, info, name, "members", _field(module, name, type_, params))
             for name, type_ in info.fields.items()
         ]
-        body.append(py.return_(py.call(module.own.names[("struct", info.name)], values)))
+        body.append(py.return_(py.call(module.own_exports.names[("struct", info.name)], values)))
     else:
         tag = [members, py.constant("tag"), _runtime(module, "json_to_string")]
         body.append(py.assign("tag", py.call(_runtime(module, "json_field"), tag)))
         for variant in info.variants.values():
-            variant_value = py.name(module.own.names[("variant", info.name, variant.ref.name)])
+            variant_value = py.name(
+                module.own_exports.names[("variant", info.name, variant.ref.name)]
+            )
             if variant.payload:
                 payload = _runtime(module, "json_payload")
                 values = [
@@ -126,7 +128,7 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
             body.append(py.if_(test, [py.return_(variant_value)]))
         unknown = py.call(_runtime(module, "json_no_variant"), [py.constant(info.name)])
         body.append(py.raise_(unknown))
-    name = module.own.names[("from_json", info.name)]
+    name = module.own_exports.names[("from_json", info.name)]
     return py.function(name, py.arguments(["tree", *params.values()]), body)
 
 
@@ -137,7 +139,7 @@ def _or_default(
     if name not in info.defaults:
         return decoded
     py = module.python
-    default = py.call(module.own.names["default", info.name, name], [])
+    default = py.call(module.own_exports.names["default", info.name, name], [])
     is_present = ast.Compare(py.constant(name), [ast.In()], [py.name(source)], **py.place)
     return py.choose(is_present, decoded, default)
 
@@ -177,8 +179,8 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
         parse = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
         decoded = py.call(helper, [py.name("row"), py.constant(name), parse])
         values.append(_or_default(module, info, name, "row", decoded))
-    construction = py.call(module.own.names[("struct", info.name)], values)
-    name = module.own.names[("from_row", info.name)]
+    construction = py.call(module.own_exports.names[("struct", info.name)], values)
+    name = module.own_exports.names[("from_row", info.name)]
     return py.function(name, py.arguments(["row"]), [py.return_(construction)])
 
 

@@ -174,7 +174,7 @@ def encoding_call(
     """Lower a call to a function in `ENCODING`."""
     function = f.type_of(callee)
     type_ = function.params[0] if isinstance(function, TFun) else None
-    value = f.saved(values[0], out) if _needs_temporary(type_, values[0]) else values[0]
+    value = f.spill(values[0], out) if _needs_temporary(type_, values[0]) else values[0]
     return text(f.module, type_, value, f.dictionary_scope.encoders)
 
 
@@ -218,7 +218,7 @@ def variant_encoder(module: ModuleContext, definition: Sum, name: str) -> list[a
             pieces.append(",")
         pieces.append(part(module, type_, py.attribute(py.name("self"), f"_{at}"), params))
     pieces.append(f'],"tag":{json_string(name)}}}')
-    return [_method(module, params, _text_of(module, _joined(pieces)))]
+    return [_method(module, params, _text_of(module, _merge_constants(pieces)))]
 
 
 def declaration(module: ModuleContext, name: str) -> StructInfo | SumInfo | None:
@@ -247,16 +247,16 @@ def _object(members: list[tuple[str, ast.expr]]) -> list[str | ast.expr]:
     pieces: list[str | ast.expr] = ["{"]
     for at, (name, value) in enumerate(members):
         pieces += [f"{',' if at else ''}{json_string(name)}:", value]
-    return _joined([*pieces, "}"])
+    return _merge_constants([*pieces, "}"])
 
 
 def _text_of(module: ModuleContext, pieces: list[str | ast.expr]) -> ast.expr:
     if len(pieces) == 1 and isinstance(pieces[0], str):
         return module.python.constant(pieces[0])
-    return module.python.formatted(pieces)
+    return module.python.f_string(pieces)
 
 
-def _joined(pieces: list[str | ast.expr]) -> list[str | ast.expr]:
+def _merge_constants(pieces: list[str | ast.expr]) -> list[str | ast.expr]:
     """Merge adjacent constants in a list of f-string parts."""
     joined: list[str | ast.expr] = []
     for piece in pieces:

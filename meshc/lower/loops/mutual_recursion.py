@@ -27,7 +27,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.tail_calls import augmented, drop_redundant_continues
+from meshc.lower.loops.tail_calls import augment_assignments, drop_redundant_continues
 from meshc.lower.matching.arm_dispatch import MAX_ELIF_CHAIN
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.queries import all_names, contains_yield, loaded_names
@@ -86,7 +86,7 @@ def merge_cycle(
         chain = [py.if_(test, branch, chain)] if chain else branch
     arguments = py.arguments([*leading, *params])
     arguments.defaults = [py.constant(None) for _ in params]
-    body = augmented(py, [py.forever(drop_redundant_continues(py, chain))])
+    body = augment_assignments(py, [py.forever(drop_redundant_continues(py, chain))])
     if any(map(contains_yield, functions[0].body)):
         body = as_generator(py, body)
     entrance = _LoopEntry(py, name, [*leading, *params], at, loop.functions)
@@ -104,7 +104,7 @@ def _rename_captures(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[a
     )
     others = {name: f.names.claim(name) for name in sorted(outer & set().union(*bound))}
 
-    def renamed(local_names: set[str]) -> Callable[[ast.AST], ast.AST | None]:
+    def renaming_rule(local_names: set[str]) -> Callable[[ast.AST], ast.AST | None]:
         def rule(node: ast.AST) -> ast.AST | None:
             if isinstance(node, ast.Name) and node.id in others and node.id in local_names:
                 return ast.Name(**{**vars(node), "id": others[node.id]})
@@ -117,7 +117,7 @@ def _rename_captures(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[a
     if not others:
         return list(functions)
     return [
-        rewritten(function, renamed(local_names))
+        rewritten(function, renaming_rule(local_names))
         for function, local_names in zip(functions, bound, strict=True)
     ]
 

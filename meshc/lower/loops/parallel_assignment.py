@@ -64,7 +64,7 @@ def _appending(f: Lowerer, name: str, value: ast.expr) -> ast.expr:
             rest and is_name(first, name) and f.module.is_enabled("sequence-assignments")
         ):
             before = f.py.move_to(value)
-            value = f.py.binary(first, "+", f.py.formatted([*map(_part, rest)]))
+            value = f.py.binary(first, "+", f.py.f_string([*map(_part, rest)]))
             f.py.back(before)
     return value
 

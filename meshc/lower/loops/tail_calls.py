@@ -13,7 +13,7 @@ from meshc.lower.core import Statements
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import TailLoop
 from meshc.lower.pyast.rewriting import (
-    assigned,
+    as_assignment,
     exits,
     is_name,
     jumps,
@@ -24,7 +24,7 @@ from meshc.lower.pyast.rewriting import (
 
 def as_loop(py: AstBuilder, body: Statements) -> Statements:
     """Wrap `body` in a loop. Every path through `body` must continue or exit the function."""
-    body = augmented(py, drop_redundant_continues(py, body))
+    body = augment_assignments(py, drop_redundant_continues(py, body))
     before = py.move_to(body[0]) if body else py.place
     loop = TailLoop(**vars(py.forever(body)))
     py.back(before)
@@ -83,19 +83,22 @@ def _branches(
 # ---------------------------------------------------------------- assignments
 
 
-def augmented(py: AstBuilder, body: Statements) -> Statements:
+def augment_assignments(py: AstBuilder, body: Statements) -> Statements:
     """Rewrite assignments such as `n = n + 1` to `n += 1`."""
     out: Statements = []
     for statement in body:
-        pair = assigned(statement)
+        pair = as_assignment(statement)
         if isinstance(statement, ast.If | ast.For | ast.While):
-            inner = {name: augmented(py, getattr(statement, name)) for name in ("body", "orelse")}
+            inner = {
+                name: augment_assignments(py, getattr(statement, name))
+                for name in ("body", "orelse")
+            }
             statement = replace(statement, **inner)
         elif pair is not None:
             name, value = pair
             if isinstance(value, ast.BinOp) and is_name(value.left, name):
                 before = py.move_to(statement)
-                statement = py.changed(name, value.op, value.right)
+                statement = py.aug_assign(name, value.op, value.right)
                 py.back(before)
         out.append(statement)
     return out

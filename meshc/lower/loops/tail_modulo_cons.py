@@ -72,11 +72,11 @@ def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
         before = py.move_to(node)
         rest, items = node.value, py.name(front)
         if is_empty_list(rest):
-            full_list = f.adopted(items)
+            full_list = f.adopt_list(items)
         elif as_python(rest) is not rest:
-            full_list = f.adopted(py.binary(items, "+", as_python(rest)))
+            full_list = f.adopt_list(py.binary(items, "+", as_python(rest)))
         else:
-            full_list = py.operation(f.adopted(items), "concat", [rest])
+            full_list = py.operation(f.adopt_list(items), "concat", [rest])
         new_return = py.return_(full_list)
         py.back(before)
         return new_return

@@ -30,7 +30,7 @@ from meshc.lower.matching.arm_dispatch import (
 )
 from meshc.lower.matching.constructor_tests import constants_table, has_class, part, test_for_any
 from meshc.lower.pyast.queries import is_stable
-from meshc.lower.pyast.rewriting import assigned, never_falls_through
+from meshc.lower.pyast.rewriting import as_assignment, never_falls_through
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
@@ -100,7 +100,7 @@ class Tree:
         self.root = root
         self.failure = failure
         self.rows = [Row(i, arm) for i, arm in enumerate(arms)]
-        self._known: dict[Place, ast.expr] = {(): subject}
+        self._place_values: dict[Place, ast.expr] = {(): subject}
         self._hints: dict[Place, str] = {}
         self._read_counts: Counter[Place] = Counter()
         self._survey()
@@ -155,7 +155,7 @@ class Tree:
         """Allocate dedicated locals for the variables of a row that several leaves select."""
         for name, places in row.places.items():
             (first, *others) = places
-            value = part(self.f, first, self._known)
+            value = part(self.f, first, self._place_values)
             if not others and isinstance(value, ast.Name):
                 row.env[name] = Local(value)
             else:
@@ -166,23 +166,23 @@ class Tree:
 
     def emit(self, node: Node) -> Statements:
         """Return the statements for a subtree."""
-        saved = self._known
-        self._known = dict(saved)
+        saved = self._place_values
+        self._place_values = dict(saved)
         out: Statements = []
         if isinstance(node, Fail):
             out.extend(self.failure)
         elif isinstance(node, Leaf):
             row = self.rows[node.row]
             env = self._bind(row, node.bindings, out)
-            self.chosen(row, env, out)
+            self.emit_leaf(row, env, out)
         elif isinstance(node, Guard):
             self._guard(node, out)
         else:
             self._switch(node, out)
-        self._known = saved
+        self._place_values = saved
         return out
 
-    def chosen(self, row: Row, env: dict[str, Local], out: Statements) -> None:
+    def emit_leaf(self, row: Row, env: dict[str, Local], out: Statements) -> None:
         """Emit the code for a leaf that selects `row`, whose variables are bound in `env`."""
         raise NotImplementedError
 
@@ -194,7 +194,7 @@ class Tree:
         f = self.f
         env: dict[str, Local] = {}
         for name, place in bindings:
-            value = part(f, place, self._known)
+            value = part(f, place, self._place_values)
             row_local = row.locals.get(name)
             if row_local is not None:
                 if not (isinstance(value, ast.Name) and value.id == row_local):
@@ -203,7 +203,7 @@ class Tree:
             if not is_stable(value) or (isinstance(value, ast.Attribute) and row.reads[name] > 1):
                 local = f.names.claim(name)
                 out.append(f.py.assign(local, value))
-                value = self._known[place] = f.py.name(local)
+                value = self._place_values[place] = f.py.name(local)
             env[name] = Local(value)
         return {**env, **row.env}
 
@@ -231,9 +231,9 @@ class Tree:
         out.extend(row.guard[0])
         f.env = saved
         then: Statements = []
-        saved_parts = dict(self._known)
-        self.chosen(row, env | self._bind(row, later, then), then)
-        self._known = saved_parts
+        saved_parts = dict(self._place_values)
+        self.emit_leaf(row, env | self._bind(row, later, then), then)
+        self._place_values = saved_parts
         orelse = self.emit(node.otherwise)
         self._if(row.guard[1], then, orelse, out, flat=bool(out))
 
@@ -293,7 +293,7 @@ class Tree:
         return f.py.name(name)
 
     def _at(self, place: Place) -> ast.expr:
-        return part(self.f, place, self._known)
+        return part(self.f, place, self._place_values)
 
     def _has_parts(self, place: Place) -> bool:
         """Return whether any part of the value at `place` is read, which justifies a local."""
@@ -307,7 +307,7 @@ class Tree:
             return
         local = self.f.names.claim(self._hints.get(place, "part"))
         out.append(self.f.py.assign(local, value))
-        self._known[place] = self.f.py.name(local)
+        self._place_values[place] = self.f.py.name(local)
 
     def _by_number(self, node: Switch, branching: Branching, out: Statements) -> None:
         """Emit a switch that dispatches on a variant's tag or on a literal's number in a dict."""
@@ -376,7 +376,7 @@ def _have_one_destination(bodies: list[Statements]) -> bool:
 
     The leaf of a shared arm assigns the arm's number instead of the result.
     """
-    return len({(assigned(statement) or [None])[0] for (statement,) in bodies}) == 1
+    return len({(as_assignment(statement) or [None])[0] for (statement,) in bodies}) == 1
 
 
 def _with_value(statement: ast.stmt, value: ast.expr) -> ast.stmt:
@@ -403,7 +403,7 @@ class Choice(Tree):
             if row.uses < 2:
                 continue
             self.claim_locals(row)
-            row.body = self._lowered(row, row.env)
+            row.body = self._lower_arm(row, row.env)
             if not (is_tiny(row.body) and row.uses <= _MAX_COPIES):
                 numbered.append(row)
                 row.number = len(numbered)
@@ -428,9 +428,9 @@ class Choice(Tree):
             rest = [f.py.if_(some, rest)]
         out.extend(rest)
 
-    def chosen(self, row: Row, env: dict[str, Local], out: Statements) -> None:
+    def emit_leaf(self, row: Row, env: dict[str, Local], out: Statements) -> None:
         if row.uses < 2:
-            out.extend(self._lowered(row, env))
+            out.extend(self._lower_arm(row, env))
         elif not row.number:
             out.extend(row.body)
         else:
@@ -440,7 +440,7 @@ class Choice(Tree):
         if self._shares and self.dest is RETURN and not never_falls_through(out):
             out.append(self.f.py.return_(None))
 
-    def _lowered(self, row: Row, env: dict[str, Local]) -> Statements:
+    def _lower_arm(self, row: Row, env: dict[str, Local]) -> Statements:
         f = self.f
         out: Statements = []
         saved = f.env

@@ -94,7 +94,7 @@ def destructure(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Stateme
         text = f.py.constant("non-exhaustive match")
         panic = f.py.call(f.runtime("meshrt.values", "Panic"), [text])
         out.append(
-            f.py.if_(f.py.negated(f.py.all_of(pattern_match.conditions)), [f.py.raise_(panic)])
+            f.py.if_(f.py.negate(f.py.all_of(pattern_match.conditions)), [f.py.raise_(panic)])
         )
     bind_all(f, pattern_match, out)
 
@@ -133,7 +133,7 @@ def select(
             if failing_is_false:
                 holds = f.temporary("holds")
                 attempt = py.assign(holds, test)
-                inner.append(py.guarded(attempt, py.assign(holds, py.constant(False))))
+                inner.append(py.try_except(attempt, py.assign(holds, py.constant(False))))
                 test = py.name(holds)
             if inner:
                 then = [*inner, py.if_(test, then)]

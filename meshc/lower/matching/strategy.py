@@ -39,7 +39,7 @@ def choose(
     if assertions is not None:
         # A decision tree omits the tests that the types make redundant, such as the last arm's.
         if arms and decision is not None and not decision.failures:
-            failure = [assertions.unmatched(subject, arms[-1].body)]
+            failure = [assertions.raise_unmatched(subject, arms[-1].body)]
     elif decision is not None:
         choice = Choice(f, subject, arms, decision.tree, failure)
         if not choice.is_deep():

@@ -16,7 +16,12 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import children
 from meshc.types.environment.refs import ActorRef
-from meshc.types.matching.system_messages import ALL_KINDS, alternatives, system_kinds, unnamed
+from meshc.types.matching.system_messages import (
+    ALL_KINDS,
+    alternatives,
+    bare_alternatives,
+    system_kinds,
+)
 from meshc.types.typed import TypedModule
 
 Condition = tuple[int, ...] | None
@@ -57,7 +62,7 @@ def _condition(typed: TypedModule, pattern: tree.Pattern, with_system_messages: 
     if system_kinds(pattern):
         positions = {
             at
-            for part in unnamed(pattern)
+            for part in bare_alternatives(pattern)
             if isinstance(part, tree.PTuple)
             for at, item in enumerate(part.items)
             if at and (part is not pattern or not isinstance(item, tree.PWildcard))
@@ -69,7 +74,7 @@ def _condition(typed: TypedModule, pattern: tree.Pattern, with_system_messages: 
 def _may_be_tuple(typed: TypedModule, pattern: tree.Pattern) -> bool:
     """Return whether a pattern other than `_` can match a tuple."""
     return _binds_any(typed, pattern) or any(
-        isinstance(part, tree.PTuple) for part in unnamed(pattern)
+        isinstance(part, tree.PTuple) for part in bare_alternatives(pattern)
     )
 
 
@@ -78,7 +83,7 @@ def _binds_any(typed: TypedModule, pattern: tree.Pattern) -> bool:
     return any(
         (isinstance(part, tree.PName) and part not in typed.refs)
         or (isinstance(part, tree.PWildcard) and part not in alternatives(pattern))
-        for part in unnamed(pattern)
+        for part in bare_alternatives(pattern)
     )
 
 

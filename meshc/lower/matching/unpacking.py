@@ -33,8 +33,8 @@ def is_irrefutable(f: Lowerer, pattern: tree.Pattern, names: list[str]) -> bool:
     return isinstance(pattern, tree.PWildcard)
 
 
-def declared(f: Lowerer, pattern: tree.Pattern, unused: str = "_") -> Names:
+def declare_targets(f: Lowerer, pattern: tree.Pattern, unused: str = "_") -> Names:
     """Declare new locals for an irrefutable pattern and return them as unpacking targets."""
     if isinstance(pattern, tree.PTuple):
-        return [declared(f, part, unused) for part in pattern.items]
+        return [declare_targets(f, part, unused) for part in pattern.items]
     return f.declare(pattern.name) if isinstance(pattern, tree.PName) else f.temporary(unused)

@@ -187,7 +187,7 @@ class AstBuilder:
             return ast.Compare(operand.left, [opposite()], operand.comparators, **self.place)
         return ast.UnaryOp(ast.Not(), operand, **self.place)
 
-    def negated(self, condition: ast.expr) -> ast.expr:
+    def negate(self, condition: ast.expr) -> ast.expr:
         """Return `not condition`, simplified where possible."""
         if isinstance(condition, ast.UnaryOp) and isinstance(condition.op, ast.Not):
             return condition.operand
@@ -247,7 +247,7 @@ class AstBuilder:
     def class_is(self, value: ast.expr, cls: str) -> ast.expr:
         return self.compare(self.attribute(value, "__class__"), "is", self.name(cls))
 
-    def formatted(self, parts: list[str | ast.expr]) -> ast.expr:
+    def f_string(self, parts: list[str | ast.expr]) -> ast.expr:
         """Return an f-string built from literal text and expressions of type `str` or `int`."""
         values: list[ast.expr] = []
         for part in parts:
@@ -294,7 +294,7 @@ class AstBuilder:
     def return_(self, value: ast.expr | None) -> ast.stmt:
         return ast.Return(value, **self.place)
 
-    def guarded(self, attempt: ast.stmt, otherwise: ast.stmt) -> ast.stmt:
+    def try_except(self, attempt: ast.stmt, otherwise: ast.stmt) -> ast.stmt:
         """Return a `try` statement that runs `otherwise` if `attempt` raises an `Exception`."""
         handler = ast.ExceptHandler(self.name("Exception"), None, [otherwise], **self.place)
         return ast.Try([attempt], [handler], [], [], **self.place)
@@ -314,7 +314,7 @@ class AstBuilder:
     def either(self, condition: ast.expr, then: list[ast.stmt], orelse: list[ast.stmt]) -> ast.stmt:
         """Return an `if` with two branches, negating the condition if the first branch is empty."""
         if not then and orelse:
-            return self.if_(self.negated(condition), orelse)
+            return self.if_(self.negate(condition), orelse)
         return self.if_(condition, then, orelse)
 
     def forever(self, body: list[ast.stmt]) -> ast.stmt:
@@ -361,9 +361,9 @@ class AstBuilder:
         return ast.Continue(**self.place)
 
     def augment(self, name: str, op: str, value: ast.expr) -> ast.stmt:
-        return self.changed(name, ARITHMETIC[op](), value)
+        return self.aug_assign(name, ARITHMETIC[op](), value)
 
-    def changed(self, name: str, op: ast.operator, value: ast.expr) -> ast.stmt:
+    def aug_assign(self, name: str, op: ast.operator, value: ast.expr) -> ast.stmt:
         """Return an augmented assignment such as `name += value`.
 
         CPython appends to a string in place only if a simple store follows the addition. CPython

@@ -49,20 +49,20 @@ def _block(body: Sequence[ast.stmt], live: Live, on_break: Live, on_continue: Li
             case ast.While(ast.Constant(True), inner, []):
                 live = _block(inner, _NONE, live, _NONE)
             case ast.For(target, items, inner, []):
-                inside = _block(inner, _NONE, live, _NONE) - _assigned(target)
+                inside = _block(inner, _NONE, live, _NONE) - _assigned_names(target)
                 live = loaded_names(items) | inside | live
             case ast.Assign([target]):
-                live = loaded_names(node) | (live - _assigned(target))
+                live = loaded_names(node) | (live - _assigned_names(target))
             case _:
                 names = {part.id for part in walk(node) if isinstance(part, ast.Name)}
                 live = names | live | on_break | on_continue if _jumps(node) else names | live
     return live
 
 
-def _assigned(target: ast.expr) -> Live:
+def _assigned_names(target: ast.expr) -> Live:
     """Return the variables that an assignment to `target` is certain to overwrite."""
     if isinstance(target, ast.Tuple):
-        return {name for part in target.elts for name in _assigned(part)}
+        return {name for part in target.elts for name in _assigned_names(part)}
     return {target.id} if isinstance(target, ast.Name) else _NONE
 
 

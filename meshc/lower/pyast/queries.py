@@ -96,7 +96,7 @@ def is_pure(value: ast.expr) -> bool:
     while stack:
         node = stack.pop()
         if isinstance(node, ast.Call):
-            if _called(node) in (None, "len"):
+            if _safe_callee_name(node) in (None, "len"):
                 return False
         elif not isinstance(node, _PURE_NODES):
             return False
@@ -137,7 +137,7 @@ def is_small_count(count: ast.expr) -> bool:
     return isinstance(count, ast.Constant) and isinstance(count.value, int) and count.value <= FEW
 
 
-def _called(call: ast.Call) -> str | None:
+def _safe_callee_name(call: ast.Call) -> str | None:
     """Return the callee's name if it is `len` or an Int helper that cannot fail."""
     name = call.func.id if isinstance(call.func, ast.Name) else None
     if name in ("divide", "remainder"):
@@ -160,7 +160,7 @@ def is_unobservable(value: ast.expr) -> bool:
                 pure = _PURE_OPERATIONS if isinstance(function, Operation) else _PURE_STRING_METHODS
                 if function.attr not in pure:
                     return False
-            elif _called(node) is None:
+            elif _safe_callee_name(node) is None:
                 return False
         elif not isinstance(node, _UNOBSERVABLE_NODES):
             return False

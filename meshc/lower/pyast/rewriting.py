@@ -28,10 +28,10 @@ def rewritten(node: N, rule: Callable[[ast.AST], ast.AST | None]) -> N:
     `rule` returns a replacement for a node, or None to descend into its children.
     """
 
-    def changed(part: ast.AST) -> ast.AST:
-        return rule(part) or (with_parts(part, changed) if FIELDS[part.__class__] else part)
+    def rewrite_part(part: ast.AST) -> ast.AST:
+        return rule(part) or (with_parts(part, rewrite_part) if FIELDS[part.__class__] else part)
 
-    return changed(node)  # type: ignore[return-value]
+    return rewrite_part(node)  # type: ignore[return-value]
 
 
 def with_parts(node: N, change: Callable[[ast.AST], ast.AST]) -> N:
@@ -108,7 +108,7 @@ def mentions(nodes: ast.AST | Iterable[ast.AST], *names: str) -> bool:
     return occurrences(nodes, names) > 0
 
 
-def assigned(statement: ast.stmt) -> tuple[str, ast.expr] | None:
+def as_assignment(statement: ast.stmt) -> tuple[str, ast.expr] | None:
     """Return the name and value of a simple assignment, or None for any other statement."""
     if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
         return statement.targets[0].id, statement.value

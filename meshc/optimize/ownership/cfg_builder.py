@@ -70,7 +70,7 @@ class _Builder:
     def __init__(self, function: ast.FunctionDef, calls: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
         stored, plain = variables(function)
-        self._known = calls
+        self._module_facts = calls
         self._locals = {*parameters, *stored}
         self._tracked = self._locals - plain
         self.flow = Flow(parameters, frozenset(self._tracked - stored), [], set())
@@ -86,12 +86,12 @@ class _Builder:
     def _add(self, step: Step) -> Step:
         if len(self.flow.steps) > _MAX_STEPS:
             raise Unsupported
-        self._go_to(step)
+        self._jump_to(step)
         self._ends = [step]
         self.flow.steps.append(step)
         return step
 
-    def _go_to(self, step: Step) -> None:
+    def _jump_to(self, step: Step) -> None:
         for end in self._ends:
             end.after.append(step)
         self._ends = []
@@ -113,7 +113,7 @@ class _Builder:
     def _repeat(self, head: Step, exits: list[Step], body: Callable[[], object]) -> None:
         self._loops.append((head, exits))
         body()
-        self._go_to(head)
+        self._jump_to(head)
         self._ends = self._loops.pop()[1]
 
     def _borrow(self, path: Path | None, site: ast.AST | None = None) -> None:
@@ -158,7 +158,7 @@ class _Builder:
             case ast.Assign([ast.Name(name)], value):
                 self._assign(name, value)
             case ast.Assign([target], value):
-                self._store(target, self._stored(value))
+                self._store(target, self._stored_value(value))
             case ast.If(test, then, orelse):
                 self._branch(test, lambda: self._block(then), lambda: self._block(orelse))
             case ast.Return(value):
@@ -168,7 +168,7 @@ class _Builder:
             case ast.For(target, items, body, []):
                 self._iterate(node, target, items, lambda: self._block(body))
             case ast.Continue():
-                self._go_to(self._loops[-1][0])
+                self._jump_to(self._loops[-1][0])
             case ast.Break():
                 self._loops[-1][1].extend(self._ends)
                 self._ends = []
@@ -226,7 +226,9 @@ class _Builder:
             case ast.Call(ast.Name("enumerate"), [numbered]):
                 items = numbered
         path = self._path(items)
-        if path is not None and (not self._known.loops_only_read or path[0] in stored_names(loop)):
+        if path is not None and (
+            not self._module_facts.loops_only_read or path[0] in stored_names(loop)
+        ):
             self._move(None, path)
             path = None
         head = self._add(Step(None) if path is None else Read(None, path))
@@ -282,14 +284,14 @@ class _Builder:
             values[at] = self._value(nodes[at])
         return values
 
-    def _stored(self, node: ast.expr) -> str | None:
+    def _stored_value(self, node: ast.expr) -> str | None:
         """Like `_value`, for a value that is stored in a map.
 
         A scalar counts as a fresh value. Otherwise it would mark nested maps as shared at
         unboundedly long paths.
         """
         value = self._value(node)
-        return self._result(Construct(None, {}))[0] if self._known.is_scalar(node) else value
+        return self._result(Construct(None, {}))[0] if self._module_facts.is_scalar(node) else value
 
     def _into(self, target: str, node: ast.expr) -> None:
         path = self._path(node)
@@ -360,11 +362,11 @@ class _Builder:
         return None
 
     def _name(self, name: str) -> Path | None:
-        if name in self._known.functions:
+        if name in self._module_facts.functions:
             self.flow.escaping.add(name)
         if name in self._locals:
             return (name,) if name in self._tracked else None
-        return self._result(Construct(None, {})) if name in self._known.unchanging else None
+        return self._result(Construct(None, {})) if name in self._module_facts.unchanging else None
 
     def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
         if isinstance(node, Entry):
@@ -376,8 +378,8 @@ class _Builder:
             return path and (*path, str(index.value))
         if index is not None:
             self._escape(index)
-        if isinstance(node, Field) and node.owner in self._known.labels:
-            label = self._known.labels[node.owner][node.attr]
+        if isinstance(node, Field) and node.owner in self._module_facts.labels:
+            label = self._module_facts.labels[node.owner][node.attr]
             if label is not None:
                 return path and (*path, label)
             self._borrow(path)
@@ -388,7 +390,7 @@ class _Builder:
         return None
 
     def _call(self, node: ast.Call) -> Path | None:
-        calls, args = self._known, node.args
+        calls, args = self._module_facts, node.args
         match None if node.keywords else node.func:
             case ast.Name(name) if name in self._locals:
                 pass
@@ -434,7 +436,7 @@ class _Builder:
             return self._get(node, method.value, *args)
         if name == "put":
             path = self._with_arguments(method.value, args[:1])
-            value = self._stored(args[1])
+            value = self._stored_value(args[1])
             # Only native keys are certain to equal themselves.
             key = self._same_key(args[0]) if isinstance(method, KeyedOperation) else None
             return path and self._result(Update(None, path, key, {VALUES: value}, node))

@@ -16,7 +16,7 @@ from meshc.optimize.ownership.ops import Key
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 MERGES = frozenset({"merge", "union"})
-SEQUENCE_CHANGES = frozenset({"append", "drop", "prepend", "push", "replaced", "rest", "tail"})
+SEQUENCE_CHANGES = frozenset({"append", "drop", "prepend", "push", "with_item", "rest", "tail"})
 """Operations that return a new version of a collection."""
 
 # These retain only the keys of a table or the items of a list, not the collection itself.
@@ -27,7 +27,7 @@ _READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "las
 CONSTRUCTOR_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
 _CONSTRUCTOR_FUNCTIONS = [
     *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items", "sort_by")),
-    *(("meshrt.std.list_groups", name) for name in ("frequencies", "group_by", "grouped")),
+    *(("meshrt.std.list_groups", name) for name in ("frequencies", "group_by", "group_by_keys")),
     *(("meshrt.std.map", name) for name in ("collect", "map_values")),
     ("meshrt.std.set", "collect"),
     ("meshrt.std.queue", "new"),

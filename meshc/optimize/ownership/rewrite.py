@@ -2,7 +2,7 @@
 
     memo.put(n, steps)                          memo.entries[n] = steps
     Node(insert(tree._0, x), tree._1)           tree._0 = insert(tree._0, x)
-    sizes.replaced(at, size)                    sizes.replaced_in_place(at, size)
+    sizes.with_item(at, size)                   sizes.with_item_in_place(at, size)
 
 The resulting assignments are hoisted before the enclosing statement. A conditionally evaluated
 update must remain an expression, so a table is updated by a method call and a struct is
@@ -24,7 +24,7 @@ from meshc.lower.pyast.facts import Field, KeyedEntry, KeyedOperation, KeyIn, Ke
 from meshc.lower.pyast.queries import is_stable, loaded_names
 from meshc.lower.pyast.rewriting import (
     N,
-    assigned,
+    as_assignment,
     contains,
     is_name,
     mentions,
@@ -54,7 +54,7 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
     sites = owned_sites(flows, entries)
     for name, function in functions.items():
         if sites.get(name) or contains([function], (KeyedOperation, KeyedEntry, KeyIn, KeyNotIn)):
-            writer = _Rewriter(module.reopened(function), classes, sites.get(name, {}))
+            writer = _Rewriter(module.reopen_function(function), classes, sites.get(name, {}))
             function.body = writer.block(function.body)
 
 
@@ -101,7 +101,7 @@ class _Rewriter:
             elif isinstance(node, ast.Assign):
                 value = self._hoisting(node.value, out)
                 node = replace(node, targets=[*map(self._expression, node.targets)], value=value)
-                pair = assigned(node)
+                pair = as_assignment(node)
                 if pair is None or not is_name(value, pair[0]):
                     out.append(node)
             elif isinstance(node, ast.Return) and node.value is not None:
@@ -183,11 +183,11 @@ class _Rewriter:
             case ast.Tuple(items):
                 result = replace(node, elts=self._operands(items, out))
             case ast.Call(ast.Name(name), args) if node in self._sites:
-                result = self._reused(self._sites[node], self._classes[name], args, out)
+                result = self._reuse_donor(self._sites[node], self._classes[name], args, out)
             case ast.Call(ast.Name(), args, []):
                 result = replace(node, args=self._operands(args, out))
             case ast.Call(KeyedOperation(table), args) if change in TABLE_CHANGES:
-                result = self._f.saved(self._hoisting(table, out), out, "table")
+                result = self._f.spill(self._hoisting(table, out), out, "table")
                 result, *values = self._operands(args, out, [result])
                 entries = self._f.py.storage(result, "entries")
                 out += dict_update(self._f, change, entries, values)
@@ -221,7 +221,7 @@ class _Rewriter:
             values.append(value)
         return values
 
-    def _reused(
+    def _reuse_donor(
         self, donor: str, constructor: Constructor, args: Sequence[ast.expr], out: Statements
     ) -> ast.expr:
         """Reuse the object in `donor` for a new value by overwriting the slots that differ."""

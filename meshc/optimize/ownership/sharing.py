@@ -120,7 +120,7 @@ class _Analysis:
                 for following in step.after:
                     if isinstance(step, Branch) and following is step.after[1]:
                         state = state | {
-                            step.variable: _failed(_sharing_at(state, (step.variable,)))
+                            step.variable: _failure_sharing(_sharing_at(state, (step.variable,)))
                         }
                     old_state = states.get(following)
                     both = state if old_state is None else _join(old_state, state)
@@ -133,29 +133,31 @@ class _Analysis:
         live = self._liveness.live_after[step]
         match step:
             case Move():
-                return self._taken(state, step.path, live)
+                return self._take_value(state, step.path, live)
             case Read(site=ast.AST() as site):
                 self._decide(site, step.path, _sharing_at(state, step.path))
             case Construct():
                 if step.donor is not None and step.site is not None:
                     donor = (step.donor,)
                     is_free = not is_live(donor, live)
-                    self._decide(step.site, donor, _moved(state, donor) if is_free else _SHARED)
-                return _constructed(state, step.parts)
+                    self._decide(step.site, donor, _move_out(state, donor) if is_free else _SHARED)
+                return _constructor_sharing(state, step.parts)
             case MapGet():
                 self._decide(step.site, step.path, _sharing_at(state, step.path))
                 values = (*step.path, VALUES)
                 if is_entry_live(values, step.key, live):
                     self._leak(state, values, _SHARED)
-                return _sharing_at(state, values) | _used(state, step.default)
+                return _sharing_at(state, values) | _consume_temporary(state, step.default)
             case Update():
-                before = self._taken(state, step.path, live)
+                before = self._take_value(state, step.path, live)
                 if self._decide(step.site, step.path, before):
-                    return before | _constructed(state, step.parts)
+                    return before | _constructor_sharing(state, step.parts)
             case Call():
                 return self._call(step, state, live)
             case Return():
-                summary.result = _bounded(summary.result | _used(state, step.value))
+                summary.result = _limit_paths(
+                    summary.result | _consume_temporary(state, step.value)
+                )
         return _SHARED
 
     def _decide(self, site: ast.AST, path: Path, sharing: Sharing) -> bool:
@@ -169,9 +171,9 @@ class _Analysis:
             self._pending[self._name] = None
         return False
 
-    def _taken(self, state: State, path: Path, live: Iterable[Path]) -> Sharing:
+    def _take_value(self, state: State, path: Path, live: Iterable[Path]) -> Sharing:
         if not is_live(path, live):
-            return _moved(state, path)
+            return _move_out(state, path)
         self._leak(state, path, _SHARED)
         return _SHARED
 
@@ -181,13 +183,13 @@ class _Analysis:
         _set(state, variable, state.get(variable, _SHARED) | below)
         if self._liveness.needs[self._name].get(variable):
             leaks = self._summaries[self._name].leaks
-            leaks[variable] = _bounded(leaks[variable] | below)
+            leaks[variable] = _limit_paths(leaks[variable] | below)
 
     def _call(self, call: Call, state: State, live: Iterable[Path]) -> Sharing:
         callee = self._summaries.get(call.function)
         if callee is None:
             for argument in filter(None, call.arguments):
-                self._taken(state, argument, live)
+                self._take_value(state, argument, live)
             return _SHARED
         callee.callers[self._name] = None
         paths = dict(zip(callee.parameters, call.arguments, strict=False))
@@ -199,8 +201,8 @@ class _Analysis:
                 sharing = _sharing_at(state, path)
                 self._leak(state, path, callee.leaks[name])
             else:
-                sharing = _moved(state, path)
-            callee.parameters[name] = _bounded(before | sharing)
+                sharing = _move_out(state, path)
+            callee.parameters[name] = _limit_paths(before | sharing)
             if callee.parameters[name] != before:
                 self._pending[call.function] = None
         return callee.result
@@ -215,7 +217,7 @@ def _sharing_at(state: State, path: Path) -> Sharing:
     return sharing
 
 
-def _failed(outcome: Sharing) -> Sharing:
+def _failure_sharing(outcome: Sharing) -> Sharing:
     """Return the sharing of an Option or Result that is known to be a failure.
 
     It contains no success payload, and an `Err` itself is never updated in place.
@@ -223,37 +225,39 @@ def _failed(outcome: Sharing) -> Sharing:
     return frozenset(path or (ERR.name,) for path in outcome if overlap(path, (ERR.name,)))
 
 
-def _moved(state: State, path: Path) -> Sharing:
+def _move_out(state: State, path: Path) -> Sharing:
     """Move the value out of `path` and return its sharing. The path is then marked as shared."""
     sharing = _sharing_at(state, path)
     _set(state, path[0], state.get(path[0], _SHARED) | {path[1:]})
     return sharing
 
 
-def _used(state: State, temporary: str | None) -> Sharing:
+def _consume_temporary(state: State, temporary: str | None) -> Sharing:
     return _SHARED if temporary is None else state.pop(temporary, _SHARED)
 
 
-def _constructed(state: State, parts: Mapping[str, str | None]) -> Sharing:
-    return frozenset((label, *path) for label, part in parts.items() for path in _used(state, part))
+def _constructor_sharing(state: State, parts: Mapping[str, str | None]) -> Sharing:
+    return frozenset(
+        (label, *path) for label, part in parts.items() for path in _consume_temporary(state, part)
+    )
 
 
 def _set(state: State, variable: str, sharing: Sharing) -> None:
     if () in sharing:
         state.pop(variable, None)
     else:
-        state[variable] = _bounded(sharing)
+        state[variable] = _limit_paths(sharing)
 
 
 def _join(first: State, other: State) -> State:
     return {
-        name: sharing if sharing == other[name] else _bounded(sharing | other[name])
+        name: sharing if sharing == other[name] else _limit_paths(sharing | other[name])
         for name, sharing in first.items()
         if name in other
     }
 
 
-def _bounded(sharing: Sharing) -> Sharing:
+def _limit_paths(sharing: Sharing) -> Sharing:
     """Over-approximate a sharing with a bounded number of short paths."""
     depth = _MAX_PATH_LENGTH if len(sharing) <= _MAX_PATHS else 1
     cut = {path[:depth] for path in sharing}

@@ -61,7 +61,7 @@ IN_PLACE = {
     "append_in_place": "item_appended",
     "concat_in_place": "items_appended",
     "push_in_place": "item_appended",
-    "replaced_in_place": "item_set",
+    "with_item_in_place": "item_set",
     "rest_in_place": "front_dropped",
 }
 """Methods that mutate a list or queue, with the equivalent helpers for a Python list or deque."""
@@ -93,11 +93,11 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
             inference.top_level(node)
         else:
             escape(*map(inference.tracked.get, loaded_names(node)))
-    return inference.settled()
+    return inference.solve_deferred()
 
 
 def _lets(module: ModuleContext) -> set[str]:
-    return {name for key, name in module.own.names.items() if key[0] == "let"}
+    return {name for key, name in module.own_exports.names.items() if key[0] == "let"}
 
 
 class _Inference:
@@ -143,7 +143,7 @@ class _Inference:
         self._sites[node] = Site(operands, result)
         return result
 
-    def settled(self) -> Sites:
+    def solve_deferred(self) -> Sites:
         """Solve the deferred constraints after all unification is done, and return the sites."""
         for shape in with_all_parts(self._compared):
             add_flags(shape, ITERATED)
@@ -426,7 +426,7 @@ class _Inference:
             case "panic", [text]:
                 escape(self.value(text))
                 return None
-            case (("list" | "listed" | "reversed"), [items, *length]):
+            case (("list" | "build_list" | "reversed"), [items, *length]):
                 escape(*map(self.value, length))
                 return sequence(self.items(items))
             case "enumerate", [items]:
@@ -454,7 +454,7 @@ class _Inference:
             case (("by_keys" | "by_plain_keys"), [values, keys]):
                 escape(self.items(keys))
                 return sequence(self.items(values))
-            case "grouped", [values, keys]:
+            case "group_by_keys", [values, keys]:
                 escape(self.items(keys))
                 group = sequence(self.items(values), LIST)
                 groups = self._constructor(node, table(group, MAP))
@@ -579,7 +579,7 @@ class _Inference:
         receiver, *args = operands
         if name == "concat":
             unify(receiver, *args)
-        elif name in ("append", "prepend", "push", "replaced"):
+        elif name in ("append", "prepend", "push", "with_item"):
             escape(*args[:-1])
             unify(part(receiver, EACH), args[-1])
         else:
@@ -600,7 +600,7 @@ class _Inference:
             return new_list
         if name == "front":
             return part(receiver, EACH)
-        if plain_name(name) in SHARING or name in ("push", "replaced", "rest"):
+        if plain_name(name) in SHARING or name in ("push", "with_item", "rest"):
             self._put_into(plain_name(name), operands)
             add_flags(receiver, BOXED)
             return receiver

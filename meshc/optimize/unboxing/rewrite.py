@@ -73,7 +73,7 @@ def unbox(module: ModuleContext, body: Statements) -> None:
     sites = infer_shapes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
-            node.body = _Rewriter(module.reopened(node), sites, node.name).block(node.body)
+            node.body = _Rewriter(module.reopen_function(node), sites, node.name).block(node.body)
 
 
 class _Rewriter:
@@ -108,14 +108,18 @@ class _Rewriter:
     def _statement(self, node: ast.stmt, out: Statements) -> None:
         match node:
             case ast.Assign([target], value):
-                value = self._once(value, self.hoisted(value, out), getattr(target, "id", "items"))
+                value = self._once(
+                    value, self.hoist_update(value, out), getattr(target, "id", "items")
+                )
                 target = self.expression(target)
                 if not _is_same(target, value):
                     assignment = replace(node, targets=[target], value=value)
                     out.append(self.added_to_group(target, value) or assignment)
             case ast.Return(ast.expr() as value):
                 out.append(
-                    replace(node, value=self._once(value, self.hoisted(value, out), self._name))
+                    replace(
+                        node, value=self._once(value, self.hoist_update(value, out), self._name)
+                    )
                 )
             case ast.If(test, then, orelse):
                 out.append(self.py.if_(self.test(test), self.block(then), self.block(orelse)))
@@ -164,7 +168,9 @@ class _Rewriter:
                 return self.attribute(receiver, name) if receiver_kind else None
             case ast.Call(Operation(ast.Name("List")), [items]):
                 return self.expression(items) if bare_kind(site.result) else None
-            case ast.Call(ast.Name("Map" | "Set" | "grouped") | Operation(ast.Name("Map" | "Set"))):
+            case ast.Call(
+                ast.Name("Map" | "Set" | "group_by_keys") | Operation(ast.Name("Map" | "Set"))
+            ):
                 return self.new_table(node, site)
             case ast.Call(Changing(receiver, "pop"), [key, _]) if receiver_kind and has(
                 site.operands[0], ITERATED
@@ -192,18 +198,20 @@ class _Rewriter:
     def _of_library(self, node: ast.Call, site: Site) -> ast.expr:
         """Rewrite a standard library call to box its arguments and unbox its result."""
         pairs = zip(node.args, site.operands, strict=True)
-        call = replace(node, args=[self._boxed(arg, bare_kind(shape)) for arg, shape in pairs])
+        call = replace(node, args=[self._box_value(arg, bare_kind(shape)) for arg, shape in pairs])
         kind = bare_kind(site.result)
         return self.py.storage(call, "items" if kind == LIST else "entries") if kind else call
 
-    def _boxed(self, node: ast.expr, kind: int) -> ast.expr:
+    def _box_value(self, node: ast.expr, kind: int) -> ast.expr:
         value = self.expression(node)
         if not kind:
             return value
         match node, value:
             case ast.Call(ast.Name()), Storage(ast.Call() as call) if node in self.sites:
                 return call
-        return self.f.adopted(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
+        return (
+            self.f.adopt_list(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
+        )
 
     def _rewrite_children(self, node: ast.expr) -> ast.expr:
         """Rewrite the children of a node, applying peephole rules where they match."""
@@ -216,7 +224,7 @@ class _Rewriter:
                 return _with(node, test=parts[0], body=parts[1], orelse=parts[2])
             case ast.UnaryOp(ast.Not(), operand):
                 return _with(node, operand=self.test(operand))
-            case ast.Tuple() if (taken := self.popped(node)) is not None:
+            case ast.Tuple() if (taken := self.rewrite_pop(node)) is not None:
                 return taken
             case ast.ListComp():
                 return self._comprehension(node)
@@ -241,10 +249,10 @@ class _Rewriter:
             case ast.Subscript(items) if (
                 items not in self.sites or bare_kind(self.sites[items].result) != LIST
             ):
-                # Skip `simplified`, because a dict treats the index -1 as an ordinary key.
+                # Skip `simplify_index`, because a dict treats the index -1 as an ordinary key.
                 return with_parts(node, self._other)
         new_node = with_parts(node, self._other)
-        return new_node if new_node is node else self.simplified(new_node)
+        return new_node if new_node is node else self.simplify_index(new_node)
 
     def _comprehension(self, node: ast.ListComp) -> ast.expr:
         loops: list[ast.comprehension] = []
@@ -286,7 +294,7 @@ class _Rewriter:
                 return py.compare(py.call("len", [unboxed]), ">", py.constant(0))
         return None
 
-    def simplified(self, node: ast.expr) -> ast.expr:
+    def simplify_index(self, node: ast.expr) -> ast.expr:
         """Simplify index arithmetic, given that unboxed lists start at index 0."""
         match node:
             case ast.BinOp(other, ast.Sub(), ast.Constant(0)) if _is_length(other):
@@ -325,7 +333,7 @@ class _Rewriter:
         return self.expression(items)
 
     def contents(self, copying: str, unboxed: ast.expr) -> ast.expr:
-        """Return a view of `unboxed` with the items that the boxed method `copying` would return."""
+        """Return a view of `unboxed` with the items that the boxed method `copying` returns."""
         name = {"values": "values", "pairs": "items"}.get(copying)
         return unboxed if name is None else self.py.method(unboxed, name, [])
 
@@ -346,9 +354,9 @@ class _Rewriter:
             case "concat", [other]:
                 return py.binary(unboxed, "+", other)
             case "between", [first, last]:
-                return self._sliced(unboxed, first, last)
+                return self._slice_items(unboxed, first, last)
             case "drop", [count] if _is_count(count):
-                return self._sliced(unboxed, count, None)
+                return self._slice_items(unboxed, count, None)
             case "drop", _:
                 return self.call_helper("items_after", [unboxed, *values])
             case "tail", _:
@@ -357,7 +365,9 @@ class _Rewriter:
 
     # ------------------------------------------------------------ methods of lists and queues
 
-    def _sliced(self, items: ast.expr, first: ast.expr | None, last: ast.expr | None) -> ast.expr:
+    def _slice_items(
+        self, items: ast.expr, first: ast.expr | None, last: ast.expr | None
+    ) -> ast.expr:
         if all(bound is None or _is_count(bound) for bound in (first, last)):
             return self.py.subscript(items, ast.Slice(first, last, None, **self.py.place))
         assert last is not None
@@ -375,7 +385,7 @@ class _Rewriter:
             case _ if name in IN_PLACE:
                 return self.call_helper(IN_PLACE[name], [unboxed, *values])
             case _ if name in CONSUMING and not bare_kind(site.result):
-                return self.py.operation(self.f.adopted(unboxed), name, values)
+                return self.py.operation(self.f.adopt_list(unboxed), name, values)
             case "prepend_in_place":
                 new_list = self.call_helper("item_prepended", [unboxed, *values])
             case "tail_in_place":
@@ -383,12 +393,12 @@ class _Rewriter:
             case "drop_in_place":
                 new_list = self.call_helper("items_after", [unboxed, *values])
             case "take" if is_small_count(args[0]):
-                new_list = self._sliced(unboxed, None, values[0])
+                new_list = self._slice_items(unboxed, None, values[0])
             case _:
                 new_list = self.call_helper("first_items", [unboxed, *values])
-        return new_list if bare_kind(site.result) else self.f.adopted(new_list)
+        return new_list if bare_kind(site.result) else self.f.adopt_list(new_list)
 
-    def popped(self, pair: ast.Tuple) -> ast.expr | None:
+    def rewrite_pop(self, pair: ast.Tuple) -> ast.expr | None:
         """Rewrite a tuple of a queue's front and rest to use `popleft`, or return None."""
         match pair.elts:
             case [
@@ -398,7 +408,7 @@ class _Rewriter:
                 return replace(pair, elts=[self.py.method(queue, "popleft", []), queue])
         return None
 
-    def hoisted(self, node: ast.expr, out: Statements) -> ast.expr:
+    def hoist_update(self, node: ast.expr, out: Statements) -> ast.expr:
         """Rewrite the value of a statement. If it is an in-place update, hoist that into `out`."""
         site = self.sites.get(node)
         match node:
@@ -478,8 +488,8 @@ class _Rewriter:
         if size_of(shape):
             return py.subscript(unboxed, at)
         if not (self.allows_walrus or is_stable(unboxed)):
-            return replace(node, args=[self.f.adopted(unboxed)])
-        first, again = self.f.named(unboxed, "items")
+            return replace(node, args=[self.f.adopt_list(unboxed)])
+        first, again = self.f.bind_for_reuse(unboxed, "items")
         return py.choose(first, py.subscript(again, at), replace(node, args=[nothing]))
 
     def _item(self, unboxed: ast.expr, shape: Shape | None, index: ast.expr) -> ast.expr:
@@ -498,7 +508,10 @@ class _Rewriter:
                 lambda at: py.subscript(unboxed, at),
                 lambda at: self.call_helper("item_of", [unboxed, at]),
             )
-        (first, items), (place, at) = f.named(unboxed, "items"), f.named(index, "at")
+        (first, items), (place, at) = (
+            f.bind_for_reuse(unboxed, "items"),
+            f.bind_for_reuse(index, "at"),
+        )
         tests = [py.compare(py.call("len", [first]), ">", place)]
         tests += [py.compare(at, ">=", py.constant(0))] if low < 0 else []
         return py.choose(
@@ -524,7 +537,7 @@ class _Rewriter:
                 # With processes, keep the runtime call, which works in chunks so that other
                 # processes can run.
                 if not self.f.module.effects.uses_processes:
-                    new_dict = self._filled(kind, self.iterable(items))
+                    new_dict = self._dict_from_items(kind, self.iterable(items))
                     return new_dict if is_bare else self.table_of(new_dict, is_map=kind == "Map")
                 call = replace(node, args=[self.expression(items)])
                 return py.storage(call, "entries") if is_bare else call
@@ -536,7 +549,7 @@ class _Rewriter:
                 return py.dict_()
         return self.call_helper("groups_of", [*map(self.expression, node.args)])
 
-    def _filled(self, kind: str, items: ast.expr) -> ast.expr:
+    def _dict_from_items(self, kind: str, items: ast.expr) -> ast.expr:
         py = self.py
         if kind == "Set":
             return py.method(py.name("dict"), "fromkeys", [items])
@@ -693,6 +706,6 @@ def _as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
     if not isinstance(function.value, ast.Name) or mentions(loop.iter, function.value.id):
         return None
     before = py.move_to(loop)
-    made = py.change(function.value, "extend", [as_python(loop.iter)])
+    extension = py.change(function.value, "extend", [as_python(loop.iter)])
     py.back(before)
-    return made
+    return extension

@@ -52,7 +52,7 @@ class Shape:
         self.parts: dict[Hashable, Shape] = {}
         self.same: Shape | None = None
 
-    def found(self) -> Shape:
+    def find_root(self) -> Shape:
         """Return the representative of this shape's set, compressing the path to it."""
         root = self
         while root.same is not None:
@@ -71,13 +71,13 @@ def part(parent: Shape | None, label: Hashable) -> Shape | None:
     """Return the shape of a part: a component, or a function's argument, result or capture."""
     if parent is None:
         return None
-    parent = parent.found()
+    parent = parent.find_root()
     if parent.facts & ESCAPED:
         return UNKNOWN
     child = parent.parts.get(label)
     if child is None:
         child = parent.parts[label] = Shape()
-        _unify_all(_implied(parent))
+        _unify_all(_implied_pairs(parent))
     return child
 
 
@@ -113,15 +113,15 @@ def escape(*shapes: Shape | None) -> Shape:
 
 
 def add_flags(shape: Shape | None, facts: int) -> None:
-    if shape is not None and (shape := shape.found()) is not UNKNOWN:
+    if shape is not None and (shape := shape.find_root()) is not UNKNOWN:
         shape.facts |= facts
         if facts & ESCAPED:
-            _unify_all(_implied(shape))
+            _unify_all(_implied_pairs(shape))
 
 
 def _unify_all(pairs: list[tuple[Shape, Shape]]) -> None:
     while pairs:
-        root, other = (shape.found() for shape in pairs.pop())
+        root, other = (shape.find_root() for shape in pairs.pop())
         if root is other:
             continue
         if other is UNKNOWN:
@@ -134,10 +134,10 @@ def _unify_all(pairs: list[tuple[Shape, Shape]]) -> None:
         if other.size is not None:
             root.size = other.size if root.size in (None, other.size) else ANY_SIZE
         pairs += [(root.parts.setdefault(label, of), of) for label, of in other.parts.items()]
-        pairs += _implied(root)
+        pairs += _implied_pairs(root)
 
 
-def _implied(shape: Shape) -> list[tuple[Shape, Shape]]:
+def _implied_pairs(shape: Shape) -> list[tuple[Shape, Shape]]:
     """Return the pairs that must be unified because of this shape's flags and labels."""
     parts = shape.parts
     if shape.facts & ESCAPED:
@@ -148,7 +148,7 @@ def _implied(shape: Shape) -> list[tuple[Shape, Shape]]:
 
 def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
     """Return the shapes that lie on a cycle in the graph `edges`."""
-    pairs = [(start.found(), end.found()) for start, end in edges if start is not None]
+    pairs = [(start.find_root(), end.find_root()) for start, end in edges if start is not None]
     shapes = list(dict.fromkeys(shape for pair in pairs for shape in pair))
     numbers = {shape: at for at, shape in enumerate(shapes)}
     graph: list[list[int]] = [[] for _ in shapes]
@@ -167,7 +167,7 @@ def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
     reachable: set[Shape] = set()
     left = [shape for shape in shapes if shape is not None]
     while left:
-        if (shape := left.pop().found()) not in reachable:
+        if (shape := left.pop().find_root()) not in reachable:
             reachable.add(shape)
             left += shape.parts.values()
     return reachable
@@ -175,7 +175,7 @@ def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
 
 def bare_kind(shape: Shape | None) -> int:
     """Return `LIST`, `MAP`, `SET` or `QUEUE` if a shape is an unboxed collection, otherwise 0."""
-    facts = 0 if shape is None else shape.found().facts
+    facts = 0 if shape is None else shape.find_root().facts
     kind = facts & (LIST | TABLE | QUEUE)
     if facts & BOXED or kind not in (LIST, MAP, SET, QUEUE):
         return 0
@@ -185,7 +185,7 @@ def bare_kind(shape: Shape | None) -> int:
 
 def has(shape: Shape | None, facts: int) -> bool:
     """Return whether a shape has any of the flags in `facts`."""
-    return shape is not None and bool(shape.found().facts & facts)
+    return shape is not None and bool(shape.find_root().facts & facts)
 
 
 def is_changed(shape: Shape | None) -> bool:
@@ -196,7 +196,7 @@ def size_of(shape: Shape | None) -> int | None:
     """Return the length that all lists of a shape have, or None if it is unknown."""
     if shape is None or is_changed(shape):
         return None
-    size = shape.found().size
+    size = shape.find_root().size
     return None if size == ANY_SIZE else size
 
 

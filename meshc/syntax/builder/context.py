@@ -132,5 +132,5 @@ class TreeBuilder:
 
     def string_at(self, index: int) -> str:
         """Return the decoded value of a string token in an expression."""
-        raw, heredoc = literals.unquoted(self.word(index))
+        raw, heredoc = literals.strip_quotes(self.word(index))
         return literals.heredoc_segments([raw])[0] if heredoc else literals.unescape(raw)

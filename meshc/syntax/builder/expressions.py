@@ -98,7 +98,7 @@ def _operand(cx: TreeBuilder, index: int) -> Expr:
     return ErrorExpr(span)
 
 
-def _negated(cx: TreeBuilder, minus: int, index: int) -> Expr:
+def _negative_literal(cx: TreeBuilder, minus: int, index: int) -> Expr:
     """Build a negative literal from a `-` token and the number directly after it."""
     span = Span(cx.starts[minus], cx.ends[index])
     if cx.kinds[index] == _INT:
@@ -106,7 +106,7 @@ def _negated(cx: TreeBuilder, minus: int, index: int) -> Expr:
     return Float(span, cx.float_at(index, negative=True))
 
 
-def _prefixed(cx: TreeBuilder, prefixes: list[int], operand: Expr, end: int) -> Expr:
+def _apply_prefixes(cx: TreeBuilder, prefixes: list[int], operand: Expr, end: int) -> Expr:
     """Apply prefix operators (token indices, outermost first)."""
     for index in reversed(prefixes):
         op = "-" if cx.kinds[index] == _MINUS else "not"
@@ -131,7 +131,7 @@ def _simple(cx: TreeBuilder, n: Node) -> Expr:
             index += 1
         number = kinds[index] in (_INT, _FLOAT)
         if number and prefixes and kinds[prefixes[-1]] == _MINUS and kinds[index + 1] != _DOT:
-            operand = _negated(cx, prefixes.pop(), index)
+            operand = _negative_literal(cx, prefixes.pop(), index)
         else:
             operand = _operand(cx, index)
         index += 1
@@ -146,7 +146,7 @@ def _simple(cx: TreeBuilder, n: Node) -> Expr:
             index += 2
         last = ends[index - 1]
         if prefixes:
-            operand = _prefixed(cx, prefixes, operand, last)
+            operand = _apply_prefixes(cx, prefixes, operand, last)
         operands.append((operand, starts[begin], last))
         if index >= end:
             break
@@ -230,10 +230,10 @@ def _unary(cx: TreeBuilder, n: Node) -> Expr:
         and cx.kinds[at] in (_INT, _FLOAT)
         and cx.kinds[prefixes[-1]] == _MINUS
     ):
-        operand = _negated(cx, prefixes.pop(), at)
+        operand = _negative_literal(cx, prefixes.pop(), at)
     else:
         operand = _postfix(cx, postfix)
-    return _prefixed(cx, prefixes, operand, cx.ends[n.end - 1])
+    return _apply_prefixes(cx, prefixes, operand, cx.ends[n.end - 1])
 
 
 # ------------------------------------------------------------ postfix forms

@@ -317,7 +317,7 @@ def _schema_option(cx: TreeBuilder, n: Node, word: str, options: list[SchemaOpti
         cx.problem(target, f"`{word}` takes one value")
     value: str | bool
     if kind == _STR:
-        value = literals.unescape(literals.unquoted(cx.word(index))[0])
+        value = literals.unescape(literals.strip_quotes(cx.word(index))[0])
     elif kind == _ATOM:
         value = cx.word(index)[1:]
     else:

@@ -210,7 +210,7 @@ def _pat_literal(cx: TreeBuilder, n: Node) -> Pattern:
         return PLiteral(span, cx.float_at(index))
     if kind == _STR:
         # A heredoc in a pattern retains its margin.
-        return PLiteral(span, literals.unescape(literals.unquoted(cx.word(index))[0]))
+        return PLiteral(span, literals.unescape(literals.strip_quotes(cx.word(index))[0]))
     if kind == _ATOM:
         return PAtom(span, cx.word(index)[1:])
     return PLiteral(span, _CONSTANTS[kind])
@@ -293,7 +293,8 @@ def build_plain_params(
 ) -> tuple[Param, ...]:
     """Build parameters that must be names rather than patterns.
 
-    `description` describes their owner in the error message. If `used` is true, `_` is rejected too.
+    `description` describes their owner in the error message. If `used` is true, `_` is rejected
+    too.
     """
     params = _params(cx, n)
     for param in params:

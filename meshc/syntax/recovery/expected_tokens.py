@@ -71,7 +71,7 @@ class _Detailed(NamedTuple):
 
 
 @cache
-def _detailed() -> _Detailed:
+def _detailed_grammar() -> _Detailed:
     rules = grammar.detailed_rules()
     expressions = peg_engine.expressions_of(rules)
     negated = {id(e.members[0]) for e in expressions if isinstance(e, Lookahead) and e.negativity}
@@ -84,7 +84,7 @@ def furthest(kinds: str) -> Expected | None:
 
     `kinds` must end with EOF.
     """
-    rules, first, terminals = _detailed()
+    rules, first, terminals = _detailed_grammar()
     seen: Any = defaultdict(dict)
     error = ParseError(kinds)
     node = rules["chunk"].match_core(kinds, 0, seen, error)
@@ -111,7 +111,7 @@ def furthest(kinds: str) -> Expected | None:
     return Expected(position, frozenset(expected), tuple(classes))
 
 
-def described(expected: Expected, *, inside_line: bool) -> list[str]:
+def describe_expected(expected: Expected, *, inside_line: bool) -> list[str]:
     """Return phrases for the expected tokens, limited to the most informative ones.
 
     `inside_line` is true if the error is not at the start of a statement. If the statement could

@@ -59,7 +59,7 @@ class _Correction:
         for i, kind in enumerate(self.kinds):
             if kind not in candidates or i < self.skip_to:
                 continue
-            meant = self.corrected(i, kind)
+            meant = self.intended_kind(i, kind)
             if meant != kind:
                 self.copy(i)
                 if meant is not None:
@@ -78,7 +78,7 @@ class _Correction:
         result.ends.extend(self.ends[part])
         self.copied = end
 
-    def corrected(self, i: int, kind: str) -> str | None:
+    def intended_kind(self, i: int, kind: str) -> str | None:
         """Return the intended kind of token `i`, or None if the token should be dropped."""
         kinds = self.kinds
         before = kinds[i - 1] if i else _NL
@@ -113,7 +113,7 @@ class _Correction:
         self.braces.append(opens_block)
         if not opens_block:
             return kind
-        if not any(_BRACES in problem.message for problem in self.problems.found):
+        if not any(_BRACES in problem.message for problem in self.problems.reported):
             self.report(_BRACES, i, label="write `do`, and `end` for the `}`")
         return None if before == _ELSE else _DO
 

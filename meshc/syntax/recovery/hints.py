@@ -38,8 +38,8 @@ class _ErrorContext:
         self.at = at
         self.expected = expected
         self.word = word
-        self.found = kinds[at]
-        self.name = NAME[self.found]
+        self.actual_kind = kinds[at]
+        self.name = NAME[self.actual_kind]
         self.before = kinds[at - 1] if at else _NL
         # True if the expression and its statement could have ended before the token.
         self.complete = _NL in expected.kinds and _C["+"] in expected.kinds
@@ -114,7 +114,7 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return "methods have the visibility of their interface; remove `pub`"
     if p.name == "do" and p.before in _ARROWS and p.line_has("FN"):
         return "add a result type after `->`, or remove the `->`"
-    if p.starts_with("call") and p.found in _ARROWS:
+    if p.starts_with("call") and p.actual_kind in _ARROWS:
         return "the result type of a handler is written `call Name() :: Type do`"
     if p.expects("call cast"):
         return "a service can contain only `init`, `call`, `cast` and `receive`"
@@ -128,7 +128,7 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return "import a module by its dotted name, without quotes: `import Dir.File`"
     if p.name == "<" and p.before == _C["impl"]:
         return "write `impl Interface for Type do`; the type's own parameters are in scope there"
-    if p.found == _COMMA and p.starts_with("|") and p.expects("|"):
+    if p.actual_kind == _COMMA and p.starts_with("|") and p.expects("|"):
         return "a handler has one state; destructure a tuple with parentheses: `|(a, b)|`"
     if p.starts_with("impl") and p.name == "do" and p.expects("for"):
         return "an impl names an interface and a type: `impl Interface for Type do`"
@@ -136,23 +136,23 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return None
     if p.name in ("?", "!") and p.before == _ID:
         return "a name cannot end with `?` or `!`"
-    if p.found == _COLON and p.line_has("<"):
+    if p.actual_kind == _COLON and p.line_has("<"):
         return "bounds of type parameters are written after the header: `where T: Show`"
     if p.name == "+" and p.line_has("where"):
         return "repeat the variable for another bound: `where T: A, T: B`"
-    if p.found in _ARROWS and p.line_has("::") and p.expects(")"):
+    if p.actual_kind in _ARROWS and p.line_has("::") and p.expects(")"):
         return "a function type is written `Fun(A) -> R`"
-    if p.found in _ARROWS and p.line_has("when"):
+    if p.actual_kind in _ARROWS and p.line_has("when"):
         return "write the result type before the guard: `-> Int when …`"
-    if p.found == _EQ and p.line_has("FN") and p.expects(") ,"):
+    if p.actual_kind == _EQ and p.line_has("FN") and p.expects(") ,"):
         return "default arguments are not supported; add another clause or function"
     if p.name == "[" and p.expects_class("a type"):
         return "the type of a list is written `List<T>`"
     if p.name == ")" and p.expects("->"):
         return "a function type needs a result type: `Fun(A) -> R`"
-    if p.found == _EQ and p.line_has("FN") and p.expects("do"):
+    if p.actual_kind == _EQ and p.line_has("FN") and p.expects("do"):
         return "the default body of a method is written `do … end`"
-    if p.found == _BAR and p.starts_with("type pub"):
+    if p.actual_kind == _BAR and p.starts_with("type pub"):
         return "a sum type is written `type Name do … end`, with one variant per line"
     return None
 
@@ -169,7 +169,7 @@ def _python_hint(p: _ErrorContext) -> str | None:
 
 
 def _assignment_hint(p: _ErrorContext) -> str | None:
-    if p.found != _EQ:
+    if p.actual_kind != _EQ:
         return None
     if p.before == _LET:
         return "write a name before the `=`: `let name = …`"
@@ -211,9 +211,9 @@ def _reassignment_hint(p: _ErrorContext, name: str) -> str | None:
 
 
 def _colon_hint(p: _ErrorContext) -> str | None:
-    if p.found == _ATOM and p.before == _ID and p.expects(":"):
+    if p.actual_kind == _ATOM and p.before == _ID and p.expects(":"):
         return f"add a space after the colon: `{p.word(p.at - 1)}: {p.word(p.at)[1:]}`"
-    if p.found != _COLON:
+    if p.actual_kind != _COLON:
         return None
     if p.kinds[p.at + 1] == _EQ:
         return "a binding is written `let name = …`"
@@ -229,22 +229,22 @@ def _colon_hint(p: _ErrorContext) -> str | None:
 
 
 def _arm_hint(p: _ErrorContext) -> str | None:
-    if p.found == _LET and p.before in kind_set("if while"):
+    if p.actual_kind == _LET and p.before in kind_set("if while"):
         return "match a pattern with `case`: `Some(x) -> …` and `None -> …`"
     if p.name == "=>" and p.expects("->"):
         return "write `->`; `=>` is only for map entries"
-    if p.found in _ARROWS and p.expects("=>"):
+    if p.actual_kind in _ARROWS and p.expects("=>"):
         return "the entries of a map are written `key => value`"
     if p.before in _ARROWS and p.name in ("return", "let"):
         form = "-> do" if p.expects("do") else "fn … do"
         return f"only an expression can follow `->` on the same line; write `{form} {p.name} … end`"
     if p.name == "if" and p.expects("when"):
         return "a guard begins with `when`"
-    if p.found in _ARROWS and p.expects(")"):
+    if p.actual_kind in _ARROWS and p.expects(")"):
         return "a closure is written `fn x -> … end`"
-    if p.found in _ARROWS and p.complete:
+    if p.actual_kind in _ARROWS and p.complete:
         return "start each arm on a new line"
-    if p.found == _COMMA and p.expects("->"):
+    if p.actual_kind == _COMMA and p.expects("->"):
         if p.before == _C[")"] and p.line_has("fn"):
             return "put parentheses around all the parameters: `fn((a, b), c) -> …`"
         return "use a tuple to match several values: `(a, b) -> …`"
@@ -276,31 +276,31 @@ def _expression_hint(p: _ErrorContext) -> str | None:
         return "add a space between `>` and `=`"
     if p.name == "?" and p.line_has("::"):
         return "`?` can follow a type only once; write `Option<…>`"
-    if p.found == _COMMA and p.starts_with("import"):
+    if p.actual_kind == _COMMA and p.starts_with("import"):
         return "import one module per line; to import names, write `from Module import a, b`"
-    if p.found == _BAR and _NL in p.expected.kinds:
+    if p.actual_kind == _BAR and _NL in p.expected.kinds:
         return "there is no `|` operator" if p.complete else "variants are separated by newlines"
-    if p.found in (_COMMA, _SEMI) and _NL in p.expected.kinds and not p.complete:
+    if p.actual_kind in (_COMMA, _SEMI) and _NL in p.expected.kinds and not p.complete:
         return "members are separated by newlines"
-    if p.found == _SEMI and p.complete:
+    if p.actual_kind == _SEMI and p.complete:
         return "arms are separated by newlines"
     is_tuple = p.expects_class("an expression") and p.at > p.start
     if p.name == "{" and p.is_in_json():
         return "a nested object is also written `json { … }`"
     if p.name == "{" and (is_tuple or p.expects_class("a pattern")):
         return "a tuple is written `(a, b)`, a map `%{key => value}`"
-    if p.found == _C["."] and p.expects_class("an expression"):
+    if p.actual_kind == _C["."] and p.expects_class("an expression"):
         return "a float needs a digit before the decimal point: `0.5`"
     if p.before == _C["."] and p.at > 1 and p.kinds[p.at - 2] == _C["INT"]:
         return "a float needs a digit after the decimal point: `2.0`"
     if p.name == "{" and p.at == p.start:
         return "put the `{` on the same line as the struct name"
-    if p.name == "self" or p.found in _KEYWORD_KINDS:
+    if p.name == "self" or p.actual_kind in _KEYWORD_KINDS:
         if p.expects("ID"):
             return f"`{p.word(p.at)}` is a reserved word"
         if p.name == "return":
             return "`return` is a statement, not an expression"
-    if p.found == _ID and p.before == _ID and p.word(p.at - 1) in _DECLARATION_WORDS:
+    if p.actual_kind == _ID and p.before == _ID and p.word(p.at - 1) in _DECLARATION_WORDS:
         return f"bindings are immutable; write `let {p.word(p.at)} = …`"
     return None
 

@@ -38,13 +38,13 @@ def correct_reserved_names(text: str, scan: Scan, problems: SyntaxErrors) -> Sca
     names.correct()
     # The lexer reports each reserved word after a dot, too.
     first: dict[str, int] = {}
-    for problem in problems.found:
+    for problem in problems.reported:
         if problem.label == RESERVED_LABEL:
             word = text[slice(*problem.span)]
             first[word] = min(first.get(word, len(text)), problem.span.start)
-    problems.found = [
+    problems.reported = [
         problem
-        for problem in problems.found
+        for problem in problems.reported
         if problem.label != RESERVED_LABEL or problem.span.start in first.values()
     ]
     return scan if names.kinds == scan.kinds else Scan(names.kinds, scan.starts, scan.ends)

@@ -29,7 +29,7 @@ from meshc.syntax.grammar import BINARY_OPERATORS
 from meshc.syntax.item_cache import ItemCache, item_key
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import RESERVED_LABEL, scan
-from meshc.syntax.recovery.expected_tokens import Expected, described, furthest
+from meshc.syntax.recovery.expected_tokens import Expected, describe_expected, furthest
 from meshc.syntax.recovery.foreign_syntax import correct_words
 from meshc.syntax.recovery.hints import hint
 from meshc.syntax.recovery.keyword_as_name import correct_reserved_names
@@ -243,7 +243,7 @@ class _Recovery:
         raw = correct_reserved_names(text, raw, problems)
         raw = correct_words(text, raw, problems)
         mark_test_words(self.source, raw)
-        scanned = len(problems.found)
+        scanned = len(problems.reported)
         first_look = SyntaxErrors(self.source)
         structure = self.structure
         layout_cache = item_cache.layouts if item_cache is not None else None
@@ -252,13 +252,13 @@ class _Recovery:
                 _, structure = layout(text, raw, first_look, cache=layout_cache)
             tokens, _ = layout(text, raw, problems, structure, layout_cache)
         except TooDeep:
-            if len(problems.found) == scanned:
-                problems.found += first_look.found[-1:]
+            if len(problems.reported) == scanned:
+                problems.reported += first_look.reported[-1:]
             return unread(self.source), problems.in_order()
-        bad_lines = {self.line(d.span.start) for d in problems.found[:scanned]}
+        bad_lines = {self.line(d.span.start) for d in problems.reported[:scanned]}
         if problems.unread_from is not None:
             # The rest of the file is unknown, so any item could be missing or incomplete.
-            del problems.found[scanned:]
+            del problems.reported[scanned:]
             return unread(self.source), self.one_per_line()
         blamed = sorted(tokens.blamed)
         if self.item_cache is not None:
@@ -281,11 +281,13 @@ class _Recovery:
         """
         problems = self.problems
         first: dict[int, Diagnostic] = {}
-        for diagnostic in sorted(problems.found, key=lambda error: _UNCLOSED not in error.message):
+        for diagnostic in sorted(
+            problems.reported, key=lambda error: _UNCLOSED not in error.message
+        ):
             first.setdefault(self.line(diagnostic.span.start), diagnostic)
-        problems.found = [
+        problems.reported = [
             diagnostic
-            for diagnostic in problems.found
+            for diagnostic in problems.reported
             if diagnostic is (primary := first[self.line(diagnostic.span.start)])
             or diagnostic.label == primary.label == RESERVED_LABEL
         ]
@@ -323,10 +325,14 @@ class _Recovery:
             item.cut(0, len(item.kinds) - 1, "")
         else:
             builder = TreeBuilder(self.text, item.kinds, item.starts, item.ends, self.problems)
-            error_count = len(self.problems.found)
+            error_count = len(self.problems.reported)
             statements = build_statements(builder, 0, node.children).statements
             self.statements += statements
-            if self.item_cache is not None and is_valid and len(self.problems.found) == error_count:
+            if (
+                self.item_cache is not None
+                and is_valid
+                and len(self.problems.reported) == error_count
+            ):
                 self.item_cache.put(key, tokens.starts[start], statements)
         self.lost.update(self.text[first:last] for first, last in item.lost)
 
@@ -382,7 +388,7 @@ class _Recovery:
         if kind in (_NL, _EOF):
             end = start
         inside_line = at > 0 and item.kinds[at - 1] not in _SEPARATORS
-        words = described(expected, inside_line=inside_line)
+        words = describe_expected(expected, inside_line=inside_line)
         help_ = hint(item.kinds, at, expected, lambda i: self.text[item.starts[i] : item.ends[i]])
         opener = None
         if at and item.kinds[at - 1] in _NEEDS_OPERAND and "an expression" in words:

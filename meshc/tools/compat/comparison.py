@@ -45,7 +45,7 @@ class _Comparison:
     def __init__(self, old: Contract, new: Contract) -> None:
         self._old = old
         self._new = new
-        self._found: list[Difference] = []
+        self._differences: list[Difference] = []
         self._uses: dict[tuple[str | None, str], set[_Use]] = {}
 
     def run(self) -> list[Difference]:
@@ -65,12 +65,12 @@ class _Comparison:
                 place = place_of(new.source, new.definition.name_span)
                 kind = "struct" if isinstance(new, StructInfo) else "sum type"
                 self._report(place, "breaking", f"type {name} became a {kind}")
-        return sorted(self._found)
+        return sorted(self._differences)
 
     def _report(self, place: Place, severity: Severity, text: str) -> None:
-        self._found.append(Difference(place, severity, text))
+        self._differences.append(Difference(place, severity, text))
 
-    def _changed(self, subject: str, old: Endpoint, new: Endpoint) -> bool:
+    def _report_change(self, subject: str, old: Endpoint, new: Endpoint) -> bool:
         """Report a changed signature or order of names. Return whether the signature changed."""
         if old.signature != new.signature:
             text = f"{subject} changed from {old.signature} to {new.signature}"
@@ -94,7 +94,7 @@ class _Comparison:
                 self._report(old[name].place, "breaking", f"{describe(name)} was removed")
             elif name not in old:
                 self._report(new[name].place, added, f"{describe(name)} was added")
-            elif not self._changed(describe(name), old[name], new[name]):
+            elif not self._report_change(describe(name), old[name], new[name]):
                 unchanged += old[name].types
         return unchanged
 
@@ -173,7 +173,7 @@ class _Comparison:
 
     def _address(self, name: str) -> None:
         old, new = self._old.addresses.get(name, {}), self._new.addresses.get(name, {})
-        if len(old) == len(new) == 1 and self._changed(name, *old.values(), *new.values()):
+        if len(old) == len(new) == 1 and self._report_change(name, *old.values(), *new.values()):
             return
         unchanged = self._endpoints(lambda type_: f"{name} of type {type_}", old, new, "safe")
         self._reach(unchanged, _Use.MESSAGE)
@@ -219,7 +219,7 @@ class _Comparison:
             subject = f"field {name}.{field}"
             optional = field in old.optional_fields
             if field in after:
-                if not self._changed(subject, was, after[field]) and optional != (
+                if not self._report_change(subject, was, after[field]) and optional != (
                     field in new.optional_fields
                 ):
                     change = "lost its default" if optional else "gained a default"
@@ -268,19 +268,19 @@ def _moved_names(old: Endpoint, new: Endpoint) -> str:
 def _members(info: StructInfo | SumInfo) -> dict[str, Endpoint]:
     """Return the fields of a struct or the variants of a sum type, by name."""
 
-    def printed(type_: Type) -> str:
+    def format_type(type_: Type) -> str:
         return show_parts(info.variables, {"": type_}).removeprefix(": ")
 
     if isinstance(info, StructInfo):
         return {
-            name: Endpoint(place_of(info.source, info.spans[name]), printed(type_), (type_,))
+            name: Endpoint(place_of(info.source, info.spans[name]), format_type(type_), (type_,))
             for name, type_ in info.fields.items()
         }
     assert info.source is not None and info.definition is not None
     return {
         node.name: Endpoint(
             place_of(info.source, node.name_span),
-            printed(TTuple(payload)),
+            format_type(TTuple(payload)),
             payload,
             names=tuple(name for name, _ in node.fields),
         )

@@ -13,7 +13,7 @@ from typing import Final
 import meshc
 from meshc.confinement import writable
 from meshc.tools.docsite.library import library_section
-from meshc.tools.docsite.markdown import rendered
+from meshc.tools.docsite.markdown import render_markdown
 from meshc.tools.docsite.page import Entry, Page, Section, render_page, search_index
 from meshc.tools.docsite.project import project_section
 from meshc.types.typed import TypedModule
@@ -132,7 +132,7 @@ def _document(path: Path, urls: dict[Path, str]) -> Page:
         url = urls.get((path.parent / file).resolve())
         return "" if url is None else page.link(url) + mark + anchor
 
-    text = rendered(path.read_text(encoding="utf-8"), link, html=True)
+    text = render_markdown(path.read_text(encoding="utf-8"), link, html=True)
     page.content = text.html
     page.title = text.headings[0].text if text.headings else path.stem
     page.entries = [

@@ -21,12 +21,14 @@ _CLASSES: Final = {
 _COMMENT: Final = re.compile(r"#=.*?=#|#[^\n]*", re.DOTALL)
 
 
-def framed(code: str, *, kind: str = "mesh", title: str = "") -> str:
+def code_figure(code: str, *, kind: str = "mesh", title: str = "") -> str:
     """Return a figure with highlighted code. `kind` is its CSS class, and `title` is HTML."""
-    return f'<figure class="{kind}">{title}<pre><code>{highlighted(code)}</code></pre></figure>\n'
+    return (
+        f'<figure class="{kind}">{title}<pre><code>{highlight_code(code)}</code></pre></figure>\n'
+    )
 
 
-def highlighted(code: str) -> str:
+def highlight_code(code: str) -> str:
     """Return the HTML for Mesh code, which may be incomplete."""
     tokens = scan(code, SyntaxErrors(Source("", code)))
     parts: list[str] = []

@@ -5,7 +5,7 @@ from __future__ import annotations
 from html import escape
 from typing import Final
 
-from meshc.tools.docsite.highlight import framed, highlighted
+from meshc.tools.docsite.highlight import code_figure, highlight_code
 from meshc.tools.docsite.page import Entry, Page, Section
 from meshc.tools.library_index import SUMMARIES, documented_modules
 from meshrt.library.functions import LibraryFunction
@@ -44,10 +44,10 @@ def _page(name: str, functions: list[LibraryFunction]) -> Page:
         anchor = function.name.replace("/", "-")
         title = function.name.partition("/")[0]
         page.entries.append(Entry(title, function.summary, anchor, function.doc))
-        example = framed(function.example) if function.example else ""
+        example = code_figure(function.example) if function.example else ""
         parts.append(
             f'<section id="{escape(anchor)}">\n<h2><a href="#{escape(anchor)}"><code>'
-            f"{highlighted(function.heading)}</code></a></h2>\n"
+            f"{highlight_code(function.heading)}</code></a></h2>\n"
             f"<p>{_html(function.doc)}</p>\n{example}"
             f"{_BLOCKS if function.suspends or function.parks else ''}</section>\n"
         )

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from markdown_it import MarkdownIt
 
-from meshc.tools.docsite.highlight import framed
+from meshc.tools.docsite.highlight import code_figure
 
 # Languages that the guide compares with Mesh.
 _COMPARED = {"elixir": "Elixir", "gleam": "Gleam", "go": "Go", "python": "Python"}
@@ -33,7 +33,7 @@ class Text(NamedTuple):
     headings: list[Heading]
 
 
-def rendered(text: str, link: Callable[[str], str], *, html: bool = False) -> Text:
+def render_markdown(text: str, link: Callable[[str], str], *, html: bool = False) -> Text:
     """Render Markdown.
 
     Args:
@@ -109,6 +109,6 @@ def _fence(_renderer: Any, tokens: Any, at: int, _options: Any, _env: Any) -> st
     caption = "" if wrong else name or _COMPARED.get(language, "")
     title = f"<figcaption>{escape(caption)}</figcaption>" if caption else ""
     if language == "mesh":
-        return framed(token.content, kind="mesh wrong" if wrong else "mesh", title=title)
+        return code_figure(token.content, kind="mesh wrong" if wrong else "mesh", title=title)
     kind = "output" if language in ("text", "console") else "other"
     return f'<figure class="{kind}">{title}<pre>{escape(token.content)}</pre></figure>\n'

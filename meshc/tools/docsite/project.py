@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from html import escape
 
-from meshc.tools.docsite.highlight import framed
-from meshc.tools.docsite.markdown import rendered
+from meshc.tools.docsite.highlight import code_figure
+from meshc.tools.docsite.markdown import render_markdown
 from meshc.tools.docsite.page import Entry, Page, Section
-from meshc.tools.ide.doc_items import documented
+from meshc.tools.ide.doc_items import documented_items
 from meshc.types.typed import TypedModule
 
 
@@ -20,14 +20,14 @@ def project_section(title: str, modules: list[TypedModule]) -> Section:
 def _page(module: TypedModule) -> Page | None:
     page = Page(f"project/{module.name}.html", module.name, "")
     about = module.tree.doc or ""
-    parts = [_rendered(about)] if about else []
+    parts = [_render_doc(about)] if about else []
     page.entries.append(Entry(module.name, about.partition("\n")[0] or "module"))
-    for name, header, doc in documented(module):
+    for name, header, doc in documented_items(module):
         page.entries.append(Entry(f"{module.name}.{name}", doc.partition("\n")[0], name, doc))
         parts.append(
             f'<section id="{escape(name)}">\n'
             f'<h2><a href="#{escape(name)}">{escape(name)}</a></h2>\n'
-            f"{framed(header)}{_rendered(doc) if doc else ''}</section>\n"
+            f"{code_figure(header)}{_render_doc(doc) if doc else ''}</section>\n"
         )
     if not parts:
         return None
@@ -35,5 +35,5 @@ def _page(module: TypedModule) -> Page | None:
     return page
 
 
-def _rendered(text: str) -> str:
-    return rendered(text, lambda target: target).html
+def _render_doc(text: str) -> str:
+    return render_markdown(text, lambda target: target).html

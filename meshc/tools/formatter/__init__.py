@@ -1,6 +1,6 @@
 """The source formatter.
 
-`formatted` returns the text that `meshc fmt` writes, and `edits` returns the changed lines.
+`format_source` returns the text that `meshc fmt` writes, and `edits` returns the changed lines.
 Importing this package registers every layout rule.
 
 document      the document model: text with possible line breaks
@@ -20,7 +20,7 @@ file          the entry points
 from __future__ import annotations
 
 from meshc.tools.formatter import blocks, expressions, items
-from meshc.tools.formatter.file import Edit, FormatterBug, Style, edits, formatted
+from meshc.tools.formatter.file import Edit, FormatterBug, Style, edits, format_source
 
 __all__ = [
     "Edit",
@@ -29,6 +29,6 @@ __all__ = [
     "blocks",
     "edits",
     "expressions",
-    "formatted",
+    "format_source",
     "items",
 ]

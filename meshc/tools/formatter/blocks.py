@@ -122,7 +122,7 @@ def _clause(cx: Formatter, head: Part, body: Node) -> Part:
         return row(head, " ", cx.part(body))
     head = row(head, " ", cx.token(body.start))
     nodes = _after_arrow(cx, body)
-    if not _is_alone(cx, nodes):
+    if not _is_single_expression(cx, nodes):
         return row(head, format_body(cx, nodes, between=HARD))
     part = cx.part(nodes[0])
     return row(head, Nest(row(HARD, part))) if is_hard(part) else row(head, " ", part)
@@ -141,7 +141,7 @@ def _closure_block(
     commented = end.start in comments.above or ends_in_comment(head)
     if not nodes and not commented:
         return row(head, " ", cx.token(end.start))
-    if commented or not _is_alone(cx, nodes, any_kind=between is _NEXT):
+    if commented or not _is_single_expression(cx, nodes, any_kind=between is _NEXT):
         inside = format_body(cx, nodes, end.start, between=between)
         return row(head, inside, SPREAD, cx.token(end.start))
     statement = cx.part(nodes[0])
@@ -167,7 +167,7 @@ def _names(cx: Formatter, n: Node) -> Part:
 # ------------------------------------------------------------ arrows
 
 
-def _is_alone(cx: Formatter, nodes: Sequence[Node], *, any_kind: bool = False) -> bool:
+def _is_single_expression(cx: Formatter, nodes: Sequence[Node], *, any_kind: bool = False) -> bool:
     """Return whether `nodes` is a single expression with no comment above it.
 
     Such a body can stay on the line of its header. With `any_kind`, any statement qualifies.
@@ -204,7 +204,7 @@ def _arrow(cx: Formatter, n: Node) -> Part:
     arrow = cx.token(n.start)
     nodes = _after_arrow(cx, n)
     is_inline = n.expr.name == "arm_value"
-    if nodes[0].expr.name == "do_block" or _is_alone(cx, nodes, any_kind=is_inline):
+    if nodes[0].expr.name == "do_block" or _is_single_expression(cx, nodes, any_kind=is_inline):
         return cx.with_spaces(arrow, nodes[0])
     return row(arrow, format_body(cx, nodes, between=HARD))
 
@@ -217,7 +217,7 @@ def _arm(cx: Formatter, n: Node) -> Part:
 
 @rule("after")
 def _after(cx: Formatter, n: Node) -> Part:
-    return cx.spaced(n.children, "___")
+    return cx.join_with_spacing(n.children, "___")
 
 
 # ------------------------------------------------------------ control flow
@@ -226,10 +226,10 @@ def _after(cx: Formatter, n: Node) -> Part:
 @rule("if")
 def _if(cx: Formatter, n: Node) -> Part:
     word, condition, do, statements, branches, last, end = n.children
-    parts = [cx.spaced((word, condition, do), "___")]
+    parts = [cx.join_with_spacing((word, condition, do), "___")]
     for branch in branches.children:
         parts += [format_body(cx, statements.children, branch.start), SPREAD]
-        parts.append(cx.spaced(branch.children[:4], "____"))
+        parts.append(cx.join_with_spacing(branch.children[:4], "____"))
         statements = branch.children[4]
     if last.children:
         otherwise = last.children[0]
@@ -243,13 +243,13 @@ def _if(cx: Formatter, n: Node) -> Part:
 @rule("case")
 def _case(cx: Formatter, n: Node) -> Part:
     *head, arms, end = n.children
-    return _arms(cx, cx.spaced(head, "___"), arms.children, end)
+    return _arms(cx, cx.join_with_spacing(head, "___"), arms.children, end)
 
 
 @rule("receive")
 def _receive(cx: Formatter, n: Node) -> Part:
     *head, arms, after, end = n.children
-    return _arms(cx, cx.spaced(head, "___"), [*arms.children, *after.children], end)
+    return _arms(cx, cx.join_with_spacing(head, "___"), [*arms.children, *after.children], end)
 
 
 def _arms(cx: Formatter, head: Part, arms: Sequence[Node], end: Node) -> Part:

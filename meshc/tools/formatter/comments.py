@@ -116,7 +116,7 @@ class Comments:
         if newlines > 1:
             self.blank.add(following)
 
-    def near(self, index: int) -> bool:
+    def has_breaking_comment(self, index: int) -> bool:
         """Return whether a token has a comment that forces a line break."""
         return index in self.above or any(
             comment.ends_line for comment in self.trailing.get(index, ())
@@ -131,7 +131,7 @@ class Comments:
             return
         above = self.above.pop(index, [])
         trailing = self.trailing.pop(index, [])
-        if above or self.near(index - 1):
+        if above or self.has_breaking_comment(index - 1):
             above += [
                 CommentLine(comment.text, comment.end, comment.end, False) for comment in trailing
             ]

@@ -63,11 +63,11 @@ class Formatter:
             return self.token(n.start)
         spacing = SPACING.get(name)
         if spacing is not None:
-            return self.spaced(children, spacing)
+            return self.join_with_spacing(children, spacing)
         assert not name and len(children) == 1, f"no rule for `{name}`"
         return self.part(children[0])
 
-    def spaced(self, children: Sequence[Node], spacing: str) -> Part:
+    def join_with_spacing(self, children: Sequence[Node], spacing: str) -> Part:
         """Concatenate nodes, with spaces as specified by a `SPACING` pattern."""
         parts: list[Part] = []
         if len(spacing) == 1:

@@ -48,7 +48,7 @@ def _type_fun(cx: Formatter, n: Node) -> Part:
 @rule("fun_paren")
 def _fun_paren(cx: Formatter, n: Node) -> Part:
     """Lay out `(A) -> B`."""
-    return row(format_list(cx, n), " ", cx.spaced(n.children[3:], "__"))
+    return row(format_list(cx, n), " ", cx.join_with_spacing(n.children[3:], "__"))
 
 
 # ------------------------------------------------------------ patterns

@@ -11,7 +11,7 @@ from meshc.syntax.parser import parse_concrete
 from meshc.tools.formatter.context import Formatter
 from meshc.tools.formatter.equivalence import same
 from meshc.tools.formatter.items import format_file
-from meshc.tools.formatter.printer import printed
+from meshc.tools.formatter.printer import render_document
 
 # `splitlines` also splits at characters that editors do not treat as newlines.
 _LINE = re.compile(r"[^\r\n]*(?:\r\n?|\n)|[^\r\n]+")
@@ -31,7 +31,7 @@ class FormatterBug(Exception):
 
 
 @recursion_limit(TREE_LIMIT)
-def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B008
+def format_source(source: Source, style: Style = Style()) -> str | None:  # noqa: B008
     """Return the canonical formatting of a file, or None if it has syntax errors.
 
     Raises FormatterBug if the result would not parse to the same AST.
@@ -41,7 +41,7 @@ def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B0
         return None
     cx = Formatter(source.text, parsed.tokens)
     document = format_file(cx, [item for chunk in parsed.chunks for item in chunk.children])
-    text = printed(document, width=style.width, indent=style.indent)
+    text = render_document(document, width=style.width, indent=style.indent)
     text = text + "\n" if text else text
     if text != source.text:
         again = parse_concrete(Source(source.path, text))
@@ -61,9 +61,9 @@ class Edit(NamedTuple):
 def edits(source: Source, style: Style = Style()) -> list[Edit] | None:  # noqa: B008
     """Return the minimal whole-line edits that format a file, in source order.
 
-    Returns None if the file has syntax errors. Raises FormatterBug, like `formatted`.
+    Returns None if the file has syntax errors. Raises FormatterBug, like `format_source`.
     """
-    text = formatted(source, style)
+    text = format_source(source, style)
     if text is None:
         return None
     old, new = _LINE.findall(source.text), _LINE.findall(text)

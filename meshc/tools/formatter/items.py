@@ -68,7 +68,7 @@ def _definition(
     nodes.
     """
     at = len(spacing)
-    head = cx.spaced(n.children[:at], spacing)
+    head = cx.join_with_spacing(n.children[:at], spacing)
     lines = [line for part in n.children[at : at + 1 + more] for line in part.children]
     end, *rest = n.children[at + 1 + more :]
     inside = format_body(cx, lines, end.start, blanks)
@@ -101,7 +101,7 @@ def _python_code(cx: Formatter, n: Node) -> Part:
     *parts, comma, closing = n.children
     if comma.start < comma.end:
         cx.comments.drop(comma.start, closing.start)
-    return cx.spaced([*parts, closing], ".")
+    return cx.join_with_spacing([*parts, closing], ".")
 
 
 @rule("python_fn", "python_type")
@@ -109,7 +109,7 @@ def _python_fn(cx: Formatter, n: Node) -> Part:
     """Lay out a `@python` declaration, and break after the decorator if it is too wide."""
     code, *function = n.children
     spacing = "___.._."[: len(function)]
-    return Group(row(cx.part(code), Line(" "), cx.spaced(function, spacing)))
+    return Group(row(cx.part(code), Line(" "), cx.join_with_spacing(function, spacing)))
 
 
 @rule("struct_def", "sum_def")
@@ -174,7 +174,11 @@ def _child(cx: Formatter, n: Node) -> Part:
 @rule("module")
 def _module(cx: Formatter, n: Node) -> Part:
     *head, block = n.children
-    return row(cx.spaced(head, "___"), " ", format_do_block(cx, block, partial(_member_blanks, cx)))
+    return row(
+        cx.join_with_spacing(head, "___"),
+        " ",
+        format_do_block(cx, block, partial(_member_blanks, cx)),
+    )
 
 
 @rule("test_block")
@@ -218,7 +222,7 @@ def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
             commented = True
         if n is None or off is not None:
             continue
-        skipped = _skipped(cx, n)
+        skipped = _skipped_source(cx, n)
         part = cx.part(n) if skipped is None else skipped
         if parts:
             blank = index in cx.comments.blank
@@ -233,7 +237,7 @@ def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
     return row(*parts)
 
 
-def _skipped(cx: Formatter, n: Node) -> Part | None:
+def _skipped_source(cx: Formatter, n: Node) -> Part | None:
     """Return an item's original source if `# fmt: skip` follows it, otherwise None."""
     for comment in cx.comments.trailing.get(n.end - 1, ()):
         if comment.text == SKIP:

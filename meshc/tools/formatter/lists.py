@@ -98,7 +98,7 @@ def format_bracketed(
         comments.drop(last_comma, end)
     head = row(cx.token(opening.start), before)
     above = [cx.comments_above(nodes[0].start) for nodes, _ in elements]
-    members = [cx.spaced(nodes, "_" * len(nodes)) for nodes, _ in elements]
+    members = [cx.join_with_spacing(nodes, "_" * len(nodes)) for nodes, _ in elements]
     commas = [cx.token(comma) if comma else "," for _, comma in elements[:-1]]
     if commented or shape.spread:
         if last_comma is not None:
@@ -124,7 +124,7 @@ def format_bracketed(
 
 def _is_commented(cx: Formatter, opening: Node, elements: list[Element], closing: Node) -> bool:
     """Return whether a comment between the elements or brackets forces a line break."""
-    near = cx.comments.near
+    near = cx.comments.has_breaking_comment
     return (
         near(opening.start)
         or closing.start in cx.comments.above

@@ -23,7 +23,7 @@ _CONTINUED: Final = 2
 _Entry = tuple[int, int, Part]
 
 
-def printed(document: Part, *, width: int, indent: int) -> str:
+def render_document(document: Part, *, width: int, indent: int) -> str:
     """Render a document, within `width` columns where possible and `indent` spaces per level."""
     pieces: list[str] = []
     write = pieces.append

@@ -42,7 +42,7 @@ def highlights() -> str:
         "(identifier) @variable",
         "(type) @type",
         *(
-            f"((type) @{name} (#any-of? @{name} {' '.join(_quoted(group))}))"
+            f"((type) @{name} (#any-of? @{name} {' '.join(_quote_words(group))}))"
             for name, group in (
                 ("type.builtin", token_classes.TYPES),
                 ("constructor", token_classes.VARIANTS),
@@ -61,9 +61,10 @@ def highlights() -> str:
         "(escape) @string.escape",
         "(interpolation) @embedded",
         '(interpolation ["${" "#{" "}"] @punctuation.special)',
-        *(f"[{' '.join(_quoted(group))}] @{name}" for name, group in quoted.items()),
+        *(f"[{' '.join(_quote_words(group))}] @{name}" for name, group in quoted.items()),
         *(
-            f"((identifier) @keyword . {behind} (#any-of? @keyword {' '.join(_quoted(group))}))"
+            f"((identifier) @keyword . {behind} "
+            f"(#any-of? @keyword {' '.join(_quote_words(group))}))"
             for behind, group in _SOFT_KEYWORDS.items()
         ),
         '("receive" . (identifier) @keyword.operator (#eq? @keyword.operator "matching"))',
@@ -73,5 +74,5 @@ def highlights() -> str:
     return "\n".join(lines) + "\n"
 
 
-def _quoted(group: tuple[str, ...]) -> list[str]:
+def _quote_words(group: tuple[str, ...]) -> list[str]:
     return [f'"{word}"' for word in group]

@@ -21,7 +21,7 @@ class DocItem(NamedTuple):
     doc: str
 
 
-def documented(module: TypedModule) -> Iterator[DocItem]:
+def documented_items(module: TypedModule) -> Iterator[DocItem]:
     """Yield the definitions that are public or have a `##` comment, in source order."""
     functions = {clause: f for f in module.functions for clause in f.clauses[:1]}
     text = module.source.text

@@ -108,14 +108,14 @@ def names_of(
         else:
             walk.visit(item, {})
     # Remove duplicates: each test contains a copy of its enclosing setup blocks.
-    unique = {(name.span, name.role): name for name in reversed(walk.found)}
+    unique = {(name.span, name.role): name for name in reversed(walk.occurrences)}
     walk.scopes.sort(key=lambda scope: (scope[0].start, -scope[0].end))
     occurrences = sorted(unique.values(), key=lambda name: (name.span, name.role != SHORTHAND))
     return Names(occurrences, walk.scopes, words, walk.closures)
 
 
 class _Walk:
-    """AST visitor that collects occurrences in `found`. A new scope copies its parent's dict."""
+    """AST visitor that collects `occurrences`. A new scope copies its parent's dict."""
 
     rules: dict[type, Any]
 
@@ -137,7 +137,7 @@ class _Walk:
         self.name = meanings.scope.name
         self.words = words
         self.closures: set[tree.Node] = set()
-        self.found: list[Occurrence] = []
+        self.occurrences: list[Occurrence] = []
         self.scopes: list[tuple[Span, Scope]] = []
 
     def add(
@@ -148,7 +148,7 @@ class _Walk:
         node: tree.Node | None = None,
     ) -> None:
         if span is not None and symbol is not None and span.end > span.start:
-            self.found.append(Occurrence(span, symbol, role, node))
+            self.occurrences.append(Occurrence(span, symbol, role, node))
 
     def visit(self, node: tree.Node | None, scope: Scope) -> None:
         """Record the names in a subtree, and add its bindings to `scope`."""
@@ -161,7 +161,7 @@ class _Walk:
             for child in children(node):
                 self.visit(child, scope)
 
-    def each(self, nodes: Sequence[tree.Node], scope: Scope) -> None:
+    def visit_all(self, nodes: Sequence[tree.Node], scope: Scope) -> None:
         for node in nodes:
             self.visit(node, scope)
 
@@ -180,7 +180,9 @@ class _Walk:
         for name, span in node.names or ():
             symbol = Symbol("function", "", f"{dotted}.{name}")
             if not library:
-                symbol = self.meanings.imported(module or "", name) or Symbol("unknown", "", name)
+                symbol = self.meanings.resolve_import(module or "", name) or Symbol(
+                    "unknown", "", name
+                )
             self.add(span, symbol, IMPORT)
 
     # ------------------------------------------------------------ definitions
@@ -191,7 +193,7 @@ class _Walk:
 
     def type_parameters(self, node: Any, scope: Scope) -> None:
         if getattr(node, "type_params", ()):
-            spans = self.words.listed(node.name_span.end, node.span.end, ">")
+            spans = self.words.word_spans(node.name_span.end, node.span.end, ">")
             for name, span in zip(node.type_params, spans, strict=False):
                 scope[f"<{name}>"] = Symbol("parameter_type", self.name, name, place=span.start)
                 self.add(span, scope[f"<{name}>"], DEFINITION)
@@ -199,7 +201,7 @@ class _Walk:
     def deriving(self, node: Any) -> None:
         clause = self.words.find("deriving", node.name_span.end, node.span.end)
         if node.deriving and clause is not None:
-            for span in self.words.listed(clause.end, node.span.end, ")"):
+            for span in self.words.word_spans(clause.end, node.span.end, ")"):
                 self.add(span, Symbol("interface", "", self.words.text[span.start : span.end]))
 
     def struct(self, node: tree.StructDef, scope: Scope) -> None:
@@ -239,17 +241,17 @@ class _Walk:
         for method in node.methods:
             self.add(method.name_span, self.global_("method", method.name, key), DEFINITION, method)
             within = dict(inner)
-            self.each(method.params, within)
+            self.visit_all(method.params, within)
             self.visit(method.result, within)
             self.visit(method.body, within)
 
     def impl(self, node: tree.ImplDef, scope: Scope) -> None:
         trait = self.type_path(node.span.start + len("impl"), node.trait)
-        self.each(node.trait_args, scope)
+        self.visit_all(node.trait_args, scope)
         for_ = self.words.find("for", node.span.start, node.span.end)
         if for_ is not None:
             self.type_path(for_.end, node.target)
-        self.each(node.bounds, scope)
+        self.visit_all(node.bounds, scope)
         for _, type_ in node.associated:
             self.visit(type_, scope)
         owner = None
@@ -269,13 +271,13 @@ class _Walk:
     def function_parts(self, node: tree.FunctionDef, scope: Scope) -> None:
         self.scopes.append((node.span, scope))
         self.type_parameters(node, scope)
-        self.each(node.clause.params, scope)
+        self.visit_all(node.clause.params, scope)
         self.visit(node.result, scope)
-        self.each(node.bounds, scope)
+        self.visit_all(node.bounds, scope)
         self.visit(node.clause.guard, scope)
         self.visit(node.clause.body, scope)
 
-    def bound(self, node: tree.Bound, scope: Scope) -> None:
+    def visit_bound(self, node: tree.Bound, scope: Scope) -> None:
         path = self.words.path(node.span.start)
         if path:
             self.add(path[0], scope.get(f"<{node.variable}>"))
@@ -284,7 +286,7 @@ class _Walk:
     def actor(self, node: tree.ActorDef, scope: Scope) -> None:
         self.header(node, "actor")
         inner = dict(scope)
-        self.each(node.params, inner)
+        self.visit_all(node.params, inner)
         self.visit(node.body, inner)
         self.visit(node.terminate, inner)
 
@@ -299,7 +301,7 @@ class _Walk:
             symbol = self.global_("client", client_name(handler.name), node.name)
             self.add(handler.name_span, symbol, DEFINITION, handler)
             inner = dict(scope)
-            self.each(handler.params, inner)
+            self.visit_all(handler.params, inner)
             self.visit(handler.result, inner)
             self.state(handler, inner)
             self.scopes.append((handler.span, inner))
@@ -307,7 +309,7 @@ class _Walk:
         if node.messages is not None:
             inner = dict(scope)
             self.state(node.messages, inner)
-            self.each(node.messages.arms, inner)
+            self.visit_all(node.messages.arms, inner)
         if node.terminate is not None:
             inner = dict(scope)
             self.state(node.terminate, inner)
@@ -321,7 +323,7 @@ class _Walk:
     def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
         self.header(node, "supervisor")
         inner = dict(scope)
-        self.each(node.params, inner)
+        self.visit_all(node.params, inner)
         self.scopes.append((node.span, inner))
         for child in node.children:
             self.visit(child.start, dict(inner))
@@ -331,13 +333,13 @@ class _Walk:
         self.visit(node.value, {})
         self.visit(node.annotation, {})
         bound: Scope = {}
-        before = len(self.found)
+        before = len(self.occurrences)
         self.visit(node.pattern, bound)
-        self.found[before:] = [
+        self.occurrences[before:] = [
             name._replace(symbol=self.global_("global", name.symbol.name))
             if name.symbol.is_local
             else name
-            for name in self.found[before:]
+            for name in self.occurrences[before:]
         ]
 
     def let(self, node: tree.Let, scope: Scope) -> None:
@@ -377,7 +379,7 @@ class _Walk:
             self.add(Span(node.span.start, node.span.start + len(node.path[0])), parameter)
         else:
             self.type_path(node.span.start, node.path)
-        self.each(node.args, scope)
+        self.visit_all(node.args, scope)
 
     # ------------------------------------------------------------ patterns
 
@@ -431,7 +433,7 @@ class _Walk:
                 sum_ = Symbol("sum", symbol.module, symbol.owner)
                 self.add(spans[-2], sum_ if is_type else self.module_named(qualifier) or sum_)
             self.add(spans[-1], symbol, "pattern", node)
-        self.each(node.args or (), scope)
+        self.visit_all(node.args or (), scope)
 
     def pattern_struct(self, node: tree.PStruct, scope: Scope) -> None:
         symbol = self.type_path(node.span.start, node.path)
@@ -462,7 +464,7 @@ class _Walk:
             else:
                 self.visit(statement, inner)
 
-    def scoped(self, node: tree.Node, scope: Scope) -> None:
+    def visit_scope(self, node: tree.Node, scope: Scope) -> None:
         """Visit a node that introduces its own scope."""
         inner = dict(scope)
         self.scopes.append((node.span, inner))
@@ -472,12 +474,12 @@ class _Walk:
     def closure(self, node: tree.Closure, scope: Scope) -> None:
         for clause in node.clauses:
             self.closures.update(param.pattern for param in clause.params)
-            self.scoped(clause, scope)
+            self.visit_scope(clause, scope)
 
     def for_(self, node: tree.For, scope: Scope) -> None:
         self.visit(node.iterable, scope)
         inner = dict(scope)
-        spans = self.words.listed(node.span.start + len("for"), node.iterable.span.start, "in")
+        spans = self.words.word_spans(node.span.start + len("for"), node.iterable.span.start, "in")
         for name, span in zip(node.names, spans, strict=False):
             self.bind(name, span, inner, "variable", node)
         self.visit(node.pattern, inner)
@@ -495,12 +497,12 @@ class _Walk:
             spans = self.words.path(span.start)
             if len(spans) > 1 and spans[-1].end == span.end:
                 span = spans[-1]
-        symbol = self.meanings.of_ref(ref) or self.unreferred(node.name)
+        symbol = self.meanings.of_ref(ref) or self.resolve_qualifier(node.name)
         if symbol is None and node.name in scope:
             symbol = scope[node.name]
         self.add(span, symbol, USE, node)
 
-    def unreferred(self, name: str) -> Symbol | None:
+    def resolve_qualifier(self, name: str) -> Symbol | None:
         """Resolve a qualifier before a dot, for which the type checker records no reference."""
         symbol = self.module_named(name) or self.meanings.service(name)
         return symbol or (self.meanings.type_named((name,)) if name[:1].isupper() else None)
@@ -554,7 +556,7 @@ _Walk.rules = {
     tree.InterfaceDef: _Walk.interface,
     tree.ImplDef: _Walk.impl,
     tree.FunctionDef: _Walk.function,
-    tree.Bound: _Walk.bound,
+    tree.Bound: _Walk.visit_bound,
     tree.ActorDef: _Walk.actor,
     tree.ServiceDef: _Walk.service,
     tree.SupervisorDef: _Walk.supervisor,
@@ -567,9 +569,9 @@ _Walk.rules = {
     tree.PConstructor: _Walk.constructor,
     tree.PStruct: _Walk.pattern_struct,
     tree.Block: _Walk.block,
-    tree.Clause: _Walk.scoped,
+    tree.Clause: _Walk.visit_scope,
     tree.Closure: _Walk.closure,
-    tree.Arm: _Walk.scoped,
+    tree.Arm: _Walk.visit_scope,
     tree.For: _Walk.for_,
     tree.Name: _Walk.expression_name,
     tree.Field: _Walk.field,

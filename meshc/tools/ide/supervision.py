@@ -53,12 +53,12 @@ def _draw(
         is_last = number == len(supervisor.children)
         branch = "└─ " if is_last else "├─ "
         lines.append(f"{indent}{branch}{child.name} ({child_summary(child, typed.source.text)})")
-        inner = _started(typed, child.start)
+        inner = _started_supervisor(typed, child.start)
         if inner is not None:
             _draw(modules, inner, indent + ("   " if is_last else "│  "), lines, seen)
 
 
-def _started(typed: TypedModule, start: tree.Expr | None) -> tuple[str, str] | None:
+def _started_supervisor(typed: TypedModule, start: tree.Expr | None) -> tuple[str, str] | None:
     """Return the module and name of the supervisor that `start` starts, or None."""
     stack: list[tree.Node] = [start] if start is not None else []
     while stack:

@@ -86,9 +86,11 @@ class SymbolResolver:
             module = scope.module_of(path[-2], name)
             interface = self.modules.get(module) if module is not None else None
             if interface is not None and name in interface.services:
-                return _declared(interface, name) or Symbol("service", interface.name, name)
-            return _declared(interface, name) if interface is not None else None
-        local_symbol = _declared(self.modules[scope.name], name)
+                return _type_or_trait_symbol(interface, name) or Symbol(
+                    "service", interface.name, name
+                )
+            return _type_or_trait_symbol(interface, name) if interface is not None else None
+        local_symbol = _type_or_trait_symbol(self.modules[scope.name], name)
         if local_symbol is not None:
             return local_symbol
         modules = list(scope.visible)
@@ -98,7 +100,7 @@ class SymbolResolver:
         elif "." in name:
             return self.type_named(tuple(name.rsplit(".", 1)))
         for module in reversed([*scope.reachable(self.modules), *modules]):
-            symbol = _declared(self.modules[module], name)
+            symbol = _type_or_trait_symbol(self.modules[module], name)
             if symbol is not None and (module in modules or symbol.kind == "interface"):
                 return symbol
         if name in KNOWN:
@@ -109,7 +111,7 @@ class SymbolResolver:
             return Symbol("struct", "", name)
         return self.service(name)
 
-    def imported(self, module: str, name: str) -> Symbol | None:
+    def resolve_import(self, module: str, name: str) -> Symbol | None:
         """Resolve `from module import name` for a module of the project."""
         interface = self.modules.get(module)
         if interface is None:
@@ -122,7 +124,7 @@ class SymbolResolver:
             return Symbol("supervisor", module, name)
         if name in interface.services:
             return Symbol("service", module, name)
-        return _declared(interface, name)
+        return _type_or_trait_symbol(interface, name)
 
     def service(self, name: str) -> Symbol | None:
         """Resolve a name to a service, or return None."""
@@ -169,7 +171,7 @@ def _kind(info: TypeInfo) -> str:
     return "alias" if isinstance(info, AliasInfo) else "sum"
 
 
-def _declared(interface: Interface, name: str) -> Symbol | None:
+def _type_or_trait_symbol(interface: Interface, name: str) -> Symbol | None:
     info = interface.types.get(name)
     if info is not None:
         return Symbol(_kind(info), interface.name, name)

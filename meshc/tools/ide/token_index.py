@@ -58,7 +58,7 @@ class TokenIndex:
                 return self.span(at)
         return None
 
-    def listed(self, start: int, end: int, closing: str) -> list[Span]:
+    def word_spans(self, start: int, end: int, closing: str) -> list[Span]:
         """Return the spans of the words from `start` up to the token `closing` or the offset
         `end`.
         """

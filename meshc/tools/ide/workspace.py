@@ -48,7 +48,7 @@ class _File:
     """A file and its caches. `module` and the syntax errors are unset until it is parsed."""
 
     input: InputFile
-    kept: ItemCache = field(default_factory=ItemCache)
+    item_cache: ItemCache = field(default_factory=ItemCache)
     groups: InferenceCache = field(default_factory=InferenceCache)
     module: ProjectModule | None = None
     syntax_errors: list[Diagnostic] = field(default_factory=list)
@@ -164,7 +164,7 @@ class Workspace:
         self._written_entry = inputs.entry
         self._files = {file.relative: _File(file) for file in inputs.files}
         self._checked: dict[str, _Checked] = {}
-        self._found: dict[str, Analysis] = {}
+        self._analyses: dict[str, Analysis] = {}
         self._steps: Iterator[None] | None = None
         self._is_current = False
         self._typed: dict[str | None, dict[str, TypedModule]] = {}
@@ -187,7 +187,9 @@ class Workspace:
         """Add a file or replace its source. `display_path` is its path in diagnostics."""
         data = text.encode("utf-8", "surrogatepass")
         file = self._files.get(relative)
-        if file is None or (file.input.package is not None and file.input.shown != display_path):
+        if file is None or (
+            file.input.package is not None and file.input.display_path != display_path
+        ):
             self._release(module_name(relative))
             self._files[relative] = _File(InputFile(relative, display_path, data))
         elif file.input.data != data:
@@ -203,7 +205,7 @@ class Workspace:
         for relative, file in list(self._files.items()):
             if file.input.package is not None and module_name(relative) == name:
                 self.remove(relative)
-                qualified = file.input.qualified()
+                qualified = file.input.with_package_prefix()
                 self._files[qualified.relative] = _File(qualified)
 
     def remove(self, relative: str) -> None:
@@ -213,7 +215,7 @@ class Workspace:
             self._invalidate()
 
     def _invalidate(self) -> None:
-        self._steps, self._is_current, self._found = None, False, {}
+        self._steps, self._is_current, self._analyses = None, False, {}
 
     # ------------------------------------------------------------ queries
 
@@ -222,9 +224,9 @@ class Workspace:
 
         Its information about dependent modules may be stale. Call `analyses` to update everything.
         """
-        while (relative not in self._found or not self._typed) and self.advance():
+        while (relative not in self._analyses or not self._typed) and self.advance():
             pass
-        return self._found.get(relative)
+        return self._analyses.get(relative)
 
     def analyses(self) -> dict[str, Analysis]:
         """Check all files and return their analyses, keyed by project-relative path.
@@ -233,7 +235,7 @@ class Workspace:
         """
         while self.advance():
             pass
-        return self._found
+        return self._analyses
 
     def advance(self) -> bool:
         """Check one more module. Return False when done, or if an exception aborted the check."""
@@ -258,12 +260,12 @@ class Workspace:
         """Return a copy of the workspace in which `texts` replace the sources of some files."""
         other = Workspace(Inputs(self.root, self._single, self._manifest, [], self._written_entry))
         other._files = {
-            name: replace(file, kept=ItemCache(), groups=InferenceCache())
+            name: replace(file, item_cache=ItemCache(), groups=InferenceCache())
             for name, file in self._files.items()
         }
         other._checked, other._open = dict(self._checked), set(self._open)
         for name, text in texts.items():
-            other.change(name, self._files[name].input.shown, text)
+            other.change(name, self._files[name].input.display_path, text)
         return other
 
     def occurrences(self, symbol: Symbol) -> Iterator[tuple[Analysis, Occurrence]]:
@@ -279,13 +281,13 @@ class Workspace:
         tests = [name for name in self._files if is_test_file(name) and not self._single]
         files = [name for name in self._files if name not in tests]
         entry = self._entry()
-        parsed = [self._parsed(name, name == entry) for name in files]
+        parsed = [self._parse_file(name, name == entry) for name in files]
         yield from self._check(parsed)
         if tests:
             others = [module for module in parsed if not module.entry]
-            shared = {a.scope.name: a.typed for a in self._found.values() if not a.module.entry}
+            shared = {a.scope.name: a.typed for a in self._analyses.values() if not a.module.entry}
             for name in tests:
-                yield from self._check([*others, self._parsed(name, True)], shared, name)
+                yield from self._check([*others, self._parse_file(name, True)], shared, name)
 
     def _entry(self) -> str | None:
         """Return the entry file. If it is missing, set `problem` and return None."""
@@ -304,17 +306,17 @@ class Workspace:
             self.problem = str(problem)
             return None
 
-    def _parsed(self, relative: str, is_entry: bool) -> ProjectModule:
+    def _parse_file(self, relative: str, is_entry: bool) -> ProjectModule:
         file = self._files[relative]
         if file.module is None or file.module.entry != is_entry:
-            item_cache = file.kept if self._incremental else None
+            item_cache = file.item_cache if self._incremental else None
             try:
                 parsed = parse_module(file.input, is_entry, self._single, item_cache)
             except ProjectError as problem:
                 # The file is not valid UTF-8. Analyze it with replacement characters.
                 self._unreadable[relative] = str(problem)
                 text = file.input.data.decode("utf-8", "replace").encode()
-                sound = InputFile(relative, file.input.shown, text, file.input.package)
+                sound = InputFile(relative, file.input.display_path, text, file.input.package)
                 parsed = parse_module(sound, is_entry, self._single, item_cache)
             file.module, file.syntax_errors = parsed
         return file.module
@@ -329,7 +331,7 @@ class Workspace:
 
         If `only` is set, check just that file and take the other modules from `cached_modules`.
         """
-        ordered, by_name = self._ordered(modules)
+        ordered, by_name = self._order_modules(modules)
         scopes, problems = resolve(Project(ordered, [], by_name))
         for problem in self._unreadable.values():
             self.problem = problem
@@ -346,17 +348,17 @@ class Workspace:
             # Use the previous results for modules that have not been rechecked yet.
             analysis.modules = {**self._typed.get(only, {}), **typed}
             analyses.append(analysis)
-            self._found[module.relative] = analysis
+            self._analyses[module.relative] = analysis
             yield
         for analysis in analyses:
             analysis.set_modules(typed)
         self._typed[only] = typed
 
-    def _scanned(self, module: ProjectModule) -> Scan | None:
+    def _cached_scan(self, module: ProjectModule) -> Scan | None:
         """Return the cached tokens of a module, if any."""
-        return self._files[module.relative].kept.scanned if self._incremental else None
+        return self._files[module.relative].item_cache.scanned if self._incremental else None
 
-    def _ordered(
+    def _order_modules(
         self, modules: list[ProjectModule]
     ) -> tuple[list[ProjectModule], dict[str, ProjectModule]]:
         """Return the modules in dependency order, and by the names that imports use."""
@@ -403,7 +405,7 @@ class Workspace:
         diagnostics = [*syntax_errors, *wrong]
         diagnostics.sort(key=lambda d: (d.severity == "warning", d.span))
         analysis = Analysis(
-            module, scope, typed, diagnostics, syntax_errors, before, self._scanned(module)
+            module, scope, typed, diagnostics, syntax_errors, before, self._cached_scan(module)
         )
         self._checked.pop(module.relative, None)
         self._open.discard(scope.name)

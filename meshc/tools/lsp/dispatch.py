@@ -9,7 +9,7 @@ from meshc.source import Span
 from meshc.tools.lsp.actions import actions
 from meshc.tools.lsp.features.code_lens import lenses
 from meshc.tools.lsp.features.completion import completion
-from meshc.tools.lsp.features.formatting import formatted
+from meshc.tools.lsp.features.formatting import formatting_edits
 from meshc.tools.lsp.features.hover import hover
 from meshc.tools.lsp.features.inlay_hints import inlay_hints
 from meshc.tools.lsp.features.navigation import (
@@ -19,7 +19,7 @@ from meshc.tools.lsp.features.navigation import (
     type_definition,
     workspace_symbols,
 )
-from meshc.tools.lsp.features.on_type_formatting import indented
+from meshc.tools.lsp.features.on_type_formatting import reindent_edits
 from meshc.tools.lsp.features.outline import document_symbols, folding_ranges
 from meshc.tools.lsp.features.renaming import prepare_rename, rename
 from meshc.tools.lsp.features.semantic_tokens import semantic_tokens
@@ -95,13 +95,13 @@ _HANDLERS: dict[str, Callable[[Request], Any]] = {
     "textDocument/inlayHint": lambda r: inlay_hints(r.view, r.span),
     "textDocument/codeLens": lambda r: lenses(r.view),
     "textDocument/codeAction": lambda r: actions(r.view, r.span, r.get("context")),
-    "textDocument/formatting": lambda r: formatted(r.view),
-    "textDocument/onTypeFormatting": lambda r: indented(r.view, r.offset),
+    "textDocument/formatting": lambda r: formatting_edits(r.view),
+    "textDocument/onTypeFormatting": lambda r: reindent_edits(r.view, r.offset),
     "workspace/symbol": _symbols,
 }
 
 
-def answer(projects: Projects, method: str, params: Any) -> Any:
+def dispatch_request(projects: Projects, method: str, params: Any) -> Any:
     """Handle a request and return its result. Raises ResponseError."""
     handler = _HANDLERS.get(method)
     if handler is None:

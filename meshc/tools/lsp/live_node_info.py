@@ -30,9 +30,9 @@ class LiveNodeInfo:
         self.name = name
         self._cookie_file = cookie_file
         self._changed = Condition()
-        self._known: dict[str, dict[str, int]] | None = None
-        self._asked_at = self._answered_at = 0.0
-        self._wanted = True
+        self._statistics: dict[str, dict[str, int]] | None = None
+        self._queried_at = self._replied_at = 0.0
+        self._needs_refresh = True
         self._is_over = False
         Thread(target=self._live, name="node_info", daemon=True).start()
 
@@ -46,14 +46,16 @@ class LiveNodeInfo:
         """Return a summary of a definition's processes, or None if there is no recent data."""
         now = monotonic()
         with self._changed:
-            if now - self._answered_at > _FRESH:
-                self._wanted = True
+            if now - self._replied_at > _FRESH:
+                self._needs_refresh = True
                 self._changed.notify_all()
-                if self._known is not None:
-                    self._changed.wait_for(lambda: self._asked_at >= now, _MAX_WAIT)
-            if self._known is None or now - self._answered_at > _STALE:
+                if self._statistics is not None:
+                    self._changed.wait_for(lambda: self._queried_at >= now, _MAX_WAIT)
+            if self._statistics is None or now - self._replied_at > _STALE:
                 return None
-            stats = self._known.get(f"{module}.{name}", {"live": 0, "mailbox": 0, "restarts": 0})
+            stats = self._statistics.get(
+                f"{module}.{name}", {"live": 0, "mailbox": 0, "restarts": 0}
+            )
         return (
             f"On `{self.name}`: {stats['live']} running, longest mailbox {stats['mailbox']}, "
             f"restarts {stats['restarts']}"
@@ -62,18 +64,18 @@ class LiveNodeInfo:
     def _live(self) -> None:
         while True:
             with self._changed:
-                self._changed.wait_for(lambda: self._wanted or self._is_over)
+                self._changed.wait_for(lambda: self._needs_refresh or self._is_over)
                 if self._is_over:
                     return
-                self._wanted = False
+                self._needs_refresh = False
             asked_at = monotonic()
-            stats = self._ask()
+            stats = self._query_node()
             with self._changed:
-                self._known = stats
-                self._asked_at, self._answered_at = asked_at, monotonic()
+                self._statistics = stats
+                self._queried_at, self._replied_at = asked_at, monotonic()
                 self._changed.notify_all()
 
-    def _ask(self) -> dict[str, Any] | None:
+    def _query_node(self) -> dict[str, Any] | None:
         try:
             cookie = read_cookie(self._cookie_file) if self._cookie_file else configured_cookie()
             if cookie is None:

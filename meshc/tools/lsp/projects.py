@@ -87,21 +87,21 @@ class Projects:
 
     # ------------------------------------------------------------ documents
 
-    def opened(self, uri: str, version: int | None, text: str) -> None:
+    def open_document(self, uri: str, version: int | None, text: str) -> None:
         """Add a document that the editor has opened."""
         path = path_of(uri)
         self._changes += 1
         self.open[path] = Document(uri, path, version, text, self._changes)
         self._put(path, text)
 
-    def changed(self, uri: str, version: int | None, text: str) -> None:
+    def change_document(self, uri: str, version: int | None, text: str) -> None:
         """Replace the text of an open document."""
         document = self.open[path_of(uri)]
         self._changes += 1
         document.version, document.text, document.changed = version, text, self._changes
         self._put(document.path, text)
 
-    def closed(self, uri: str) -> None:
+    def close_document(self, uri: str) -> None:
         """Close a document, and revert to the file's contents on disk."""
         path = path_of(uri)
         self.open.pop(path, None)
@@ -149,7 +149,9 @@ class Projects:
         key = root or path
         project = self._projects.get(key)
         if project is None:
-            project = self._projects[key] = self._read(root) if root else self._alone(path)
+            project = self._projects[key] = (
+                self._read(root) if root else self._standalone_project(path)
+            )
             for document in self.open.values():
                 if document.path != path and self._key(document.path) == key:
                     relative = project.relative(document.path)
@@ -159,7 +161,7 @@ class Projects:
     def _key(self, path: str) -> str:
         return _root(path) or path
 
-    def _alone(self, path: str) -> Project:
+    def _standalone_project(self, path: str) -> Project:
         return Project("", Workspace(Inputs(path, True, None, [InputFile(path, path, b"")])))
 
     def _read(self, root: str) -> Project:

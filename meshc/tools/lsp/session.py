@@ -51,7 +51,7 @@ class _Session:
         self.cancelled: set[Any] = set()
         self.is_ready = False
         self.watches = False
-        self.known: Projects | None = None
+        self.loaded_projects: Projects | None = None
         self.encoding = "utf-16"
         self.is_shut_down = False
         self.dirty = False
@@ -80,7 +80,7 @@ class _Session:
                 params = message.get("params")
                 self.cancelled.add(params.get("id") if isinstance(params, dict) else None)
             elif message is not None and self.is_ready and method in _CHANGES:
-                self.guarded(message)
+                self.handle_notification(message)
             else:
                 self.backlog.append(message)
 
@@ -97,7 +97,7 @@ class _Session:
     def handle(self, message: Message) -> None:
         method = message.get("method")
         if "id" not in message:
-            self.guarded(message)
+            self.handle_notification(message)
             return
         if not isinstance(method, str):
             # This is a response from the client, which the server does not need.
@@ -108,7 +108,7 @@ class _Session:
                 self.cancelled.discard(number)
                 raise ResponseError("cancelled", CANCELLED)
             self.transport.send(
-                {"id": number, "result": self.answer(method, message.get("params"))}
+                {"id": number, "result": self.handle_request(method, message.get("params"))}
             )
         except ResponseError as rejected:
             error = {"code": rejected.code, "message": str(rejected)}
@@ -118,7 +118,7 @@ class _Session:
             error = {"code": INTERNAL_ERROR, "message": f"{type(failure).__name__}: {failure}"}
             self.transport.send({"id": number, "error": error})
 
-    def guarded(self, message: Message) -> None:
+    def handle_notification(self, message: Message) -> None:
         """Handle a notification. Errors are logged, because notifications have no response."""
         try:
             self.notice(str(message.get("method")), message.get("params"))
@@ -127,7 +127,7 @@ class _Session:
         except Exception:
             traceback.print_exc(file=sys.stderr)
 
-    def answer(self, method: str, params: Any) -> Any:
+    def handle_request(self, method: str, params: Any) -> Any:
         if method == "initialize":
             return self.initialize(params)
         if not self.is_ready:
@@ -137,9 +137,9 @@ class _Session:
         if method == "shutdown":
             self.is_shut_down = True
             return None
-        from meshc.tools.lsp.dispatch import answer
+        from meshc.tools.lsp.dispatch import dispatch_request
 
-        return answer(self.projects, method, params)
+        return dispatch_request(self.projects, method, params)
 
     def initialize(self, params: Any) -> Any:
         """Handle `initialize` without importing the compiler, so that the response is fast."""
@@ -160,19 +160,19 @@ class _Session:
         The first access imports the compiler and the standard library. They stay alive until exit,
         so they are excluded from garbage collection.
         """
-        if self.known is not None:
-            return self.known
+        if self.loaded_projects is not None:
+            return self.loaded_projects
         from meshc.modules.exports import library_modules
         from meshc.tools.lsp import dispatch
         from meshc.tools.lsp.projects import Projects
 
         assert dispatch
         library_modules()
-        self.known = Projects(self.encoding)
+        self.loaded_projects = Projects(self.encoding)
         gc.collect()
         gc.freeze()
         gc.disable()
-        return self.known
+        return self.loaded_projects
 
     def notice(self, method: str, params: Any) -> None:
         if not self.is_ready:
@@ -185,14 +185,14 @@ class _Session:
                 self.transport.send(watching())
         elif method == "textDocument/didOpen":
             document = _part(params, "textDocument")
-            projects.opened(document["uri"], document.get("version"), document["text"])
+            projects.open_document(document["uri"], document.get("version"), document["text"])
             self.sent.pop(document["uri"], None)
         elif method == "textDocument/didChange":
             document = _part(params, "textDocument")
             self.change(document["uri"], document.get("version"), params["contentChanges"])
         elif method == "textDocument/didClose":
             uri = _part(params, "textDocument")["uri"]
-            projects.closed(uri)
+            projects.close_document(uri)
             self.sent.pop(uri, None)
             self.transport.send(
                 {
@@ -225,7 +225,7 @@ class _Session:
             else:
                 start, end = Positions(text, self.encoding).span(change["range"])
                 text = text[:start] + change["text"] + text[end:]
-        self.projects.changed(uri, version, text)
+        self.projects.change_document(uri, version, text)
         self.edits += 1
 
     # ------------------------------------------------------------ diagnostics
@@ -240,14 +240,14 @@ class _Session:
         for document in documents[:1]:
             self.publish_one(document)
         for document in documents:
-            if not self.checked(document) or self.transport.has_more():
+            if not self.check_project(document) or self.transport.has_more():
                 return
             self.publish_one(document)
             if self.transport.has_more():
                 return
         self.dirty = False
 
-    def checked(self, document: Document) -> bool:
+    def check_project(self, document: Document) -> bool:
         """Check a document's project. Return False if a new message interrupts the check."""
         workspace = self.projects.project(document.path).workspace
         try:
@@ -261,10 +261,10 @@ class _Session:
 
     def publish_one(self, document: Document) -> None:
         """Publish a document's diagnostics, unless they equal the last ones sent."""
-        from meshc.tools.lsp.features.diagnostics import published
+        from meshc.tools.lsp.features.diagnostics import lsp_diagnostics
 
         try:
-            diagnostics = published(self.projects.view(document.uri))
+            diagnostics = lsp_diagnostics(self.projects.view(document.uri))
         except ResponseError as rejected:
             sys.stderr.write(f"{document.uri}: {rejected}\n")
             return

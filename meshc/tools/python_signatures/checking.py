@@ -20,7 +20,7 @@ from meshc.cache_directory import cache_directory
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import tree
-from meshc.tools.python_signatures.inspector_client import ask
+from meshc.tools.python_signatures.inspector_client import run_queries
 from meshc.types.foreign.expressions import expression_of
 from meshc.types.typed import TypedModule
 from meshrt.system.atomic_files import write_atomically
@@ -46,7 +46,7 @@ def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
     path = _cache_path(questions, root)
     responses = _read(path)
     if responses is None:
-        responses = ask(root, questions)
+        responses = run_queries(root, questions)
         _write(path, responses)
     return [
         Diagnostic("W0006", message, declaration.source, declaration.code.span, severity="warning")

@@ -15,7 +15,7 @@ from importlib.util import find_spec
 from typing import Any, NamedTuple
 
 from meshc.syntax.token_kinds import KEYWORDS
-from meshc.tools.python_signatures.inspector_client import InspectionFailed, ask
+from meshc.tools.python_signatures.inspector_client import InspectionFailed, run_queries
 
 _SCALARS = {
     "int": "Int",
@@ -49,7 +49,7 @@ class Unknown(Exception):
 def propose(name: str, root: str) -> str:
     """Return a declaration for a Python function, class or value. Raises `Unknown`."""
     try:
-        (description,) = ask(root, [["propose", name]])
+        (description,) = run_queries(root, [["propose", name]])
     except InspectionFailed as failure:
         raise Unknown(str(failure)) from None
     if isinstance(description, str):
@@ -74,13 +74,13 @@ class _Proposal:
     """A declaration under construction. `types` holds the type declarations it needs, by name."""
 
     def __init__(self, description: dict[str, Any], root: str) -> None:
-        self.found = description
+        self.description = description
         self.types: dict[str, str] = {}
         self.stub = _stub_of(description["module"], description["qualname"], [root, *sys.path])
 
     def text(self) -> str:
         """Return the declaration, preceded by the declarations of its types."""
-        description = self.found
+        description = self.description
         owner, _, short_name = description["name"].rpartition(".")
         if description["parameters"] is None:
             result = self.mesh_type(description["class"], result=True)
@@ -95,7 +95,11 @@ class _Proposal:
             of = owner.rpartition(".")[2]
             receiver = _name(of)
             known_class = owner.removeprefix("builtins.") in ("str", "bytes", "int", "float")
-            type_ = self.mesh_type(of, result=False) if known_class else self.declared(owner, of)
+            type_ = (
+                self.mesh_type(of, result=False)
+                if known_class
+                else self.declare_opaque_type(owner, of)
+            )
             parameters[0] = _Parameter(receiver, False, type_)
             called = f"{receiver}.{short_name}"
         arguments = [parameter.argument for parameter in parameters]
@@ -128,8 +132,8 @@ class _Proposal:
 
     def parameters(self) -> Iterator[_Parameter]:
         """Yield the required parameters."""
-        parameter_rows = self.found["parameters"]
-        if not self.found["has_signature"] and self.stub is not None:
+        parameter_rows = self.description["parameters"]
+        if not self.description["has_signature"] and self.stub is not None:
             arguments = self.stub.args
             plain = [*arguments.posonlyargs, *arguments.args]
             optional = len(plain) - len(arguments.defaults)
@@ -144,9 +148,9 @@ class _Proposal:
 
     def result(self, short_name: str) -> str:
         """Return the result type. For a class, this is the type of its instances."""
-        description = self.found
+        description = self.description
         if description["is_type"]:
-            return self.declared(description["name"], short_name)
+            return self.declare_opaque_type(description["name"], short_name)
         annotation_text = description["result"]
         if annotation_text is None and self.stub is not None and self.stub.returns is not None:
             annotation_text = ast.unparse(self.stub.returns)
@@ -186,14 +190,14 @@ class _Proposal:
         if name in _COLLECTIONS:
             inner = "Python, Python" if _COLLECTIONS[name] == "Map" else "Python"
             return f"{_COLLECTIONS[name]}<{inner}>"
-        class_path = full if "." in full else self.found["classes"].get(name)
+        class_path = full if "." in full else self.description["classes"].get(name)
         # Use a specific class only for results, because parameters often accept many classes.
         is_class = (
             class_path is not None
             and name[0].isupper()
             and class_path.partition(".")[0] not in _ABSTRACT
         )
-        return self.declared(class_path, name) if is_class and result else "Python"
+        return self.declare_opaque_type(class_path, name) if is_class and result else "Python"
 
     def _union(self, parts: list[ast.expr], result: bool) -> str:
         """Convert a union. `T | None` becomes an Option, but Mesh has no other union types."""
@@ -238,7 +242,7 @@ class _Proposal:
             return "Python"
         return f"{kind}<{', '.join(self._of(item, result) for item in items)}>"
 
-    def declared(self, full: str, name: str) -> str:
+    def declare_opaque_type(self, full: str, name: str) -> str:
         """Declare an opaque type for a Python class, and return its Mesh name."""
         mesh_name = "".join(part[:1].upper() + part[1:] for part in name.split("_"))
         self.types[mesh_name] = f'@python("{full}") type {mesh_name}'

@@ -145,11 +145,11 @@ def describe(name: str) -> dict[str, Any]:
                 parameter.name,
                 parameter.kind.name,
                 parameter.default is not parameter.empty,
-                _written(parameter.annotation),
+                _format_annotation(parameter.annotation),
             ]
             for parameter in signature.parameters.values()
         ]
-        described["result"] = _written(signature.return_annotation)
+        described["result"] = _format_annotation(signature.return_annotation)
     elif callable(target):
         described["parameters"] = []
         described["has_signature"] = False
@@ -168,7 +168,7 @@ def _classes(module: str, package: str) -> Iterator[tuple[str, str]]:
                 yield name, f"{source}.{name}"
 
 
-def _written(annotation: Any) -> str | None:
+def _format_annotation(annotation: Any) -> str | None:
     """Format an annotation as source code with qualified names."""
     if annotation is inspect.Signature.empty:
         return None

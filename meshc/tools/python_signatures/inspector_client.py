@@ -26,7 +26,7 @@ class InspectionFailed(Exception):
     """The inspector timed out or exited early. The message says which."""
 
 
-def ask(root: str, questions: list[Any]) -> list[Any]:
+def run_queries(root: str, questions: list[Any]) -> list[Any]:
     """Run queries for the project in `root`, and return the responses.
 
     Raises `InspectionFailed`.

@@ -148,7 +148,7 @@ async def _reload(shell: Shell, _argument: str) -> None:
     if not changed:
         write_out("Nothing has changed.\n")
         return
-    old = await shell.machine.ask("running", " ".join(changed))
+    old = await shell.machine.query("running", " ".join(changed))
     job.renewed = changed
     await shell.machine.run(job, ":reload")
     write_out(f"Reloaded {len(changed)} module{'s' * (len(changed) != 1)}.\n")
@@ -208,17 +208,17 @@ async def _connect(shell: Shell, argument: str) -> None:
 def _process_command(
     name: str, *, of_process: bool = False
 ) -> Callable[[Shell, str], Awaitable[None]]:
-    async def ask(shell: Shell, argument: str) -> None:
+    async def run_query(shell: Shell, argument: str) -> None:
         if of_process and not argument:
             shell.error(f"usage: :{name} PID")
             return
-        reply = await shell.machine.ask(name, argument)
+        reply = await shell.machine.query(name, argument)
         if reply.startswith("Error: "):
             shell.error(reply.removeprefix("Error: ").rstrip("\n"))
         else:
             write_out(escape_lines(reply))
 
-    return ask
+    return run_query
 
 
 _COMMANDS: dict[str, Callable[[Shell, str], Awaitable[None]]] = {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from meshc.tools.ide.doc_items import documented
+from meshc.tools.ide.doc_items import documented_items
 from meshc.tools.repl.session import Session
 
 _DEFINED = rb"\b(?:fn|def|struct|type|interface|actor|service|supervisor)\s+%s\b"
@@ -32,8 +32,8 @@ def documentation(session: Session, name: str) -> str:
         if _is_called(module, name) or definition.search(file.data)
     ]
     pages = []
-    for module in session.typed(modules) if modules else ():
-        entries = list(documented(module))
+    for module in session.typed_modules(modules) if modules else ():
+        entries = list(documented_items(module))
         if _is_called(module.name, name):
             pages.append(_page(f"module {module.name}", module.tree.doc or ""))
             pages += [_page(e.header, e.doc.partition("\n")[0], "  ") for e in entries]

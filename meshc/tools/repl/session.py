@@ -77,7 +77,7 @@ class Prepared:
     Attributes:
         defines: The names that `Session.accept` adds after a successful run.
         type: The type of the input's value.
-        shown: Whether to print the value. The results of `let` and `()` are not printed.
+        prints_value: Whether to print the value. The results of `let` and `()` are not printed.
         arity: The number of parameters, if the value is a function.
         everywhere: Whether all later inputs import this one, as impls and interfaces require.
     """
@@ -87,7 +87,7 @@ class Prepared:
     warnings: list[Diagnostic]
     file: InputFile
     type: str = ""
-    shown: bool = False
+    prints_value: bool = False
     arity: int | None = None
     everywhere: bool = False
 
@@ -165,9 +165,9 @@ class Session:
 
     def check_project(self) -> Job:
         """Return a job that loads the whole project. Raises CompilationFailed and ProjectError."""
-        return self._compiled(self._importing(self.modules), {}).job
+        return self._compile_input(self._importing(self.modules), {}).job
 
-    def typed(self, names: Collection[str]) -> list[TypedModule]:
+    def typed_modules(self, names: Collection[str]) -> list[TypedModule]:
         """Type-check and return the named project modules. Raises like `check_project`."""
         return [m for m in self._importing(names).analysis.modules if m.name in names]
 
@@ -208,7 +208,7 @@ class Session:
         ]
         public = [_public(item) if item in first else item for item in items]
         defined_names = {str(item.name) for item in items if isinstance(item, NAMED)}
-        used = self._used(source.text, defined_names)
+        used = self._used_names(source.text, defined_names)
         if is_file:
             # Loading a file evaluates its `let`s, which would also re-evaluate session values.
             used = {name: binding for name, binding in used.items() if not binding.size}
@@ -228,7 +228,7 @@ class Session:
                 for variant in item.variants:
                     binding = Known(checked.name, item.name, is_defined=False)
                     defines.setdefault(variant.name, binding)
-        prepared = self._compiled(checked, defines, used)
+        prepared = self._compile_input(checked, defines, used)
         prepared.everywhere = any(
             isinstance(item, tree.ImplDef | tree.InterfaceDef) for item in items
         )
@@ -237,7 +237,7 @@ class Session:
     def _import(self, source: Source, item: tree.Import) -> Prepared:
         module = ".".join(item.path)
         names = {name: Known(module, name) for name, _ in item.names or ()}
-        return self._compiled(
+        return self._compile_input(
             self._analyse(source, [item], ()), names or {item.qualifier: Known(module, "")}
         )
 
@@ -250,7 +250,7 @@ class Session:
             values = tuple(tree.Name(end, name) for name in bound)
             if values:
                 body = (statement, values[0] if len(values) == 1 else tree.Tuple(end, values))
-        used = self._used(source.text, set())
+        used = self._used_names(source.text, set())
         function = _function(statement.span, body)
         checked = self._analyse(source, self._imports(source.text, used), (function,))
         scheme = next(f.scheme for f in checked.typed.functions if f.name == INPUT)
@@ -270,17 +270,17 @@ class Session:
                     len(bound),
                     is_defined=isinstance(statement, tree.Let),
                 )
-        prepared = self._compiled(checked, defines, used)
+        prepared = self._compile_input(checked, defines, used)
         prepared.job.module = python_name(checked.name)
         prepared.job.function = plan(checked.typed).names["fn", INPUT, 0]
         prepared.type = _shown_type(result)
-        prepared.shown = not isinstance(statement, tree.Let) and not is_unit
+        prepared.prints_value = not isinstance(statement, tree.Let) and not is_unit
         prepared.arity = len(result.params) if isinstance(result, TFun) else None
         return prepared
 
     # ------------------------------------------------------------------- modules
 
-    def _used(self, text: str, defined_names: set[str]) -> dict[str, Known]:
+    def _used_names(self, text: str, defined_names: set[str]) -> dict[str, Known]:
         """Return the session's names that occur in `text`, except those in `defined_names`."""
         words = set(re.findall(r"\w+", text)) - defined_names
         return {name: binding for name, binding in sorted(self.names.items()) if name in words}
@@ -334,12 +334,12 @@ class Session:
         analysis = None
         if self._project and not (used or self._uses_project):
             try:
-                analysis = self._analysed(files)
+                analysis = self._analyse_files(files)
             except (CompilationFailed, ProjectError):
                 # The input may still be valid with an impl of the project, so check it again.
                 self._shared.checked.pop(module.tree, None)
         try:
-            analysis = analysis or self._analysed([*self._project, *files])
+            analysis = analysis or self._analyse_files([*self._project, *files])
         except (CompilationFailed, ProjectError) as failure:
             diagnostics = failure.diagnostics if isinstance(failure, CompilationFailed) else []
             is_input_error = bool(diagnostics) and all(
@@ -348,12 +348,12 @@ class Session:
             if is_input_error or len(used) == len(self._project):
                 raise
             # Errors in unrelated project modules must not block this input.
-            analysis = self._analysed([*used, *files])
+            analysis = self._analyse_files([*used, *files])
         typed = next(module for module in analysis.modules if module.name == name)
         _reject_entities(typed)
         return _CheckedInput(name, file, analysis, typed)
 
-    def _analysed(self, files: list[InputFile]) -> Analysis:
+    def _analyse_files(self, files: list[InputFile]) -> Analysis:
         inputs = Inputs(".", False, None, files, _ENTRY)
         analysis = analyse_program(inputs, needs_main=False, shared=self._shared)
         # A later input can make a process that runs this code monitor another.
@@ -375,7 +375,7 @@ class Session:
                     pending += map(".".join, imported_by(file.data))
         return [file for file in self._project if file in used]
 
-    def _compiled(
+    def _compile_input(
         self,
         checked: _CheckedInput,
         defines: dict[str, Known],

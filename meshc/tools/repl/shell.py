@@ -34,7 +34,7 @@ class Backend(Protocol):
     async def run(self, job: Job, text: str) -> Outcome:
         """Evaluate a compiled input. `text` is its source, which a remote node logs."""
 
-    async def ask(self, command: str, argument: str) -> str:
+    async def query(self, command: str, argument: str) -> str:
         """Run a query of `meshrt.repl.process_queries`, and return its output."""
 
     def interrupt(self) -> None:
@@ -184,7 +184,7 @@ class Shell:
             return False
         replaced = {n for n, binding in self.session.names.items() if binding.is_function}
         self.session.accept(prepared)
-        if prepared.shown:
+        if prepared.prints_value:
             value = outcome.text
             if prepared.arity is not None:
                 value = f"<fn/{prepared.arity}>"

@@ -30,7 +30,7 @@ class MethodChecking(FunctionState):
     Attributes:
         name: The name that calls use.
         impl: The enclosing impl, or None for a default method.
-        settled: Whether the type is fully known before the body is checked.
+        is_resolved: Whether the type is fully known before the body is checked.
     """
 
     def __init__(
@@ -49,7 +49,7 @@ class MethodChecking(FunctionState):
         overload.type = signature
 
     @property
-    def settled(self) -> bool:
+    def is_resolved(self) -> bool:
         return not free_variables([self.type])
 
 
@@ -57,10 +57,10 @@ def method_bodies(cx: Context) -> list[MethodChecking]:
     """Return the module's default methods and impl methods, with their declared types."""
     cx.level = 1
     bodies: list[MethodChecking] = []
-    for trait in cx.world.own.traits.values():
+    for trait in cx.world.current.traits.values():
         for name in trait.defaults:
             bodies.append(_default(cx, trait, name))
-    for impl in cx.world.own.impls:
+    for impl in cx.world.current.impls:
         for name, functions in impl.methods.items():
             for overload in functions.overloads.values():
                 bodies.append(_method(cx, impl, name, overload))
@@ -142,5 +142,5 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
         cx.deferred.append(partial(expected.check_variables, cx, overload, declared))
     if impl.trait.key == "Iterable" and name == "iter" and "Item" in impl.associated:
         span = first.result.span if first.result is not None else first.name_span
-        cx.bound(frame.result, ItemBound(impl.associated["Item"], span), span)
+        cx.add_constraint(frame.result, ItemBound(impl.associated["Item"], span), span)
     return MethodChecking(overload, frame, TFun(tuple(types), frame.result), name, impl)

@@ -19,7 +19,7 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.late_checks import requirements
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.impls import described
+from meshc.types.declarations.impls import format_impl_trait
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.traits import ImplInfo, TraitMethod
 from meshc.types.terms.print import show
@@ -187,7 +187,8 @@ class ExpectedSignature:
     def _report(self, cx: Context, span: Span, problem: str, declared: str, advice: str) -> None:
         cx.error(
             "E0008",
-            f"method `{self.method.name}` has wrong signature in impl {described(self.impl)} for "
+            f"method `{self.method.name}` has wrong signature in impl "
+            f"{format_impl_trait(self.impl)} for "
             f"{self.impl.target_name}: {problem}",
             span,
             label=problem,

@@ -15,7 +15,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.errors import labelled
+from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
 from meshc.types.dictionaries.type_evidence import keep_monomorphic
@@ -93,13 +93,13 @@ class ServiceChecking:
 
     def _frame(self, cx: Context) -> Frame:
         """Create the frame for a body that runs in the service's process."""
-        return Frame("handler", cx.fresh(), knows_self=True, message=self.message, level=cx.level)
+        return Frame("handler", cx.fresh(), allows_self=True, message=self.message, level=cx.level)
 
     def _declare_init(self, cx: Context) -> None:
         frame = self._init_frame = function_frame(cx, self.service.init[0], None)
         frame.kind = "entity" if self.service.entity else "init"
         # `init` is certain to run in the service's process only if there is a `receive`.
-        frame.knows_self, frame.message = self.message is not None, self.message
+        frame.allows_self, frame.message = self.message is not None, self.message
         self._init_params = declare_signature(cx, frame, self.service.init).params
         cx.unify(self.state, frame.result, self.service.init[0].name_span)
 
@@ -144,7 +144,7 @@ class ServiceChecking:
             return
         labels = self._state_label()
         if handler.result is not None:
-            labels.append(labelled(handler.result.span, "the reply is declared as {}", reply))
+            labels.append(type_label(handler.result.span, "the reply is declared as {}", reply))
         helps = ["a `cast` handler must return the new state"]
         if handler.kind == "call":
             helps = ["a `call` handler must return the new state and the reply: `(state, reply)`"]
@@ -202,8 +202,8 @@ class ServiceChecking:
         span: Span = self.service.definition.name_span
         if self.service.init:
             span = self.service.init[0].name_span
-            return [labelled(span, "the initial state has type {}", state_type)]
-        return [labelled(span, "without `init` the state has type {}", state_type)]
+            return [type_label(span, "the initial state has type {}", state_type)]
+        return [type_label(span, "without `init` the state has type {}", state_type)]
 
     def _choose_process(self, cx: Context) -> None:
         """Decide which process runs `init`. The state type must be known."""

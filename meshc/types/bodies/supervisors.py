@@ -34,7 +34,7 @@ class SupervisorChecking:
 
     def __init__(self, cx: Context, supervisor: SupervisorInfo) -> None:
         self._supervisor = supervisor
-        self._frame = Frame("module", UNIT, knows_self=True, level=cx.level)
+        self._frame = Frame("module", UNIT, allows_self=True, level=cx.level)
         params = supervisor.definition.params
         self._type = supervisor.type = TFun(tuple(cx.fresh() for _ in params), pid_of(UNIT))
         parameter_types(cx, self._frame, params, self._type.params, params)

@@ -23,7 +23,7 @@ class DataBound(Obligation):
     def reason(self) -> str:
         return "String or Bytes is required here"
 
-    def replaced(self, change: Callable[[Type], Type]) -> DataBound:
+    def map_types(self, change: Callable[[Type], Type]) -> DataBound:
         return DataBound(None)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
@@ -59,4 +59,4 @@ def _prefer_text(cx: Context, type_: Type, span: Span) -> None:
 
     waiting = Deferred(type_, (), lambda resolved: None, default)
     cx.open.append(waiting)
-    cx.bound(type_, waiting, span)
+    cx.add_constraint(type_, waiting, span)

@@ -178,7 +178,7 @@ def join(
     if failure is not None:
         if not are_related(failure.left, failure.right):
             return failure, first
-        if _stays_json(cx, failure, node) and coerce(cx, first, second, span, node) is None:
+        if _should_keep_json(cx, failure, node) and coerce(cx, first, second, span, node) is None:
             return None, first
         common = _common_type(cx, first, second, first_span, span)
         try:
@@ -190,7 +190,7 @@ def join(
     return None, widen(first, second) if cx.has_services else first
 
 
-def _stays_json(cx: Context, failure: Failure, node: tree.Node | None) -> bool:
+def _should_keep_json(cx: Context, failure: Failure, node: tree.Node | None) -> bool:
     return failure.left == JSON and has_only_valid_json(cx, node)
 
 

@@ -129,7 +129,7 @@ def note_method_instance(
 
 def restrict_open_types(cx: Context) -> None:
     """Restrict the types that only later modules can determine for this module's processes."""
-    interface = cx.world.own
+    interface = cx.world.current
     types = [
         (f"service `{name}`", client.type)
         for name, service in interface.services.items()
@@ -155,7 +155,7 @@ def _require(
     traits = {getattr(bound, "trait", None) for bound in parameter.bounds or ()}
     for evidence in _ACTIONS:
         if evidence in traits:
-            cx.bound(argument, DefaultEvidence(code, evidence, span), span or Span(0, 0))
+            cx.add_constraint(argument, DefaultEvidence(code, evidence, span), span or Span(0, 0))
 
 
 class DefaultEvidence(Obligation):
@@ -172,13 +172,13 @@ class DefaultEvidence(Obligation):
     def is_weak(self) -> bool:
         return True
 
-    def shown(self, source: Source | None) -> Label | None:
+    def call_site_label(self, source: Source | None) -> Label | None:
         return None
 
     def subject(self) -> Hashable:
         return self.code, self.evidence
 
-    def replaced(self, change: Callable[[Type], Type]) -> DefaultEvidence:
+    def map_types(self, change: Callable[[Type], Type]) -> DefaultEvidence:
         return DefaultEvidence(self.code, self.evidence, None)
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
@@ -195,7 +195,7 @@ class DefaultEvidence(Obligation):
             return
         if self.evidence == "ToJson" and name not in SHARED_ENCODINGS:
             for part in map(prune, children(type_)):
-                cx.bound(part, self, at)
+                cx.add_constraint(part, self, at)
             return
         message = f"{self.code.name} cannot {_ACTIONS[self.evidence].format(show(type_))}"
         cx.missing_evidence.append((self.code.trait, message, self.code.advice, at))

@@ -194,7 +194,7 @@ class MethodBound(Obligation):
     def inputs(self) -> tuple[Type, ...]:
         return self.arguments
 
-    def replaced(self, change: Callable[[Type], Type]) -> MethodBound:
+    def map_types(self, change: Callable[[Type], Type]) -> MethodBound:
         arguments = tuple(map(change, self.arguments))
         return MethodBound(self.ref, arguments, change(self.result), None, self.origin)
 

@@ -11,7 +11,7 @@ from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.terms.print import show, show_annotation
-from meshc.types.terms.service_pids import unchecked
+from meshc.types.terms.service_pids import erase_services
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 from meshc.types.terms.unify import Failure
 
@@ -29,10 +29,10 @@ class Origin(NamedTuple):
     suggestions: Sequence[str] = ()
 
     def label(self) -> Label:
-        return labelled(self.span, self.text, self.type)
+        return type_label(self.span, self.text, self.type)
 
 
-def labelled(span: Span, text: str, type_: Type) -> Label:
+def type_label(span: Span, text: str, type_: Type) -> Label:
     """Create a secondary label, replacing `{}` in `text` with the printed type."""
     return Label(span, text.format(show(type_)))
 
@@ -79,17 +79,17 @@ def arity_help(source: Source, expected: TFun, argument: tree.Node | None) -> st
         return None
     patterns: Sequence[tree.Node] = [param.pattern for param in argument.clauses[0].params]
     if len(patterns) == parts:
-        names = _listed(source, patterns)
+        names = _join_source_text(source, patterns)
         return f"the function receives a single tuple: write `fn (({names})) -> …`"
     if len(patterns) == 1 and isinstance(patterns[0], tree.PTuple):
         patterns = patterns[0].items
         if len(patterns) == len(expected.params):
-            names = _listed(source, patterns)
+            names = _join_source_text(source, patterns)
             return f"the function receives separate arguments: write `fn {names} -> …`"
     return None
 
 
-def _listed(source: Source, nodes: Sequence[tree.Node]) -> str:
+def _join_source_text(source: Source, nodes: Sequence[tree.Node]) -> str:
     return ", ".join(source.text[node.span.start : node.span.end] for node in nodes)
 
 
@@ -124,7 +124,7 @@ def service_help(
 def pid_annotation(type_: Type) -> str:
     """Format an annotation for `type_` that accepts the pids of every service."""
     is_abbreviated = show(type_).endswith("…")
-    return "…" if is_abbreviated else show_annotation(unchecked(type_))
+    return "…" if is_abbreviated else show_annotation(erase_services(type_))
 
 
 def number_help(expected: Type, text: str) -> list[str]:

@@ -58,7 +58,7 @@ class FieldBound(Obligation):
     def subject(self) -> Hashable:
         return FieldBound, self.name, self.access
 
-    def replaced(self, change: Callable[[Type], Type]) -> FieldBound:
+    def map_types(self, change: Callable[[Type], Type]) -> FieldBound:
         return FieldBound(self.name, change(self.type), None, self.origin, access=self.access)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
@@ -89,7 +89,7 @@ class FieldBound(Obligation):
                 failure = cx.unify(bound.type, self.type, at)
                 if failure is not None:
                     label = f"field `{self.name}` has type {{expected}}, but {{found}} is needed"
-                    origins = [self.origin, bound.shown(cx.source)]
+                    origins = [self.origin, bound.call_site_label(cx.source)]
                     labels = [label for label in origins if label is not None]
                     cx.mismatch(failure, bound.type, self.type, at, label, labels, [])
                 bound.access |= self.access

@@ -38,7 +38,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         module = cx.scope.module_of(path[-2], name)
         if module is not None and module in world.others:
             return world.others[module].traits.get(name)
-    local_trait = world.own.traits.get(name)
+    local_trait = world.current.traits.get(name)
     if local_trait is not None:
         return local_trait
     imported = cx.scope.names.get(name)

@@ -50,18 +50,18 @@ def when_decided(
         cancel()
         when_decided(cx, types, candidates, resume, span, results)
 
-    def give_up() -> None:
+    def stop_waiting() -> None:
         cancel()
         resume(candidates())
 
     for variable in variables:
-        deferred = Deferred(variable, (*types, *results), retry, give_up)
-        deferred.late = True
+        deferred = Deferred(variable, (*types, *results), retry, stop_waiting)
+        deferred.defaults_last = True
         waiting.append(deferred)
         cx.open.append(deferred)
-        cx.bound(variable, deferred, span)
+        cx.add_constraint(variable, deferred, span)
     for variable in _unknown(results):
-        cx.bound(variable, Pin(waiting[0]), span)
+        cx.add_constraint(variable, Pin(waiting[0]), span)
 
 
 def _unknown(types: Sequence[Type]) -> list[TVar]:
@@ -90,7 +90,7 @@ def select_impl(
     """
     types = (type_, *args)
 
-    def decided(impls: list[ImplInfo]) -> None:
+    def on_decided(impls: list[ImplInfo]) -> None:
         if len(impls) == 1 and _unify_with(cx, impls[0], type_, args, span):
             note_selection(cx, impls[0], span)
             resume(impls[0])
@@ -117,7 +117,7 @@ def select_impl(
         for variable in _unknown(types):
             cx.unify(variable, ERROR, span)
 
-    when_decided(cx, types, lambda: matching_impls(cx, key, type_, args), decided, span, results)
+    when_decided(cx, types, lambda: matching_impls(cx, key, type_, args), on_decided, span, results)
 
 
 def _unify_with(cx: Context, impl: ImplInfo, type_: Type, args: Sequence[Type], span: Span) -> bool:

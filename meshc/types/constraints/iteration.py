@@ -59,7 +59,7 @@ class ItemBound(Obligation):
     def reason(self) -> str:
         return "it is iterated over here"
 
-    def replaced(self, change: Callable[[Type], Type]) -> ItemBound:
+    def map_types(self, change: Callable[[Type], Type]) -> ItemBound:
         return ItemBound(change(self.item), None, self.origin)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:

@@ -49,7 +49,7 @@ class JsonOrText(Obligation):
     def reason(self) -> str:
         return "the value is used as Json here"
 
-    def replaced(self, change: Callable[[Type], Type]) -> JsonOrText:
+    def map_types(self, change: Callable[[Type], Type]) -> JsonOrText:
         variable = change(self.variable)
         assert isinstance(variable, TVar)
         return JsonOrText(variable, None, self.origin)
@@ -66,7 +66,7 @@ class JsonOrText(Obligation):
         at = span or self.span or Span(0, 0)
         if type_ == STRING:
             if not is_mixed(type_):
-                use = self.shown(cx.source) or Label(at, "")
+                use = self.call_site_label(cx.source) or Label(at, "")
                 self.variable.ref = mixed_text((use.source or cx.source, use.span), (cx.source, at))
                 # The other bounds were checked against a plain String.
                 if any(getattr(b, "trait", None) == "ToJson" for b in self.variable.bounds or ()):

@@ -212,7 +212,7 @@ def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
     """Return the declaration of the project function that `ref` refers to, or None."""
     if not isinstance(ref, FunctionRef):
         return None
-    own_interface = world.own
+    own_interface = world.current
     interface: Interface | None = (
         own_interface if ref.module == own_interface.name else world.others.get(ref.module)
     )

@@ -63,9 +63,9 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
             lambda resolved: _decide(cx, resolved, span),
             lambda: _default(cx, pruned, span),
         )
-        waiting.late = True
+        waiting.defaults_last = True
         cx.open.append(waiting)
-        cx.bound(pruned, waiting, span)
+        cx.add_constraint(pruned, waiting, span)
     elif isinstance(pruned, TCon) and pruned.built_in == "List":
         _decide(cx, pruned.args[0], span)
     elif isinstance(pruned, TCon) and pruned.built_in == "Map":

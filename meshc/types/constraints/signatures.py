@@ -51,7 +51,7 @@ class SignatureBound(Obligation):
     def subject(self) -> Hashable:
         return SignatureBound, self.trait_key, self.name
 
-    def replaced(self, change: Callable[[Type], Type]) -> SignatureBound:
+    def map_types(self, change: Callable[[Type], Type]) -> SignatureBound:
         args = tuple(map(change, self.args))
         return SignatureBound(self.trait_key, args, self.name, change(self.use), None, self.origin)
 

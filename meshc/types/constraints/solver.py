@@ -338,7 +338,7 @@ class Context:
                 else:
                     bound.settle(self, target, span)
 
-    def bound(self, type_: Type, bound: Constraint, span: Span) -> None:
+    def add_constraint(self, type_: Type, bound: Constraint, span: Span) -> None:
         """Attach a constraint to a type variable, or solve it immediately if the type is known."""
         target = prune(type_)
         if target.__class__ is TVar:
@@ -354,8 +354,8 @@ class Context:
         receiver = prune(waiting.receiver)
         if receiver.__class__ is TVar:
             self.open.append(waiting)
-            self.bound(receiver, waiting, span)
-            self.bound(result, Pin(waiting), span)
+            self.add_constraint(receiver, waiting, span)
+            self.add_constraint(result, Pin(waiting), span)
         else:
             waiting.settle(self, receiver, span)
 
@@ -365,7 +365,7 @@ class Context:
         """
         postponed: list[Deferred] = []
         for waiting in self.open:
-            if waiting.late:
+            if waiting.defaults_last:
                 postponed.append(waiting)
             else:
                 waiting.settle_by_default(self)
@@ -449,7 +449,7 @@ class Obligation(Constraint):
         """Return those of `types()` that, with the constrained type, determine the others."""
         return self.types()
 
-    def shown(self, source: Source | None) -> Label | None:
+    def call_site_label(self, source: Source | None) -> Label | None:
         """Return the label to show for this requirement at a call site of the enclosing
         function.
         """
@@ -459,11 +459,11 @@ class Obligation(Constraint):
         return [self.origin] if self.origin is not None else []
 
     def general(self, source: Source | None) -> Obligation:
-        generalized = self.replaced(lambda type_: type_)
-        generalized.span, generalized.origin = None, self.shown(source)
+        generalized = self.map_types(lambda type_: type_)
+        generalized.span, generalized.origin = None, self.call_site_label(source)
         return generalized
 
-    def replaced(self, change: Callable[[Type], Type]) -> Obligation:
+    def map_types(self, change: Callable[[Type], Type]) -> Obligation:
         raise AssertionError(type(self).__name__)
 
 
@@ -474,7 +474,7 @@ class Deferred(Constraint):
         resume: Called once, with the pruned type.
         default: Called instead if the type stays unknown. It usually picks a type or reports an
             error.
-        late: Whether `default` runs only after the defaults of all other constraints.
+        defaults_last: Whether `default` runs only after the defaults of all other constraints.
         involved: The types that the work will constrain.
         owner: The function being checked when the work was postponed. The work runs in its context.
         is_general: Tests whether the default is valid for every instantiation of an unknown type.
@@ -485,9 +485,9 @@ class Deferred(Constraint):
         "_involved",
         "_resume",
         "default",
+        "defaults_last",
         "done",
         "is_general",
-        "late",
         "owner",
         "receiver",
         "waits",
@@ -505,7 +505,7 @@ class Deferred(Constraint):
         self._resume = resume
         self.default = default
         self.done = False
-        self.late = False
+        self.defaults_last = False
         self.waits = False
         self.owner: Overload | None = None
         self.is_general: Callable[[TVar], bool] | None = None
@@ -579,7 +579,7 @@ def _to_string_help(world: GlobalEnv, expected: Type, actual: Type, source: str)
     """
     if prune(expected) != STRING:
         return []
-    declared = _declared(actual)
+    declared = _user_defined_types(actual)
     unprintable = [con for con in declared if not _has_text(world, con)]
     if not unprintable:
         return []
@@ -592,11 +592,11 @@ def _to_string_help(world: GlobalEnv, expected: Type, actual: Type, source: str)
     ]
 
 
-def _declared(type_: Type) -> list[TCon]:
+def _user_defined_types(type_: Type) -> list[TCon]:
     """Return the user-defined types that occur in `type_`."""
     pruned = prune(type_)
     outermost = [pruned] if isinstance(pruned, TCon) and pruned.module is not None else []
-    return outermost + [con for part in children(pruned) for con in _declared(part)]
+    return outermost + [con for part in children(pruned) for con in _user_defined_types(part)]
 
 
 def _has_text(world: GlobalEnv, con: TCon) -> bool:

@@ -189,16 +189,16 @@ class _Signature:
             type_ = TFun(params, type_.result)
         bounds: list[tuple[TVar, Bound]] = []
         if self._accept("where"):
-            bounds.append(self._bound())
+            bounds.append(self._parse_bound())
             while self._accept(","):
-                bounds.append(self._bound())
+                bounds.append(self._parse_bound())
         if self._peek():
             raise self._error()
         if not self._variables:
             return type_
         return Scheme(tuple(self._variables.values()), type_, tuple(bounds))
 
-    def _bound(self) -> tuple[TVar, Bound]:
+    def _parse_bound(self) -> tuple[TVar, Bound]:
         variable = self._variable(self._next())
         self._expect(":")
         if self._peek() == "(":
@@ -287,7 +287,7 @@ class CallbackBound(Obligation):
     def reason(self) -> str:
         return "it is called here"
 
-    def replaced(self, change: Callable[[Type], Type]) -> CallbackBound:
+    def map_types(self, change: Callable[[Type], Type]) -> CallbackBound:
         return CallbackBound(tuple(map(change, self.options)), None)
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:

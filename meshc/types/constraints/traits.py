@@ -102,14 +102,14 @@ class TraitBound(Obligation):
     def is_weak(self) -> bool:
         return self.trait in _WEAK
 
-    def shown(self, source: Source | None) -> Label | None:
+    def call_site_label(self, source: Source | None) -> Label | None:
         # Without a span, the schemes that have only weak bounds stay cacheable.
-        return None if self.is_weak else super().shown(source)
+        return None if self.is_weak else super().call_site_label(source)
 
     def subject(self) -> Hashable:
         return self.trait, *self.associated
 
-    def replaced(self, change: Callable[[Type], Type]) -> TraitBound:
+    def map_types(self, change: Callable[[Type], Type]) -> TraitBound:
         bound = TraitBound(self.trait, None, self.origin)
         bound.is_generic = True
         if self.args:

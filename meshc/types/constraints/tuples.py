@@ -57,7 +57,7 @@ class ComponentBound(Obligation):
     def subject(self) -> Hashable:
         return ComponentBound, self.at
 
-    def replaced(self, change: Callable[[Type], Type]) -> ComponentBound:
+    def map_types(self, change: Callable[[Type], Type]) -> ComponentBound:
         component = None if self.component is None else change(self.component)
         return ComponentBound(self.at, component, None, self.origin)
 
@@ -78,7 +78,7 @@ class ComponentBound(Obligation):
         elif isinstance(type_, TCon) and fits_anything(type_):
             self._fail(cx, at)
         elif isinstance(type_, TCon) and type_.built_in == "Tuple":
-            cx.bound(type_.args[0], self, at)
+            cx.add_constraint(type_.args[0], self, at)
         else:
             self._report(cx, f"expected Tuple, found {show(type_)}", "this is not a tuple", at)
 

@@ -64,7 +64,7 @@ def type_variables(names: Iterable[str]) -> tuple[TVar, ...]:
 def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> Type:
     """Convert an annotation to a type. `params` holds the type parameters in scope."""
     if isinstance(expr, tree.TypeName):
-        return _named(cx, expr, params)
+        return _resolve_type_name(cx, expr, params)
     if isinstance(expr, tree.TypeTuple):
         items = tuple(written_type(cx, item, params) for item in expr.items)
         return items[0] if len(items) == 1 else TTuple(items)
@@ -78,7 +78,7 @@ def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -
     return result_of(written_type(cx, expr.ok, params), written_type(cx, expr.error, params))
 
 
-def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
+def _resolve_type_name(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
     name = expr.path[-1]
     if len(expr.path) == len(expr.args) == 1 and is_address(TCon(name)):
         is_hidden = find_type(cx, expr.path) and not selects_built_in(cx, expr)
@@ -95,7 +95,7 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
             return parameter
     info = BUILT_IN_SUMS.get(name) if selects_built_in(cx, expr) else find_type(cx, expr.path)
     if info is not None:
-        return _applied(cx, info, args, expr)
+        return _apply_type_arguments(cx, info, args, expr)
     if len(expr.path) > 1 and expr.path[0] == "Self":
         associated = params.get(".".join(expr.path))
         return associated if associated is not None else _no_associated(cx, expr, params)
@@ -120,7 +120,7 @@ def selects_built_in(cx: Context, expr: tree.TypeName) -> bool:
     library = LIBRARY_TYPES.get(name)
     if not expr.args or library is None or len(library.parameters) != len(expr.args):
         return False
-    if name in cx.world.own.types or name in cx.scope.names:
+    if name in cx.world.current.types or name in cx.scope.names:
         return False
     imported = (cx.world.others[module].types.get(name) for module in cx.scope.visible)
     return not any(
@@ -185,7 +185,7 @@ def find_type(cx: Context, path: tuple[str, ...]) -> TypeInfo | None:
         module = cx.scope.module_of(path[-2], name)
         info = cx.world.others[module].types.get(name) if module is not None else None
         return info if info is not None and info.public else None
-    info = cx.world.own.types.get(name)
+    info = cx.world.current.types.get(name)
     if info is not None:
         return info
     imported = cx.scope.names.get(name)
@@ -203,7 +203,9 @@ def find_type(cx: Context, path: tuple[str, ...]) -> TypeInfo | None:
     return BUILT_IN_SUMS.get(name) or BUILT_IN_STRUCTS.get(name)
 
 
-def _applied(cx: Context, info: TypeInfo, args: tuple[Type, ...], expr: tree.TypeName) -> Type:
+def _apply_type_arguments(
+    cx: Context, info: TypeInfo, args: tuple[Type, ...], expr: tree.TypeName
+) -> Type:
     if not args and info.variables:
         args = tuple(cx.fresh() for _ in info.variables)
     if len(args) != len(info.variables):
@@ -311,7 +313,13 @@ def _report_unknown(
     cx: Context, expr: tree.TypeName, params: Mapping[str, Type], alias: str | None = None
 ) -> None:
     name = ".".join(expr.path)
-    candidates: list[str] = [*params, *cx.world.own.types, *LIBRARY_TYPES, *BUILT_IN_SUMS, "Unit"]
+    candidates: list[str] = [
+        *params,
+        *cx.world.current.types,
+        *LIBRARY_TYPES,
+        *BUILT_IN_SUMS,
+        "Unit",
+    ]
     for module in cx.scope.visible:
         candidates += [known_name for known_name, _ in cx.world.others[module].public_types()]
     near = suggest(name, (other for other in candidates if other != "Never"))
@@ -401,7 +409,7 @@ def exported_elsewhere(cx: Context, name: str) -> list[str]:
     return [f"`{module}` exports it: {how}"]
 
 
-def declared(cx: Context, *path: str) -> StructInfo | SumInfo | None:
+def find_struct_or_sum(cx: Context, *path: str) -> StructInfo | SumInfo | None:
     """Resolve a possibly qualified name to a struct or sum type, following aliases."""
     info = find_type(cx, path)
     if isinstance(info, AliasInfo):
@@ -412,11 +420,11 @@ def declared(cx: Context, *path: str) -> StructInfo | SumInfo | None:
 
 def declared_sum(cx: Context, name: str) -> SumInfo | None:
     """Resolve an unqualified name to a sum type, following aliases."""
-    info = declared(cx, name)
+    info = find_struct_or_sum(cx, name)
     return info if isinstance(info, SumInfo) else None
 
 
 def declared_struct(cx: Context, *path: str) -> StructInfo | None:
     """Resolve a possibly qualified name to a struct, following aliases."""
-    info = declared(cx, *path)
+    info = find_struct_or_sum(cx, *path)
     return info if isinstance(info, StructInfo) else None

@@ -18,8 +18,8 @@ Calls = dict[str, dict[str, list[Use]]]
 
 
 def synchronous_calls(modules: Modules, services: Sequence[tree.ServiceDef]) -> Calls:
-    """Return the calls among `services`, which are defined in `modules.own`."""
-    module = modules.own
+    """Return the calls among `services`, which are defined in `modules.current`."""
+    module = modules.current
     calls: Calls = {}
     names = {service.name for service in services}
     for service in services:

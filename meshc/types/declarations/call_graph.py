@@ -27,7 +27,7 @@ class _Mentions:
     """
 
     def __init__(self, roots: Sequence[tree.Node]) -> None:
-        self.found: set[Mention] = set()
+        self.free_names: set[Mention] = set()
         self._stack: list[tuple[tree.Node, frozenset[str]]] = [(r, frozenset()) for r in roots]
 
     def read(self) -> set[Mention]:
@@ -39,7 +39,7 @@ class _Mentions:
                 stack.extend((child, local) for child in children(node))
             else:
                 rule(self, node, local)
-        return self.found
+        return self.free_names
 
     def _name(self, node: tree.Name, local: frozenset[str]) -> None:
         self._meant(node, None, local)
@@ -47,7 +47,7 @@ class _Mentions:
     def _field(self, node: tree.Field, local: frozenset[str]) -> None:
         # Outside a call, a field access refers to a method only in the form `Type.method`.
         if isinstance(node.object, tree.Name) and node.object.name not in local:
-            self.found.add(("." + node.name, None))
+            self.free_names.add(("." + node.name, None))
         self._stack.append((node.object, local))
 
     def _call(self, node: tree.Call | tree.Pipe, local: frozenset[str]) -> None:
@@ -58,9 +58,9 @@ class _Mentions:
     def _meant(self, callee: tree.Expr, count: int | None, local: frozenset[str]) -> None:
         if isinstance(callee, tree.Name):
             if callee.name not in local:
-                self.found.add((callee.name, count))
+                self.free_names.add((callee.name, count))
         elif isinstance(callee, tree.Field):
-            self.found.add(("." + callee.name, None))
+            self.free_names.add(("." + callee.name, None))
             self._stack.append((callee.object, local))
         else:
             self._stack.append((callee, local))
@@ -131,7 +131,7 @@ class Definitions:
     def add(self, name: str, at: int, arity: int | None = None) -> None:
         self._by_name.setdefault(name, []).append((at, arity))
 
-    def mentioned(self, names: Iterable[Mention]) -> set[int]:
+    def referenced_numbers(self, names: Iterable[Mention]) -> set[int]:
         """Return the numbers of the declarations that `names` refer to.
 
         A call refers to the overload with the matching arity, or to all overloads if none matches.

@@ -14,7 +14,7 @@ from meshc.types.environment.functions import Functions
 
 def check_clustered(cx: Context) -> None:
     """Report every invalid `@cluster` declaration in the module."""
-    for functions in cx.world.own.functions.values():
+    for functions in cx.world.current.functions.values():
         for overload in functions.overloads.values():
             for definition in overload.clauses:
                 if definition.cluster is not None:

@@ -61,14 +61,14 @@ def declare(cx: Context) -> None:
 
 
 def _declare_types(cx: Context) -> None:
-    interface = cx.world.own
+    interface = cx.world.current
     structs: list[StructInfo] = []
     sums: list[SumInfo] = []
     for item in cx.scope.tree.items:
         if isinstance(item, tree.StructDef):
             variables = type_variables(parameter_names(item))
             ref = StructRef(interface.name, item.name, tuple(field.name for field in item.fields))
-            derives = _derived(cx, item, _STRUCT_DEFAULTS)
+            derives = _derived_traits(cx, item, _STRUCT_DEFAULTS)
             struct = StructInfo(ref, variables, {}, {}, cx.source, derives, item.public, item)
             interface.types[item.name] = struct
             structs.append(struct)
@@ -79,7 +79,7 @@ def _declare_types(cx: Context) -> None:
                     cx.reordered_sums[item.name] = item.name_span
                 continue
             variables = type_variables(item.type_params)
-            derives = _derived(cx, item, _SUM_DEFAULTS)
+            derives = _derived_traits(cx, item, _SUM_DEFAULTS)
             sum_ = SumInfo(
                 item.name, interface.name, variables, {}, derives, item.public, item, cx.source
             )
@@ -144,7 +144,7 @@ def _declare_variants(cx: Context, sum_: SumInfo) -> None:
     cx.typed.sums.append(Sum(definition, refs, sum_.derives))
 
 
-def _derived(
+def _derived_traits(
     cx: Context, item: tree.StructDef | tree.SumDef, defaults: frozenset[str]
 ) -> frozenset[str]:
     """Return the traits that a type derives. Report E0028 and E0029."""
@@ -270,7 +270,7 @@ def _declare_values(cx: Context) -> None:
         imported = exported_value(cx, module, original)
         if imported is not None:
             values[name] = imported
-    interface = cx.world.own
+    interface = cx.world.current
     values.update(dict.fromkeys(cx.scope.unresolved, Unresolved()))
     # Lifting has qualified the other variants of types in inline modules and blocks.
     for name in (
@@ -365,7 +365,7 @@ def public_functions(functions: Functions) -> Functions | None:
 def _declare_function(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> None:
     first = clauses[0]
     arity = len(first.clause.params)
-    functions = cx.world.own.functions.setdefault(first.name, Functions(first.name))
+    functions = cx.world.current.functions.setdefault(first.name, Functions(first.name))
     earlier = functions.overloads.get(arity)
     if earlier is not None:
         earlier.has_scattered_clauses = True

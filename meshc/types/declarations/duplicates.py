@@ -43,7 +43,7 @@ def check_duplicates(cx: Context) -> None:
         elif isinstance(item, tree.ActorDef | tree.SupervisorDef):
             _add(cx, values, (item.name, item.name_span))
         elif isinstance(item, tree.Let):
-            for named in _bound(item.pattern):
+            for named in _pattern_bindings(item.pattern):
                 _add(cx, values, named)
     _check_python_functions(cx)
     _check(cx, types, "type `{}`")
@@ -53,7 +53,7 @@ def check_duplicates(cx: Context) -> None:
 
 def _check_python_functions(cx: Context) -> None:
     """Report `@python` functions that have more than one clause."""
-    for functions in cx.world.own.functions.values():
+    for functions in cx.world.current.functions.values():
         for overload in functions.overloads.values():
             first, *others = overload.clauses
             if others and any(definition.python for definition in overload.clauses):
@@ -98,17 +98,17 @@ def _check_parameters(cx: Context, item: _Generic) -> None:
 
 
 def _is_function(cx: Context, name: str, span: Span) -> bool:
-    functions = cx.world.own.functions.get(name)
+    functions = cx.world.current.functions.get(name)
     overloads = functions.overloads.values() if functions is not None else ()
     return any(d.name_span == span for overload in overloads for d in overload.clauses)
 
 
-def _bound(pattern: tree.Pattern) -> list[_Named]:
+def _pattern_bindings(pattern: tree.Pattern) -> list[_Named]:
     """Return the names that the pattern of a top-level `let` binds."""
     if isinstance(pattern, tree.PName):
         return [(pattern.name, pattern.span)]
     if isinstance(pattern, tree.PTuple):
-        return [named for item in pattern.items for named in _bound(item)]
+        return [named for item in pattern.items for named in _pattern_bindings(item)]
     return []
 
 

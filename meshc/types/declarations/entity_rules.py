@@ -32,7 +32,7 @@ _BRANCHES = (tree.If, tree.Case, tree.For, tree.While, tree.Try, tree.Closure, t
 def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
     """Report the violations in the module. `others` are the modules that were checked earlier."""
     modules = Modules(cx.typed, others)
-    entities = [service for service in cx.world.own.services.values() if service.entity]
+    entities = [service for service in cx.world.current.services.values() if service.entity]
     for service in entities:
         _check_members(cx, service)
         _check_stored_name(cx, service)
@@ -75,7 +75,7 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
 def _check_stored_name(cx: Context, service: ServiceInfo) -> None:
     assert service.entity is not None
     name = service.entity.stored_name
-    for module in (*cx.world.others.values(), cx.world.own):
+    for module in (*cx.world.others.values(), cx.world.current):
         for other in module.services.values():
             if other is service:
                 return

@@ -31,7 +31,7 @@ _CONSTRUCTORS = (
 
 def check_defaults(cx: Context) -> None:
     """Check the defaults of the module's structs. Report E0001 and E0055."""
-    structs = [info for info in cx.world.own.types.values() if isinstance(info, StructInfo)]
+    structs = [info for info in cx.world.current.types.values() if isinstance(info, StructInfo)]
     fields = [(info, name) for info in structs for name in info.defaults]
     for info, name in fields:
         _check_default(cx, info, name)
@@ -118,7 +118,7 @@ def _check_cycles(cx: Context, fields: list[tuple[StructInfo, str]]) -> None:
     """Report defaults that need themselves. Imports are acyclic, so a cycle is in one module."""
     numbers = {(info.ref, name): at for at, (info, name) in enumerate(fields)}
     graph = [
-        [numbers[key] for key in _omitted(cx, info.defaults[name]) if key in numbers]
+        [numbers[key] for key in _omitted_fields(cx, info.defaults[name]) if key in numbers]
         for info, name in fields
     ]
     for group in strongly_connected_components(graph):
@@ -134,7 +134,7 @@ def _check_cycles(cx: Context, fields: list[tuple[StructInfo, str]]) -> None:
             )
 
 
-def _omitted(cx: Context, value: tree.Expr) -> Iterator[tuple[StructRef, str]]:
+def _omitted_fields(cx: Context, value: tree.Expr) -> Iterator[tuple[StructRef, str]]:
     """Yield the fields that the struct literals inside `value` omit."""
     for node in descendants(value):
         ref = cx.refs.get(node)

@@ -45,7 +45,7 @@ class _Analysis:
     def __init__(self, modules: Modules) -> None:
         self._modules = modules
         self._bindings: dict[tree.Node, Binding] = {}
-        self._known: dict[tuple[object, bool], bool] = {}
+        self._cache: dict[tuple[object, bool], bool] = {}
 
     def results(self, scope: tree.Node, body: tree.Block) -> list[tree.Node]:
         """Resolve the names that `scope` binds, and return the results of its body."""
@@ -61,12 +61,12 @@ class _Analysis:
         handler that only reads may share it, and never take the branch that makes a change.
         """
         key = (expression, is_pair)
-        if key not in self._known:
-            self._known[key] = (any if in_handler else all)(
+        if key not in self._cache:
+            self._cache[key] = (any if in_handler else all)(
                 self._is_new_branch(module, node, is_pair, in_handler)
                 for node in [*final_statements(expression)] or [expression]
             )
-        return self._known[key]
+        return self._cache[key]
 
     def _is_new_branch(
         self, module: TypedModule, node: tree.Node, is_pair: bool, in_handler: bool
@@ -97,13 +97,13 @@ class _Analysis:
 
     def _returns_new(self, ref: FunctionRef, is_pair: bool) -> bool:
         key = (ref, is_pair)
-        if key not in self._known:
+        if key not in self._cache:
             # A recursive call is not evidence.
-            self._known[key] = False
+            self._cache[key] = False
             module = self._modules[ref.module]
             bodies = [definition.clause.body for definition in definitions_of(module, ref)]
             results = [result for body in bodies for result in self.results(body, body)]
-            self._known[key] = bool(results) and all(
+            self._cache[key] = bool(results) and all(
                 self.is_new(module, result, is_pair=is_pair, in_handler=False) for result in results
             )
-        return self._known[key]
+        return self._cache[key]

@@ -15,7 +15,12 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, has_builtin_impl
-from meshc.types.declarations.annotations import alias_target, declared, find_type, written_type
+from meshc.types.declarations.annotations import (
+    alias_target,
+    find_struct_or_sum,
+    find_type,
+    written_type,
+)
 from meshc.types.declarations.declarations import clause_groups
 from meshc.types.declarations.interfaces import takes_self, unique_key
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
@@ -56,7 +61,7 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
         return None
     variables = tuple(v for v in params.values() if isinstance(v, TVar))
     params["Self"] = target
-    trait = find_trait(cx, item.trait) or _undeclared(cx, item)
+    trait = find_trait(cx, item.trait) or _create_implicit_trait(cx, item)
     args = tuple(written_type(cx, arg, params) for arg in item.trait_args)
     if not trait.undeclared and args and len(args) != len(trait.params):
         cx.error(
@@ -80,7 +85,7 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     _declare_methods(cx, impl)
     if trait.undeclared:
         _infer_trait(cx, impl)
-    cx.world.own.impls.append(impl)
+    cx.world.current.impls.append(impl)
     if unique:
         cx.world.traits.add_impl(impl)
     return impl
@@ -88,9 +93,11 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
 
 def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
     """Give a new impl its title, and record how the runtime represents its target."""
-    titles = {other.title for other in cx.world.own.impls}
-    short = f"{described(impl)} for {impl.target_name if impl.is_partial else target.name}"
-    qualified = f"{'.'.join((*impl.definition.trait[:-1], described(impl)))} for {impl.target_name}"
+    titles = {other.title for other in cx.world.current.impls}
+    short = f"{format_impl_trait(impl)} for {impl.target_name if impl.is_partial else target.name}"
+    qualified = (
+        f"{'.'.join((*impl.definition.trait[:-1], format_impl_trait(impl)))} for {impl.target_name}"
+    )
     impl.title, number = qualified if short in titles else short, 1
     while impl.title in titles:
         number += 1
@@ -162,7 +169,7 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
         return TCon(name, tuple(params.values()))
     # A name that is not an identifier comes from a syntax error, which is already reported.
     if name.isidentifier() and name not in cx.scope.unresolved:
-        near = suggest(name, [*cx.world.own.types, *LIBRARY_TYPES])
+        near = suggest(name, [*cx.world.current.types, *LIBRARY_TYPES])
         cx.error(
             "E0045",
             f"undefined type: {'.'.join(item.target)}",
@@ -181,7 +188,7 @@ def _names_any_tuple(cx: Context, item: tree.ImplDef, info: TypeInfo | None) -> 
     return info is None and item.target == ("Tuple",)
 
 
-def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:
+def _create_implicit_trait(cx: Context, item: tree.ImplDef) -> TraitInfo:
     """Create an implicit trait for an impl that has no interface. Its impls define its methods."""
     name = item.trait[-1]
     trait = TraitInfo(
@@ -193,7 +200,7 @@ def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:
         source=cx.source,
         undeclared=True,
     )
-    cx.world.own.traits[name] = trait
+    cx.world.current.traits[name] = trait
     cx.world.traits.add_trait(trait)
     return trait
 
@@ -204,7 +211,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     """
     trait, target = impl.trait, impl.target
     assert isinstance(target, TCon)
-    trait_text = described(impl)
+    trait_text = format_impl_trait(impl)
     for other in cx.world.traits.impls(trait.key, impl.head):
         if fits(other.target, target) and all(map(fits, other.args, impl.args)):
             cx.error(
@@ -271,7 +278,7 @@ def _deriving_help(cx: Context, info: StructInfo | SumInfo, trait: str) -> list[
     implemented = {trait} | {
         impl_trait.key
         for item in cx.scope.tree.items
-        if isinstance(item, tree.ImplDef) and declared(cx, *item.target) is info
+        if isinstance(item, tree.ImplDef) and find_struct_or_sum(cx, *item.target) is info
         if (impl_trait := find_trait(cx, item.trait)) is not None and impl_trait.key in info.derives
     }
     remaining = info.derives - implemented
@@ -284,7 +291,7 @@ def _deriving_help(cx: Context, info: StructInfo | SumInfo, trait: str) -> list[
     return helps
 
 
-def described(impl: ImplInfo) -> str:
+def format_impl_trait(impl: ImplInfo) -> str:
     """Return the impl's trait name and type arguments in source syntax."""
     if not impl.definition.trait_args:
         return impl.trait.name
@@ -327,7 +334,7 @@ def _declare_methods(cx: Context, impl: ImplInfo) -> None:
         ref = FunctionRef(cx.scope.name, name, arity)
         overload = Overload(ref, TVar(1), clauses, cx.source, False)
         functions.overloads[arity] = overload
-        cx.world.own.methods[(name, arity)] = overload
+        cx.world.current.methods[(name, arity)] = overload
         if not _takes_self(impl, clauses):
             impl.statics.add(first.name)
 
@@ -344,7 +351,9 @@ def _infer_trait(cx: Context, impl: ImplInfo) -> None:
         types: list[Type] = [trait.self_type] * has_self
         types += [trait.implied.setdefault(place, TVar(GENERIC)) for place in places]
         result = trait.implied.setdefault(f"{name}:result", TVar(GENERIC))
-        method = TraitMethod(name, TFun(tuple(types), result), has_self, False, written=False)
+        method = TraitMethod(
+            name, TFun(tuple(types), result), has_self, False, is_result_annotated=False
+        )
         cx.world.traits.add_method(trait, method)
 
 
@@ -382,7 +391,8 @@ def _check_methods(cx: Context, impl: ImplInfo) -> None:
         stub = f"add `fn {method.name}({', '.join(params)}) do … end`"
         cx.error(
             "E0007",
-            f"impl {described(impl)} for {impl.target_name} is missing method `{method.name}`",
+            f"impl {format_impl_trait(impl)} for {impl.target_name} "
+            f"is missing method `{method.name}`",
             impl.header,
             label=f"`{method.name}` is not implemented",
             labels=labels,
@@ -395,7 +405,7 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
     trait = impl.trait
     if trait.undeclared:
         return
-    impl_text = f"impl {described(impl)} for {impl.target_name}"
+    impl_text = f"impl {format_impl_trait(impl)} for {impl.target_name}"
     for name in trait.associated:
         if name not in impl.associated and name not in trait.optional:
             cx.error(

@@ -37,7 +37,7 @@ def declare_traits(cx: Context) -> None:
     for item in cx.scope.tree.items:
         if not isinstance(item, tree.InterfaceDef):
             continue
-        earlier = cx.world.own.traits.get(item.name)
+        earlier = cx.world.current.traits.get(item.name)
         if earlier is not None and earlier.definition is not None:
             cx.error(
                 "E0023",
@@ -58,7 +58,7 @@ def declare_traits(cx: Context) -> None:
             definition=item,
             source=cx.source,
         )
-        cx.world.own.traits[item.name] = trait
+        cx.world.current.traits[item.name] = trait
         traits.append((trait, item))
     for trait, item in traits:
         _declare_methods(cx, trait, item)
@@ -68,7 +68,7 @@ def declare_traits(cx: Context) -> None:
 
 def unique_key(cx: Context, name: str) -> str:
     """Return the key for a new trait: its name, qualified with the module if that name is taken."""
-    taken = {*RESERVED_KEYS, *(trait.key for trait in cx.world.own.traits.values())}
+    taken = {*RESERVED_KEYS, *(trait.key for trait in cx.world.current.traits.values())}
     key = name
     while key in taken or key in cx.world.traits.by_key:
         key = f"{cx.scope.name}.{key}"
@@ -145,7 +145,7 @@ def _declare_methods(cx: Context, trait: TraitInfo, item: tree.InterfaceDef) -> 
             ref = FunctionRef(cx.scope.name, name, arity)
             overload = Overload(ref, cx.fresh(), (as_function(signature),), cx.source, False)
             trait.defaults[signature.name] = overload
-            cx.world.own.methods[(name, arity)] = overload
+            cx.world.current.methods[(name, arity)] = overload
 
 
 def trait_params(trait: TraitInfo) -> dict[str, Type]:

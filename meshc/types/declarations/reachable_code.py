@@ -72,23 +72,23 @@ class Use(NamedTuple):
 
 
 class Modules:
-    """The modules whose function bodies a search from the module `own` can read.
+    """The modules whose function bodies a search from the module `current` can read.
 
     `inspected` records the accesses to `others`, because a result then depends on more than the
     interface of that module.
     """
 
     def __init__(self, own_module: TypedModule, others: Mapping[str, TypedModule]) -> None:
-        self.own = own_module
+        self.current = own_module
         self.inspected: set[str] = set()
         self._others = others
 
     def __contains__(self, name: str) -> bool:
-        return name == self.own.name or name in self._others
+        return name == self.current.name or name in self._others
 
     def __getitem__(self, name: str) -> TypedModule:
-        if name == self.own.name:
-            return self.own
+        if name == self.current.name:
+            return self.current
         self.inspected.add(name)
         return self._others[name]
 

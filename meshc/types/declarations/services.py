@@ -41,7 +41,7 @@ def declare_services(cx: Context) -> None:
         service = cx.world.others[module].services.get(original)
         if service is not None:
             cx.services[name] = service
-    interface = cx.world.own
+    interface = cx.world.current
     for item in cx.scope.tree.items:
         if isinstance(item, tree.ServiceDef):
             service = _declare(cx, item)

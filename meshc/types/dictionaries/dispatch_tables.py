@@ -37,12 +37,12 @@ def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None
     for name in impl.names():
         overload = impl.method(name)
         if overload is not None and overload.dictionaries:
-            passed = _passed(cx, overload, impl.target, impl.args)
+            passed = _dictionary_arguments(cx, overload, impl.target, impl.args)
             passed_by_method[name] = list(passed) if passed is not None else []
     return passed_by_method
 
 
-def _passed(
+def _dictionary_arguments(
     cx: Context, overload: Overload, target: Type, args: Sequence[Type]
 ) -> list[Passed] | None:
     """Return a method's dictionary arguments for `target`, or None if it does not determine
@@ -74,7 +74,7 @@ def _function(
         return built_in_default(type_) if dictionary.trait == "Default" else None
     if not overload.dictionaries:
         return overload.ref
-    passed = _passed(cx, overload, type_, args)
+    passed = _dictionary_arguments(cx, overload, type_, args)
     return PartialRef(overload.ref, list(passed)) if passed is not None else None
 
 
@@ -83,7 +83,7 @@ def settle_tables(cx: Context) -> None:
 
     All functions must have been inferred.
     """
-    interface = cx.world.own
+    interface = cx.world.current
     for impl in interface.impls:
         for name in impl.names():
             overload = impl.method(name)
@@ -91,7 +91,7 @@ def settle_tables(cx: Context) -> None:
                 continue
             if impl.trait.module is None and impl.trait.key != "Default":
                 _report(cx, impl, name, overload, _place(impl, name, overload), by_library=True)
-            elif _passed(cx, overload, impl.target, impl.args) is None:
+            elif _dictionary_arguments(cx, overload, impl.target, impl.args) is None:
                 impl.undecided.add(name)
     uses: dict[tuple[str, str], Span] = {}
     for node, ref in cx.refs.items():

@@ -101,9 +101,9 @@ def when_type_known(
     owner = cx.owner
     waiting = Deferred(type_, (), resume, default)
     waiting.is_general = lambda variable: accepts_dictionaries(owner, variable, trait)
-    waiting.late = True
+    waiting.defaults_last = True
     cx.open.append(waiting)
-    cx.bound(type_, waiting, node.span)
+    cx.add_constraint(type_, waiting, node.span)
 
 
 def accepts_dictionaries(owner: Overload | None, variable: TVar, trait: str | None = None) -> bool:
@@ -342,11 +342,11 @@ def _pass(
     """Set `passed[at]` to the dictionary for one method, once its type is known."""
 
     def resume(resolved: Type) -> None:
-        def decided(_: object) -> None:
+        def on_decided(_: object) -> None:
             passed[at] = function_for(cx, node, dictionary, resolved)
 
         impls = partial(matching_impls, cx, dictionary.trait, resolved, dictionary.args)
-        when_decided(cx, (resolved, *dictionary.args), impls, decided, node.span)
+        when_decided(cx, (resolved, *dictionary.args), impls, on_decided, node.span)
 
     def default() -> None:
         passed[at] = dictionary_parameter(

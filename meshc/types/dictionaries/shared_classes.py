@@ -27,7 +27,7 @@ def check_shared_classes(cx: Context) -> None:
         if slot[0] not in dispatched:
             continue
         needed = NO_IMPL if impl is None else (impl.module, impl.title)
-        earlier = cx.world.own.selected[slot] = selected.setdefault(slot, needed)
+        earlier = cx.world.current.selected[slot] = selected.setdefault(slot, needed)
         if earlier != needed:
             this, other = (
                 "another method of that name" if name == NO_IMPL else f"`impl {name[1]}`"

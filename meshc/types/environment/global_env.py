@@ -28,7 +28,7 @@ class GlobalEnv:
     """
 
     def __init__(self, own_interface: Interface, others: Mapping[str, Interface]) -> None:
-        self.own = own_interface
+        self.current = own_interface
         self.others = others
         self.modules = {own_interface.name: own_interface, **others}
         self.traits = Traits()
@@ -41,10 +41,10 @@ class GlobalEnv:
                 self.traits.add_impl(impl)
 
     @cached_property
-    def imported(self) -> set[str]:
+    def reachable_modules(self) -> set[str]:
         """The module itself, and those that it imports directly or indirectly."""
-        names = {self.own.name}
-        pending = [*self.own.imports]
+        names = {self.current.name}
+        pending = [*self.current.imports]
         while pending:
             name = pending.pop()
             if name not in names and name in self.others:

@@ -30,7 +30,7 @@ class Frame:
         result: The result type.
         declared: The result type annotation, if any.
         receives: Whether `receive` and `self()` are allowed.
-        knows_self: Whether `self()` is allowed even if `receive` is not.
+        allows_self: Whether `self()` is allowed even if `receive` is not.
         message: The message type, or None if the mailbox is untyped, as in `main`.
         inputs: The parameter types of the actor whose message type is `message`.
         early: Each `?` and its operand type. Collected only if the result type is not declared.
@@ -48,7 +48,7 @@ class Frame:
     result: Type
     declared: tree.TypeExpr | None = None
     receives: bool = False
-    knows_self: bool = False
+    allows_self: bool = False
     message: Type | None = None
     inputs: tuple[Type, ...] = ()
     actor: ActorInfo | None = None

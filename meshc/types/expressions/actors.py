@@ -14,7 +14,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.errors import count, labelled, service_help
+from meshc.types.constraints.errors import count, service_help, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
@@ -89,7 +89,7 @@ def _reachable(types: Sequence[Type]) -> list[TVar]:
 @rule(tree.SelfPid)
 def _self_pid(cx: Context, env: Env, node: tree.SelfPid, hint: Type | None) -> Type:
     frame = env.frame
-    if not (frame.receives or frame.knows_self):
+    if not (frame.receives or frame.allows_self):
         help_ = (
             "call `Process.self()`, or pass the pid as an argument from an `actor` block or `main`"
         )
@@ -352,7 +352,7 @@ def _expect_same_messages(
     failure = cx.unify(caller_pid, called.result, callee.span)
     if failure is not None:
         labels = [
-            labelled(caller.definition.name_span, f"`{caller.ref.name}` is a {{}}", caller_pid)
+            type_label(caller.definition.name_span, f"`{caller.ref.name}` is a {{}}", caller_pid)
         ]
         label = f"`{callee.name}` is a {{found}}"
         helps = ["an actor can switch only to an actor with the same message type"]

@@ -11,7 +11,7 @@ from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.constraints.coercions import coerce, widen_variable
-from meshc.types.constraints.errors import Origin, labelled, pid_annotation
+from meshc.types.constraints.errors import Origin, pid_annotation, type_label
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
@@ -175,7 +175,7 @@ def _check_annotation(cx: Context, node: tree.Let, declared: Type, value: Type) 
             value,
             tail_span(node.value),
             "this has type {found}",
-            [labelled(node.annotation.span, "expected {} from annotation", declared)],
+            [type_label(node.annotation.span, "expected {} from annotation", declared)],
         )
 
 
@@ -293,7 +293,7 @@ def result_origin(frame: Frame) -> list[Label]:
     if frame.declared is not None:
         return [Label(frame.declared.span, "the result type is declared here")]
     if frame.returned is not None:
-        return [labelled(frame.returned, "the function returns {} here", frame.result)]
+        return [type_label(frame.returned, "the function returns {} here", frame.result)]
     return []
 
 

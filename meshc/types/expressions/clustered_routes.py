@@ -47,17 +47,19 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     if wrong or (before and not isinstance(before[0], tree.Int)):
         for arg in (*node.args, *(pair.value for pair in node.keywords)):
             infer(cx, env, arg)
-        _malformed(cx, node.span, "expected a handler, or a positive integer literal and a handler")
+        _report_malformed(
+            cx, node.span, "expected a handler, or a positive integer literal and a handler"
+        )
         return _HANDLER
     assert handler is not None
     for arg in before:
         infer(cx, env, arg)
-    functions = _named(cx, env, handler)
+    functions = _handler_functions(cx, env, handler)
     if functions is None or 1 not in functions.overloads:
         errors = cx.errors
         infer(cx, env, handler)
         if cx.errors == errors:
-            _malformed(
+            _report_malformed(
                 cx,
                 handler.span,
                 "this is not the name of a top-level function that takes a request",
@@ -79,7 +81,7 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
 
     def check_dictionaries() -> None:
         if any(cx.typed.dictionaries.get(handler, ())):
-            _malformed(
+            _report_malformed(
                 cx,
                 handler.span,
                 "the handler must not be generic: annotate its parameter with `:: Request`",
@@ -89,12 +91,12 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     return _HANDLER
 
 
-def _named(cx: Context, env: Env, handler: tree.Expr) -> Functions | None:
+def _handler_functions(cx: Context, env: Env, handler: tree.Expr) -> Functions | None:
     value = definition_named(cx, env, handler)
     return value if isinstance(value, Functions) else None
 
 
-def _malformed(cx: Context, span: Span, label: str) -> None:
+def _report_malformed(cx: Context, span: Span, label: str) -> None:
     cx.error(
         "E0047",
         f"`{CLUSTERED}` needs the name of a handler",
@@ -162,4 +164,4 @@ def _check_counts(cx: Context) -> None:
                 labels=[Label(first.span, f"{first.count} here", first.source)],
                 helps=["use the same replication count in all routes of this handler"],
             )
-    cx.world.own.clustered_routes += own_routes
+    cx.world.current.clustered_routes += own_routes

@@ -8,7 +8,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import join
-from meshc.types.constraints.errors import Origin, labelled
+from meshc.types.constraints.errors import Origin, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import check_catch_all
@@ -57,7 +57,7 @@ class _Join:
     def __init__(self, cx: Context, frame: Frame, branch_kind: str, hint: Type | None) -> None:
         self._cx = cx
         self._frame = frame
-        self._what = branch_kind
+        self._branch_noun = branch_kind
         self._hint = hint
         self._branches: list[ExitPoint] = []
         self.type: Type | None = None
@@ -103,8 +103,8 @@ class _Join:
                 self.type,
                 type_,
                 span,
-                f"this {self._what} has type {{found}}",
-                [labelled(first, f"the first {self._what} has type {{}}", self.type)],
+                f"this {self._branch_noun} has type {{found}}",
+                [type_label(first, f"the first {self._branch_noun} has type {{}}", self.type)],
             )
 
 
@@ -249,7 +249,7 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
         "closure",
         cx.fresh(),
         receives=outer.receives,
-        knows_self=outer.knows_self,
+        allows_self=outer.allows_self,
         message=outer.message,
         inputs=outer.inputs,
         actor=None,

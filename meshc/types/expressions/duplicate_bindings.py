@@ -18,7 +18,7 @@ def check_bound_once(cx: Context, patterns: Iterable[tree.Pattern]) -> None:
     """Report every name that is bound more than once across `patterns`."""
     first: dict[str, Span] = {}
     for pattern in patterns:
-        for name, span in _bound(cx, pattern):
+        for name, span in _pattern_bindings(cx, pattern):
             earlier = first.setdefault(name, span)
             if earlier is not span:
                 cx.error(
@@ -31,16 +31,16 @@ def check_bound_once(cx: Context, patterns: Iterable[tree.Pattern]) -> None:
                 )
 
 
-def _bound(cx: Context, pattern: tree.Pattern) -> list[tuple[str, Span]]:
+def _pattern_bindings(cx: Context, pattern: tree.Pattern) -> list[tuple[str, Span]]:
     """Return the names that a pattern binds. For an or-pattern, use its first alternative."""
     if isinstance(pattern, tree.PName):
         return [] if names_variant(cx, pattern.name) else [(pattern.name, pattern.span)]
     if isinstance(pattern, tree.PAs):
-        return [*_bound(cx, pattern.pattern), (pattern.name, pattern.name_span)]
+        return [*_pattern_bindings(cx, pattern.pattern), (pattern.name, pattern.name_span)]
     if isinstance(pattern, tree.POr):
         for alternative in pattern.alternatives[1:]:
             check_bound_once(cx, [alternative])
-        return _bound(cx, pattern.alternatives[0])
+        return _pattern_bindings(cx, pattern.alternatives[0])
     parts: tuple[tree.Pattern, ...] = ()
     if isinstance(pattern, tree.PTuple | tree.PList):
         parts = pattern.items
@@ -50,4 +50,4 @@ def _bound(cx: Context, pattern: tree.Pattern) -> list[tuple[str, Span]]:
         parts = tuple(part for _, part in pattern.fields)
     elif isinstance(pattern, tree.PCons):
         parts = (pattern.head, pattern.tail)
-    return [named for part in parts for named in _bound(cx, part)]
+    return [named for part in parts for named in _pattern_bindings(cx, part)]

@@ -111,7 +111,7 @@ def function_frame(
         frame.result = written_type(cx, first.result, params)
     if outer is not None:
         frame.receives, frame.message = outer.receives, outer.message
-        frame.knows_self, frame.inputs = outer.knows_self, outer.inputs
+        frame.allows_self, frame.inputs = outer.allows_self, outer.inputs
     elif is_main:
         frame.receives, frame.used = True, first.name == INPUT
     return frame
@@ -214,7 +214,7 @@ class FunctionState:
             check_pattern(cx, env, param.pattern, type_)
         infer_block(cx, env, definition.body, UNUSED)
         if definition.terminate is not None:
-            frame = replace(self.frame, receives=False, knows_self=True, actor=None)
+            frame = replace(self.frame, receives=False, allows_self=True, actor=None)
             infer_block(cx, Env(env, frame), definition.terminate, UNUSED)
             cx.discarded.append(definition.terminate)
         settle_exits(cx, self.frame)

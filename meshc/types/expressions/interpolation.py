@@ -29,7 +29,7 @@ def _interpolation(cx: Context, env: Env, node: tree.Interpolation, hint: Type |
     for part in node.parts:
         if not isinstance(part, str):
             type_ = infer(cx, env, part)
-            cx.bound(type_, TextBound(part.span), part.span)
+            cx.add_constraint(type_, TextBound(part.span), part.span)
             require(cx, type_, TEXT, part.span)
             if implemented:
                 cx.deferred.append(partial(_resolve, cx, part))

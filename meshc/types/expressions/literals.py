@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import labelled
+from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
@@ -73,7 +73,7 @@ def _error(cx: Context, env: Env, node: tree.ErrorExpr, hint: Type | None) -> Ty
 
 # Blocks inside a function are already reported, and an earlier pass has removed all others.
 @rule(tree.TestBlock, tree.SetupBlock)
-def _misplaced(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
+def _misplaced_block(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
     return ERROR
 
 
@@ -173,7 +173,7 @@ def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], item_kind: st
                 actual,
                 item.span,
                 f"this {item_kind} has type {{found}}",
-                [labelled(first.span, f"the first {item_kind} has type {{}}", type_)],
+                [type_label(first.span, f"the first {item_kind} has type {{}}", type_)],
             )
     return type_
 

@@ -61,7 +61,7 @@ def _dependencies(cx: Context, env: Env, run: list[Clauses]) -> list[list[int]]:
     return [
         sorted(
             other
-            for other in definitions.mentioned(mentions([d.clause for d in clauses]))
+            for other in definitions.referenced_numbers(mentions([d.clause for d in clauses]))
             if other <= at or _is_free(cx, env, run[other][0].name)
         )
         for at, clauses in enumerate(run)

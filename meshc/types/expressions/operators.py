@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, labelled, number_help
+from meshc.types.constraints.errors import READ_DECIMAL, UNWRAP, number_help, type_label
 from meshc.types.constraints.json_mixes import infer_as_text, is_json_or_text
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
@@ -92,7 +92,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         _expect_int(cx, node.right, right)
         return RANGE
     if op == "::":
-        return _prepended(cx, node, left, right)
+        return _cons_type(cx, node, left, right)
     left_type = prune(left)
     if isinstance(left_type, TCon) and left_type.built_in == "Never":
         left, right = right, left
@@ -113,7 +113,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
             right,
             node.right.span,
             "this operand has type {found}",
-            [labelled(node.left.span, "this operand has type {}", left)],
+            [type_label(node.left.span, "this operand has type {}", left)],
             _help_lines(cx, node, left, right),
         )
         return ERROR if op in _SAME_TYPE else BOOL
@@ -137,7 +137,7 @@ def _concatenates_text(cx: Context, node: tree.Binary, left: Type, right: Type) 
     )
 
 
-def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
+def _cons_type(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     """Return the type of `x :: xs`, which prepends `x` to a list."""
     head = list_of(as_component(left, cx.level))
     failure, list_type = join(cx, head, right, node.right.span, node.right, node.left.span)
@@ -152,7 +152,7 @@ def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         right,
         node.right.span,
         "this has type {found}, expected {expected}",
-        [labelled(node.left.span, "this has type {}", left)],
+        [type_label(node.left.span, "this has type {}", left)],
         [] if is_list else [f"the right operand of `::` must be a list: `{first} :: [{rest}]`"],
     )
     return ERROR

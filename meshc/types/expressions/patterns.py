@@ -13,7 +13,7 @@ from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import join
-from meshc.types.constraints.errors import Origin, count, labelled
+from meshc.types.constraints.errors import Origin, count, type_label
 from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
@@ -84,7 +84,7 @@ def _check(
         if names_variant(cx, pattern.name):
             info = cx.values[pattern.name]
             assert isinstance(info, VariantInfo)
-            variant = _unqualified(cx, pattern, info, expected)
+            variant = _resolve_unqualified(cx, pattern, info, expected)
             if variant is not None:
                 _check_variant(cx, pattern, variant, None, expected, bindings, origin)
         else:
@@ -275,7 +275,7 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
     if pattern.qualifier is None:
         info = cx.values.get(name)
         if isinstance(info, VariantInfo):
-            return _unqualified(cx, pattern, info, expected)
+            return _resolve_unqualified(cx, pattern, info, expected)
         _report_unknown_variant(cx, pattern, name, _sum_of(cx, expected))
         return None
     variant = qualified_variant(cx, pattern.qualifier, name)
@@ -287,7 +287,7 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
     return None
 
 
-def _unqualified(
+def _resolve_unqualified(
     cx: Context, pattern: tree.Pattern, default: VariantInfo, expected: Type
 ) -> VariantInfo | None:
     """Return the variant that an unqualified name refers to, or report E0071 and return None."""
@@ -402,7 +402,7 @@ def _common_type(
     """Return the type that `name` has in all alternatives of an or-pattern."""
     failure, common = join(cx, first, actual, alternative.span)
     if failure is not None:
-        origin = labelled(pattern.alternatives[0].span, f"here `{name}` has type {{}}", first)
+        origin = type_label(pattern.alternatives[0].span, f"here `{name}` has type {{}}", first)
         label = f"here `{name}` has type {{found}}"
         cx.mismatch(failure, first, actual, alternative.span, label, [origin], [])
     return common

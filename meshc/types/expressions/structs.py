@@ -129,7 +129,7 @@ def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | 
         for field in node.fields:
             actual = infer(cx, env, field.value)
             bound = FieldBound(field.name, actual, field.name_span, access=WRITE)
-            cx.bound(base, bound, field.value.span)
+            cx.add_constraint(base, bound, field.value.span)
         return base
     if pruned is ERROR:
         for field in node.fields:
@@ -158,7 +158,7 @@ def access_field(cx: Context, node: tree.Field, object_type: Type) -> Type:
     pruned = prune(object_type)
     if isinstance(pruned, TVar):
         result = cx.fresh()
-        cx.bound(pruned, FieldBound(node.name, result, node.name_span), node.name_span)
+        cx.add_constraint(pruned, FieldBound(node.name, result, node.name_span), node.name_span)
         return result
     type_ = readable_field_type(cx, pruned, node.name)
     if type_ is None:

@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.dynamic_dispatch import results_of_methods
-from meshc.types.constraints.errors import hiding_notes, labelled
+from meshc.types.constraints.errors import hiding_notes, type_label
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
@@ -121,7 +121,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
         return
     labels = result_origin(frame)
     if not labels and frame.ends:
-        labels = [labelled(frame.ends[0].span, "the function returns {} here", result)]
+        labels = [type_label(frame.ends[0].span, "the function returns {} here", result)]
     if not isinstance(result, TCon) or result.built_in != operand.built_in:
         helps = [f"make the function return `{operand.name}<…>`, or handle the value with `case`"]
         if frame.kind == "handler":
@@ -211,7 +211,7 @@ def settle_exits(cx: Context, frame: Frame) -> None:
         for end in sorted(frame.ends, key=lambda end: prune(end.type) != UNIT):
             unify_result(cx, frame, end)
         return
-    kind = _decided(cx, frame)
+    kind = _choose_kind(cx, frame)
     operands: list[tuple[tree.Try, TCon]] = []
     for node, operand in frame.early:
         operand_type = _operand(cx, node, operand, kind)
@@ -237,7 +237,7 @@ def settle_exits(cx: Context, frame: Frame) -> None:
         _check_early_return(cx, frame, node, operand_type)
 
 
-def _decided(cx: Context, frame: Frame) -> _Kind:
+def _choose_kind(cx: Context, frame: Frame) -> _Kind:
     """Choose Option or Result for a function with `?`, from the first type that is known."""
     types = [frame.result, *(operand for _, operand in frame.early), *(e.type for e in frame.ends)]
     for node, _ in frame.early:
@@ -273,6 +273,6 @@ def _report_exits(
         f"`?` requires function to return {kind}",
         _mark(node),
         label=f"this requires the function to return {kind}",
-        labels=[labelled(end.span, "but here it returns {}", end.type) for end in wrong],
+        labels=[type_label(end.span, "but here it returns {}", end.type) for end in wrong],
         helps=helps,
     )

@@ -61,7 +61,7 @@ def check_discarded(cx: Context) -> None:
             type_ = prune(cx.types.get(node, UNIT))
             if not isinstance(type_, TCon) or isinstance(node, tree.Let):
                 continue
-            ref = _called(cx, node)
+            ref = _callee_ref(cx, node)
             if isinstance(ref, VariantRef):
                 advice = f"write `return` before `{ref.name}` to return it from the function"
                 fix = Fix(
@@ -101,14 +101,14 @@ def _warn(
     cx.error("W0005", message, node.span, label=label, helps=[advice], fixes=fixes, warning=True)
 
 
-def _called(cx: Context, node: tree.Node) -> Ref | None:
+def _callee_ref(cx: Context, node: tree.Node) -> Ref | None:
     """Return the function or variant that a call, a pipe or a bare name refers to."""
     return target_of(cx.refs.get(node.callee if isinstance(node, tree.Call | tree.Pipe) else node))
 
 
 def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | None:
     """Return the name of the library function that `node` calls, if it only copies a collection."""
-    ref = _called(cx, node)
+    ref = _callee_ref(cx, node)
     if type_name not in _COLLECTIONS or not isinstance(ref, LibraryRef):
         return None
     name = ref.function.name.partition("/")[0]
@@ -143,7 +143,7 @@ def drop_lists(cx: Context, end: tree.Node) -> bool:
 
     Return False, and change nothing, if it can have another value.
     """
-    nodes = _ending_in_loops(end)
+    nodes = _result_loops(end)
     for node in nodes:
         cx.types[node] = UNIT
         if isinstance(node, tree.For):
@@ -153,10 +153,10 @@ def drop_lists(cx: Context, end: tree.Node) -> bool:
 
 def ends_in_loops(end: tree.Node) -> bool:
     """Return whether the value of a block or expression comes only from `for` loops."""
-    return bool(_ending_in_loops(end))
+    return bool(_result_loops(end))
 
 
-def _ending_in_loops(end: tree.Node) -> list[tree.Expr]:
+def _result_loops(end: tree.Node) -> list[tree.Expr]:
     """Return the loops that produce the value of `end`, with their enclosing `if` and `case`
     nodes.
 

@@ -11,7 +11,12 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.scopes import Env
-from meshc.types.foreign.expressions import NotAllowed, first_name, is_called, parsed
+from meshc.types.foreign.expressions import (
+    NotAllowed,
+    first_name,
+    is_called,
+    parse_python_expression,
+)
 from meshc.types.foreign.marshalling import ERROR_TYPE, Marshalling, Unmarshallable, given_variables
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -107,7 +112,7 @@ def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, 
 def check_class(cx: Context, node: tree.PythonCode) -> None:
     """Check that the string in a `@python` type declaration is a dotted name."""
     check_options(cx, node, ("shared",))
-    expression = _parsed(cx, node)
+    expression = _parse_or_report(cx, node)
     if expression is not None and first_name(expression) is None:
         cx.error(
             "E0052",
@@ -117,9 +122,9 @@ def check_class(cx: Context, node: tree.PythonCode) -> None:
         )
 
 
-def _parsed(cx: Context, node: tree.PythonCode) -> ast.expr | None:
+def _parse_or_report(cx: Context, node: tree.PythonCode) -> ast.expr | None:
     try:
-        return parsed(node.text)
+        return parse_python_expression(node.text)
     except NotAllowed as error:
         if error.part:
             cx.error(
@@ -134,7 +139,7 @@ def _parsed(cx: Context, node: tree.PythonCode) -> ast.expr | None:
 
 
 def _check_text(cx: Context, node: tree.PythonCode, params: dict[str, Type]) -> None:
-    expression = _parsed(cx, node)
+    expression = _parse_or_report(cx, node)
     if expression is None or is_called(node, expression):
         return
     for part in ast.walk(expression):

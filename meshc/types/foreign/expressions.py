@@ -23,7 +23,7 @@ class NotAllowed(Exception):
         self.part = part
 
 
-def parsed(text: str) -> ast.expr:
+def parse_python_expression(text: str) -> ast.expr:
     """Parse `text` as a Python expression. Raise `NotAllowed` if it is invalid."""
     try:
         expression = ast.parse(text.strip(), mode="eval").body
@@ -57,7 +57,7 @@ def expression_of(code: tree.PythonCode) -> ast.expr:
 
     The expression refers to the parameters by name.
     """
-    expression = parsed(code.text)
+    expression = parse_python_expression(code.text)
     if not is_called(code, expression):
         return expression
     arguments = code.parameters or ()

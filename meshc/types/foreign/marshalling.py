@@ -41,13 +41,13 @@ class Marshalling:
     Attributes:
         declared: The declared type parameters.
         is_async: Whether the Python code is async.
-        given: The type parameters whose values are passed to Python.
+        passed_to_python: The type parameters whose values are passed to Python.
         takes_functions: Whether Python may return functions.
     """
 
     declared: set[TVar]
     is_async: bool
-    given: set[TVar]
+    passed_to_python: set[TVar]
     takes_functions: bool = False
 
     def find_unmarshallable(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
@@ -58,7 +58,11 @@ class Marshalling:
         if isinstance(type_, TVar):
             if type_ not in self.declared:
                 return Unmarshallable(type_, NO_TYPE)
-            return None if to_python or type_ in self.given else Unmarshallable(type_, NO_ORIGIN)
+            return (
+                None
+                if to_python or type_ in self.passed_to_python
+                else Unmarshallable(type_, NO_ORIGIN)
+            )
         if isinstance(type_, TFun):
             if not to_python and not self.takes_functions:
                 return Unmarshallable(type_, FUNCTION_RESULT)

@@ -238,7 +238,7 @@ class _Builder:
         parts += [((*place, ("rest", n)), Shape(names=(name,))) for name, n in shape.rests]
         return parts[::-1]
 
-    def _opened(self, row: _Row, place: Place, shape: Shape) -> _Row:
+    def _expand_row(self, row: _Row, place: Place, shape: Shape) -> _Row:
         """Return `row` with its successful test at `place` replaced by tests for the
         subpatterns.
         """
@@ -262,12 +262,12 @@ class _Builder:
                 del tests[place]
                 alternative = _Row(row.number, row.guarded, tests, row.bindings)
                 self._need(alternative, place, shape)
-                settled = self._settled(alternative, facts)
+                settled = self._simplify_row(alternative, facts)
                 if settled is not None:
                     rows.append(settled)
         return rows
 
-    def _settled(self, row: _Row, facts: Facts) -> _Row | None:
+    def _simplify_row(self, row: _Row, facts: Facts) -> _Row | None:
         """Remove the tests that `facts` already decide. Return None if any of them fails."""
         again = True
         while again:
@@ -281,7 +281,7 @@ class _Builder:
                 if outcome is False:
                     return None
                 if outcome:
-                    row = self._opened(row, place, shape)
+                    row = self._expand_row(row, place, shape)
                     again = True
                     break
         return row
@@ -310,7 +310,7 @@ class _Builder:
             return self._fail
         row = rows[0]
         if row.tests:
-            place = self._chosen(rows)
+            place = self._choose_place(rows)
             rows = self._spread(rows, place, facts)
             if not rows or place not in rows[0].tests:
                 # All alternatives of an or-pattern are excluded, or one of them is a wildcard.
@@ -322,12 +322,14 @@ class _Builder:
             return self._switch(rows, place, facts, counts)
         self._reached.add(row.number)
         if not row.guarded:
-            return self._shared(Leaf(row.number, row.bindings), ("leaf", row.number, row.bindings))
+            return self._intern_node(
+                Leaf(row.number, row.bindings), ("leaf", row.number, row.bindings)
+            )
         otherwise = self._node(rows[1:], facts, counts)
         key = ("guard", row.number, row.bindings, id(otherwise))
-        return self._shared(Guard(row.number, row.bindings, otherwise), key)
+        return self._intern_node(Guard(row.number, row.bindings, otherwise), key)
 
-    def _chosen(self, rows: list[_Row]) -> Place:
+    def _choose_place(self, rows: list[_Row]) -> Place:
         """Return the place to test next."""
         places = list(rows[0].tests)
         if len(places) == 1 or len(rows) == 1:
@@ -363,7 +365,7 @@ class _Builder:
                 group_ = groups.get(shape.head)
                 if group_ is None:
                     group_ = groups[shape.head] = list(rest)
-                group_.append(self._opened(row, place, shape))
+                group_.append(self._expand_row(row, place, shape))
         family = self._shapes.family(next(iter(groups)))
         fact = facts.get(place)
         excluded = fact.not_ if fact is not None else ()
@@ -378,7 +380,7 @@ class _Builder:
         if not complete:
             outside = {**facts, place: Fact(None, (*excluded, *groups))}
             default = self._node(rest, outside, counts)
-        return self._tested(place, cases, default)
+        return self._make_switch(place, cases, default)
 
     def _lengths(
         self, rows: list[_Row], place: Place, head: Head, facts: Facts, counts: bool
@@ -402,7 +404,7 @@ class _Builder:
                 outcome = then.matches(shape.head)
                 if outcome:
                     # Rows for other lengths may already have established facts about the elements.
-                    settled = self._settled(self._opened(row, place, shape), facts)
+                    settled = self._simplify_row(self._expand_row(row, place, shape), facts)
                     if settled is not None:
                         branch_rows.append(settled)
                 elif outcome is None:
@@ -411,18 +413,20 @@ class _Builder:
             outcomes.append(self._node(branch_rows, {**facts, place: branch_fact}, counts))
         if len(outcomes) == 1:
             return outcomes[0]
-        return self._tested(place, [(head, outcomes[0])], outcomes[1])
+        return self._make_switch(place, [(head, outcomes[0])], outcomes[1])
 
-    def _tested(self, place: Place, cases: list[tuple[Head, Node]], default: Node | None) -> Node:
+    def _make_switch(
+        self, place: Place, cases: list[tuple[Head, Node]], default: Node | None
+    ) -> Node:
         first = cases[0][1]
         if all(node is first for _, node in cases) and (default is None or default is first):
             return first
         if default is None and len(cases) == 2 and cases[0][0].kind == "Bool":
             cases, default = cases[:1], cases[1][1]
         key = ("switch", place, tuple((h, id(n)) for h, n in cases), id(default))
-        return self._shared(Switch(place, tuple(cases), default), key)
+        return self._intern_node(Switch(place, tuple(cases), default), key)
 
-    def _shared(self, node: Node, key: tuple[object, ...]) -> Node:
+    def _intern_node(self, node: Node, key: tuple[object, ...]) -> Node:
         return self._nodes.setdefault(key, node)
 
 

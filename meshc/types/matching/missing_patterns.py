@@ -53,13 +53,13 @@ class _Reader:
             if head is None or not any(p[:size] == place for p in facts):
                 yield _ANY
             else:
-                yield from self._built(facts, place, head, 0)
+                yield from self._constructor_examples(facts, place, head, 0)
         elif fact.lengths is not None:
             yield from self._lists(facts, place, fact.lengths)
         elif fact.head is not None:
             family = self._shapes.family(fact.head)
             at = family.index(fact.head) if fact.head in family else 0
-            yield from self._built(facts, place, fact.head, at)
+            yield from self._constructor_examples(facts, place, fact.head, at)
         else:
             yield from self._others(facts, place, fact)
 
@@ -70,9 +70,11 @@ class _Reader:
             yield _ANY
         for at, head in enumerate(family):
             if head not in fact.not_:
-                yield from self._built(facts, place, head, at)
+                yield from self._constructor_examples(facts, place, head, at)
 
-    def _built(self, facts: Facts, place: Place, head: Head, at: int) -> Iterator[_Found]:
+    def _constructor_examples(
+        self, facts: Facts, place: Place, head: Head, at: int
+    ) -> Iterator[_Found]:
         for parts in self.product(facts, [(*place, step) for step in head.steps]):
             order = (at, *(n for part, _ in parts for n in part))
             yield order, _show(head, [text for _, text in parts])

@@ -125,7 +125,7 @@ class Shapes:
             return self._list(pattern)
         if isinstance(pattern, tree.POr):
             return Shape(either=tuple(self.shape(part) for part in pattern.alternatives))
-        return _named(self.shape(pattern.pattern), pattern.name)
+        return _bind_name(self.shape(pattern.pattern), pattern.name)
 
     def is_only_constructor(self, head: Head) -> bool:
         """Return whether `head` is the only constructor of its type, and so needs no test."""
@@ -227,9 +227,9 @@ def _list_head(kind: str, size: int) -> Head:
     return Head(kind, size, tuple(map(element, range(size))))
 
 
-def _named(shape: Shape, name: str) -> Shape:
+def _bind_name(shape: Shape, name: str) -> Shape:
     if shape.either:
-        return Shape(either=tuple(_named(part, name) for part in shape.either))
+        return Shape(either=tuple(_bind_name(part, name) for part in shape.either))
     return Shape(shape.head, shape.args, (), (*shape.names, name), shape.rests)
 
 

@@ -50,12 +50,14 @@ def alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:
     return [part for alternative in pattern.alternatives for part in alternatives(alternative)]
 
 
-def unnamed(pattern: tree.Pattern) -> list[tree.Pattern]:
+def bare_alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:
     """Return the alternatives of a pattern, without the `as` around any of them."""
     if isinstance(pattern, tree.PAs):
-        return unnamed(pattern.pattern)
+        return bare_alternatives(pattern.pattern)
     if isinstance(pattern, tree.POr):
-        return [part for alternative in pattern.alternatives for part in unnamed(alternative)]
+        return [
+            part for alternative in pattern.alternatives for part in bare_alternatives(alternative)
+        ]
     return [pattern]
 
 
@@ -65,10 +67,10 @@ def system_kinds(pattern: tree.Pattern) -> frozenset[str]:
     The result is empty for any other pattern.
     """
     kinds: set[str] = set()
-    for part in unnamed(pattern):
+    for part in bare_alternatives(pattern):
         if not isinstance(part, tree.PTuple):
             return frozenset()
-        for tag in unnamed(part.items[0]):
+        for tag in bare_alternatives(part.items[0]):
             if not isinstance(tag, tree.PAtom) or tag.name not in _PARTS:
                 return frozenset()
             if len(SYSTEM_TYPES[tag.name].items) != len(part.items):
@@ -85,7 +87,7 @@ def system_type(pattern: tree.Pattern) -> Type | None:
 
 def system_pattern_help(pattern: tree.Pattern) -> list[str]:
     """Return help with the correct shape for a pattern that resembles a system message."""
-    match unnamed(pattern):
+    match bare_alternatives(pattern):
         case [tree.PTuple(items=(tree.PAtom(name=kind), *_))] if kind in _PARTS:
             return [f"the system message has the form `(:{kind}, {', '.join(_PARTS[kind])})`"]
     return []

@@ -77,7 +77,7 @@ def _report(cx: Context, span: Span, qualifier: str, name: str, modules: list[st
 
 def _has_clashes(cx: Context) -> bool:
     """Return whether any name has two definitions. Most modules need no further work."""
-    scope, interface, others = cx.scope, cx.world.own, cx.world.others
+    scope, interface, others = cx.scope, cx.world.current, cx.world.others
     names = Counter(name for module in others.values() for name in module.traits)
     names.update(name for module in scope.visible for name, _ in others[module].public_types())
     services = Counter(name for module in scope.qualified for name in others[module].services)
@@ -159,10 +159,10 @@ def _is_module_member(cx: Context, qualifier: str, name: str) -> bool:
 
 def _is_own_member(cx: Context, qualifier: str, name: str) -> bool:
     """Return whether `qualifier.name` is a function of a service or type of this module."""
-    service = cx.world.own.services.get(qualifier)
+    service = cx.world.current.services.get(qualifier)
     if service is not None and name in service.clients:
         return True
-    return qualifier in cx.world.own.types and static_member(cx, qualifier, name) is not None
+    return qualifier in cx.world.current.types and static_member(cx, qualifier, name) is not None
 
 
 def _values(cx: Context, name: str) -> tuple[str, list[str]]:
@@ -173,7 +173,7 @@ def _values(cx: Context, name: str) -> tuple[str, list[str]]:
 def _types(cx: Context, name: str) -> tuple[str, list[str]]:
     def identity(module: Interface, original: str) -> Hashable:
         info = module.types.get(original)
-        if info is None or not (info.public or module is cx.world.own):
+        if info is None or not (info.public or module is cx.world.current):
             return None
         if not isinstance(info, AliasInfo) or info.target is None:
             return module.name, original
@@ -223,7 +223,7 @@ def _owners(
     if any(defined) and not all(defined):
         # The imports provide different kinds of definition, and lookup knows only the last one.
         return original, list(scope.shared_names[name])
-    groups = [[(world.own, name)], explicit]
+    groups = [[(world.current, name)], explicit]
     if not scope.is_repl_input:
         groups = [groups[0] + explicit]
     for group in (*groups, *([(world.others[m], name) for m in modules] for modules in implicit)):

@@ -11,7 +11,7 @@ from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import count, labelled, pid_annotation
+from meshc.types.constraints.errors import count, pid_annotation, type_label
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.preload_columns import column_type
@@ -116,7 +116,7 @@ def _keyword_map(
                 actual,
                 keyword.value.span,
                 "this value has type {found}",
-                [labelled(keywords[0].value.span, "the first value has type {}", first)],
+                [type_label(keywords[0].value.span, "the first value has type {}", first)],
                 [
                     (
                         "keyword arguments are passed as one map, so their values must have the "
@@ -252,7 +252,8 @@ def _are_swapped(
         "E0001",
         f"expected {type_texts[0]}, found {type_texts[1]}",
         Span(first.span.start, second.span.end),
-        label=f"these arguments, of types {type_texts[1]} and {type_texts[2]}, are in the wrong order",
+        label=f"these arguments, of types {type_texts[1]} and {type_texts[2]}, "
+        "are in the wrong order",
         helps=[f"the signature is `{ref.function.heading}`"],
     )
     return True
@@ -330,7 +331,7 @@ def _take_component(cx: Context, arguments: Sequence[Argument], function: TFun) 
     index = arguments[1].node
     at = index.value if isinstance(index, tree.Int) else None
     bound = ComponentBound(at, function.result, arguments[0].span)
-    cx.bound(function.params[0], bound, arguments[0].span)
+    cx.add_constraint(function.params[0], bound, arguments[0].span)
 
 
 def check_argument(
@@ -499,7 +500,7 @@ def report_count(
 
 
 def _arities(cx: Context, ref: FunctionRef) -> list[int]:
-    foreign = ref.module != cx.world.own.name
+    foreign = ref.module != cx.world.current.name
     overloads = cx.world.modules[ref.module].functions[ref.name].overloads
     return [arity for arity, overload in overloads.items() if overload.public or not foreign]
 

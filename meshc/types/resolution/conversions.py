@@ -141,7 +141,7 @@ def conversion_function(
 
     waiting = Deferred(source, (), resume, default)
     cx.open.append(waiting)
-    cx.bound(source, waiting, node.span)
+    cx.add_constraint(source, waiting, node.span)
     return TFun((source,), target)
 
 

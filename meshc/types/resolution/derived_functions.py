@@ -9,7 +9,7 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
-from meshc.types.declarations.annotations import declared
+from meshc.types.declarations.annotations import find_struct_or_sum
 from meshc.types.declarations.schema import schema_constants
 from meshc.types.dictionaries.passing import require_known
 from meshc.types.environment.declarations import StaticInfo, StructInfo, SumInfo
@@ -29,7 +29,7 @@ from meshc.types.terms.term import (
 
 def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
     """Return the generated function `name` of a type, or None if the type does not derive it."""
-    info = declared(cx, type_name)
+    info = find_struct_or_sum(cx, type_name)
     if info is None or info.module is None:
         return None
     self_type = TCon(info.name, info.variables, info.module)
@@ -52,7 +52,7 @@ def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
 
 def static_names(cx: Context, type_name: str) -> list[str]:
     """Return the names of a type's generated functions."""
-    info = declared(cx, type_name)
+    info = find_struct_or_sum(cx, type_name)
     if info is None:
         return []
     names = ["from_json"] if "Json" in info.derives else []
@@ -64,7 +64,7 @@ def static_names(cx: Context, type_name: str) -> list[str]:
 
 def missing_derivation(cx: Context, type_name: str, name: str) -> str | None:
     """Return the trait that a type must derive to get the function `name`, or None."""
-    info = declared(cx, type_name)
+    info = find_struct_or_sum(cx, type_name)
     if info is None or info.module is None:
         return None
     if name == "from_json":

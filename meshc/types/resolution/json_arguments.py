@@ -75,7 +75,7 @@ def accepted_type(
 
 
 def _type_arguments(parameter: Type, argument_type: Type) -> Iterator[tuple[TVar, Type]]:
-    """Yield each variable that is written in `parameter`, with the matching part of `argument_type`."""
+    """Yield each variable in `parameter`, with the matching part of `argument_type`."""
     if isinstance(parameter, TVar):
         yield parameter, argument_type
     elif same_shape(parameter, actual := prune(argument_type)):

@@ -231,14 +231,14 @@ class _Undecided:
         for _, function in functions.functions:
             note_zero(cx, function.name, use, callee.name_span)
         bound = MethodBound(functions, self.types, self.result, callee.name_span)
-        cx.bound(receiver, bound, callee.span)
+        cx.add_constraint(receiver, bound, callee.span)
 
     def _call_field(self, receiver: TVar) -> None:
         """Treat the callee as a field that holds a function, because no type has such a method."""
         function = TFun(self.types, self.result)
         self.cx.types[self.callee] = function
         bound = FieldBound(self.name, function, self.callee.name_span)
-        self.cx.bound(receiver, bound, self.callee.span)
+        self.cx.add_constraint(receiver, bound, self.callee.span)
 
     def _unify_result(self, result_type: Type, span: Span) -> None:
         failure = coerce(self.cx, self.result, result_type, span)

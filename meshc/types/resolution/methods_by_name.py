@@ -28,10 +28,10 @@ from meshc.types.resolution.trait_methods import (
     among_bounds,
     bounded_method,
     choose,
-    dispatched,
     is_ambiguous,
     method_by_class,
     name_span,
+    resolve_bound_method,
 )
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -154,12 +154,12 @@ class _Use:
         cx, type_ = self.cx, self.type
         parts = (*type_.params, type_.result)
         waiting = Deferred(self.subject, parts, self._resolve_known, self._resolve_unknown)
-        waiting.late = self.static
+        waiting.defaults_last = self.static
         waiting.is_general = self._is_general
         cx.open.append(waiting)
-        cx.bound(self.subject, waiting, self.span)
+        cx.add_constraint(self.subject, waiting, self.span)
         for part in free_variables([type_.result]):
-            cx.bound(part, Pin(waiting), self.span)
+            cx.add_constraint(part, Pin(waiting), self.span)
 
     def _resolve_known(self, subject_type: Type) -> None:
         """Resolve the method to an impl or library function, now that the subject is known."""
@@ -228,7 +228,7 @@ class _Use:
         cx.refs[self.node] = functions
         apply_common_type(cx, functions, use, self.span)
         bound = MethodBound(functions, use.params[1:], use.result, self.span)
-        cx.bound(self.subject, bound, self.span)
+        cx.add_constraint(self.subject, bound, self.span)
 
     def _of_library(self) -> None:
         assert self.library is not None
@@ -246,7 +246,7 @@ class _Use:
         if self.static:
             dictionary = None
             if has_bound(variable, trait.key):
-                type_ = dispatched(cx, variable, trait, trait.methods[name], self.span)[1]
+                type_ = resolve_bound_method(cx, variable, trait, trait.methods[name], self.span)[1]
                 args = trait_bound(cx, variable, trait.key, self.span).args
                 dictionary = dictionary_parameter(self.owner, variable, trait.key, name, args)
             if dictionary is None:

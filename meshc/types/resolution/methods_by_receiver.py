@@ -122,7 +122,7 @@ def _in_scope(
         impl
         for impl in impls
         if impl.trait.module in (None, cx.scope.name, *cx.scope.visible)
-        or not cx.world.imported.isdisjoint((impl.module, impl.trait.module))
+        or not cx.world.reachable_modules.isdisjoint((impl.module, impl.trait.module))
     ]
     if imported or not impls:
         return imported

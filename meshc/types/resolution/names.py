@@ -28,8 +28,8 @@ from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.declarations.annotations import (
     alias_instance,
-    declared,
     declared_sum,
+    find_struct_or_sum,
     find_type,
 )
 from meshc.types.declarations.declarations import exported_value, qualified_variant
@@ -315,7 +315,7 @@ def _is_of_library(cx: Context, name: str) -> bool:
 
 
 def _is_type_or_trait(cx: Context, name: str) -> bool:
-    return declared(cx, name) is not None or find_trait(cx, (name,)) is not None
+    return find_struct_or_sum(cx, name) is not None or find_trait(cx, (name,)) is not None
 
 
 def is_type_parameter(env: Env, node: tree.Expr) -> bool:
@@ -468,7 +468,7 @@ def _stream_bytes(cx: Context, node: tree.Field) -> Type:
 
     waiting = Deferred(piece, (), resume, default)
     cx.open.append(waiting)
-    cx.bound(piece, waiting, node.span)
+    cx.add_constraint(piece, waiting, node.span)
     return TFun((INT, TFun((piece,), STRING)), INT)
 
 

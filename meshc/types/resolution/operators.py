@@ -43,15 +43,15 @@ def outcome(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
     variable = prune(operand)
     is_open = isinstance(variable, TVar) or len(impls_for(cx, trait, variable)) > 1
     if not is_open or not has_other_output(cx, trait):
-        return _known(cx, trait, operand, span)
+        return _resolve_output_type(cx, trait, operand, span)
     result = cx.fresh()
     bound = TraitBound(trait, span)
     bound.associated["Output"] = result
-    cx.bound(variable, bound, span)
+    cx.add_constraint(variable, bound, span)
     return result
 
 
-def _known(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
+def _resolve_output_type(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
     if not require(cx, operand, trait, span):
         return ERROR
     impl = impl_with(cx, trait, operand, ())

@@ -49,7 +49,7 @@ def settle_mailbox_uses(cx: Context) -> None:
     if not cx.mailbox_uses:
         return
     callbacks = [*_callbacks(cx)]
-    cx.world.own.process_callbacks = {
+    cx.world.current.process_callbacks = {
         item.name
         for item in cx.scope.tree.items
         if isinstance(item, tree.FunctionDef)
@@ -82,7 +82,7 @@ def _report_imported_callbacks(cx: Context) -> None:
     if not imported:
         return
     nodes = [*descendants(cx.scope.tree)]
-    passed = {argument for node in nodes for argument in _passed(cx, node)}
+    passed = {argument for node in nodes for argument in _callback_arguments(cx, node)}
     for node in nodes:
         if not isinstance(node, tree.Name | tree.Field) or node in passed:
             continue
@@ -101,7 +101,7 @@ def _callbacks(cx: Context) -> Iterator[tree.Node]:
     """Yield the closures and function clauses of the module that are process callbacks."""
     module = cx.scope.tree
     nodes = [*descendants(module)]
-    passed = {argument for node in nodes for argument in _passed(cx, node)}
+    passed = {argument for node in nodes for argument in _callback_arguments(cx, node)}
     yield from (node for node in passed if isinstance(node, tree.Closure))
     names = {node.name for node in passed if isinstance(node, tree.Name)}
     for scope in nodes:
@@ -120,7 +120,7 @@ def _callbacks(cx: Context) -> Iterator[tree.Node]:
                 yield from definitions
 
 
-def _passed(cx: Context, node: tree.Node) -> Sequence[tree.Node]:
+def _callback_arguments(cx: Context, node: tree.Node) -> Sequence[tree.Node]:
     """Return the arguments that a call or pipe passes to a function with process callbacks."""
     if isinstance(node, tree.Call | tree.Pipe) and runs_callbacks_in_process(cx, node.callee):
         return node.args

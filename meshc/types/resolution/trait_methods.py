@@ -145,7 +145,7 @@ def method_by_class(
     return open_method(cx, name, arity, user_traits)
 
 
-def dispatched(
+def resolve_bound_method(
     cx: Context, variable: TVar, trait: TraitInfo, method: TraitMethod, span: Span
 ) -> tuple[TraitRef, TFun]:
     """Return the reference and instantiated type of a trait method on a bounded type variable."""
@@ -185,7 +185,7 @@ def bounded_method(
 
     The method is dispatched on the receiver's class if possible, or else passed as a dictionary.
     """
-    ref, type_ = dispatched(cx, variable, trait, trait.methods[name], span)
+    ref, type_ = resolve_bound_method(cx, variable, trait, trait.methods[name], span)
     dictionary = None
     is_shared = cx.world.traits.shares_classes(trait.key)
     if is_shared or needs_type(cx, trait, name) or needs_evidence(cx, trait, name):
@@ -223,7 +223,7 @@ def choose(
         exact = [overload for overload, declared in types if fits(declared, type_)]
         return exact or [o for o, declared in types if fits(declared, type_, converts=True)]
 
-    def decided(possible: list[Overload]) -> None:
+    def apply_choice(possible: list[Overload]) -> None:
         if len(possible) != 1:
             _report_choice(cx, node, candidates, type_, ambiguous=bool(possible))
             cx.unify(type_.result, ERROR, span)
@@ -240,7 +240,7 @@ def choose(
         if failure is not None:
             cx.mismatch(failure, method_type, type_, span)
 
-    when_decided(cx, (*type_.params, type_.result), matching, decided, span)
+    when_decided(cx, (*type_.params, type_.result), matching, apply_choice, span)
 
 
 def name_span(node: tree.Name | tree.Field) -> Span:

@@ -83,7 +83,7 @@ def monitor_help(ref: Ref | None, argument: Type, text: str) -> list[str]:
 def _report_no_mailbox(cx: Context, frame: Frame, call: str, span: Span) -> None:
     if cx.entity is not None or frame.kind == "entity":
         help_ = "an entity is not a process; let an actor or a service own the monitor"
-    elif frame.kind == "init" or frame.knows_self:
+    elif frame.kind == "init" or frame.allows_self:
         help_ = "add a `receive` block that handles the message to the service"
     else:
         help_ = "call it directly in the actor or service, where the message type is known"

@@ -215,7 +215,7 @@ def report_undefined_type(cx: Context, path: tuple[str, ...], span: Span) -> Non
         return
     if name in cx.scope.unresolved:
         return
-    structs = [key for key, info in cx.world.own.types.items()]
+    structs = [key for key, info in cx.world.current.types.items()]
     for module in cx.scope.visible:
         structs += [key for key, _ in cx.world.others[module].public_types()]
     if may_be_unresolved(cx, name):

@@ -93,7 +93,7 @@ def instantiate_mapped(scheme: Scheme | Type, level: int) -> tuple[Type, dict[TV
     fresh = {variable: TVar(level) for variable in scheme.variables}
     mapping: dict[TVar, Type] = dict(fresh)
     for variable, bound in scheme.bounds:
-        instance = bound.replaced(lambda type_: substitute(type_, mapping))
+        instance = bound.map_types(lambda type_: substitute(type_, mapping))
         bounds = fresh[variable].bounds
         if bounds is None:
             fresh[variable].bounds = [instance]

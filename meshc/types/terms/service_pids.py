@@ -75,11 +75,11 @@ def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
     return visit(type_, other)
 
 
-def unchecked(type_: Type) -> Type:
+def erase_services(type_: Type) -> Type:
     """Return `type_` with a plain `Pid` in place of each pid of a known service."""
     type_ = prune(type_)
     if isinstance(type_, TCon) and type_.services:
         return TCon("Pid")
     if not has_service_pid(type_):
         return type_
-    return rebuilt(type_, tuple(map(unchecked, children(type_))))
+    return rebuilt(type_, tuple(map(erase_services, children(type_))))

@@ -83,7 +83,7 @@ def with_json(type_: Type, json: TCon) -> Type:
                 return json
             # Diagnostics show the span that bound the variable.
             copy = TVar(original_type.level)
-            copy.ref, copy.why = json, reason(original_type)
+            copy.ref, copy.bound_at = json, reason(original_type)
             return copy
         if id(part) not in done:
             done[id(part)] = rebuilt(part, tuple(map(visit, children(part))))

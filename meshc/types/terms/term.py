@@ -31,17 +31,18 @@ GENERIC = 1 << 30
 class TVar:
     """A unification variable.
 
-    `ref` is its type once bound, `why` is the span that bound it, and `bounds` are its constraints.
+    `ref` is its type once bound, `bound_at` is the span that bound it, and `bounds` are its
+    constraints.
     """
 
-    __slots__ = ("bounds", "id", "level", "ref", "why")
+    __slots__ = ("bound_at", "bounds", "id", "level", "ref")
 
     def __init__(self, level: int) -> None:
         self.id = next(_ids)
         self.level = level
         self.ref: Type | None = None
         self.bounds: list[Bound] | None = None
-        self.why: Span | None = None
+        self.bound_at: Span | None = None
 
     def unsolved_bounds(self) -> list[Bound]:
         """Return the bounds that still constrain the variable."""
@@ -136,7 +137,7 @@ class Bound:
         """
         return None
 
-    def replaced(self, change: Callable[[Type], Type]) -> Bound:
+    def map_types(self, change: Callable[[Type], Type]) -> Bound:
         """Return this scheme bound with `change` applied to its types."""
         return self
 
@@ -270,7 +271,7 @@ def prune(type_: Type) -> Type:
         if further is None:
             return target
         type_.ref = further
-        type_.why = target.why
+        type_.bound_at = target.bound_at
         if further.__class__ is not TVar:
             return further
         type_ = further

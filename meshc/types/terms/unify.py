@@ -102,7 +102,7 @@ def reason(type_: Type | None) -> Span | None:
     """Return the span that bound a type variable, or None if `type_` is not a bound variable."""
     binding_span = None
     while type_.__class__ is TVar and type_.ref is not None:
-        binding_span = type_.why
+        binding_span = type_.bound_at
         type_ = type_.ref
     return binding_span
 
@@ -184,7 +184,7 @@ def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) 
             return None
         if not type_.args:
             variable.ref = type_
-            variable.why = span
+            variable.bound_at = span
             if variable.bounds:
                 triggered.append((variable.bounds, type_))
             return None
@@ -194,7 +194,7 @@ def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) 
     elif _occurs_or_lower(variable, type_):
         return Failure("infinite", variable, type_)
     variable.ref = type_
-    variable.why = span
+    variable.bound_at = span
     if variable.bounds:
         triggered.append((variable.bounds, type_))
     return None

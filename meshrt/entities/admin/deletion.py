@@ -80,7 +80,7 @@ class Entity(NamedTuple):
 
 
 class Selection:
-    """The entities that matched the filter `wanted` when they were read.
+    """The entities that matched the filter `criteria` when they were read.
 
     Attributes:
         checksums: The checksum of each entity's row, by key.
@@ -91,7 +91,7 @@ class Selection:
     """
 
     def __init__(self, criteria: Filter) -> None:
-        self.wanted = criteria
+        self.criteria = criteria
         self.checksums: dict[bytes, int] = {}
         self.first: list[Entity] = []
         self.timers = self.casts = 0
@@ -144,7 +144,7 @@ class Deletion:
 
     Attributes:
         deleted: The number of entities that have been deleted.
-        kept: The reason for each key that was given up.
+        skip_reasons: The reason for each key that was given up.
     """
 
     def __init__(
@@ -158,12 +158,12 @@ class Deletion:
     ) -> None:
         self._store = store
         self._selection = selection
-        self._type = selection.wanted.type
+        self._type = selection.criteria.type
         self._timeout = timeout
         self._keeps_changed = keeps_changed
         self._membership = Membership(settings)
         self.deleted = 0
-        self.kept: dict[bytes, str] = {}
+        self.skip_reasons: dict[bytes, str] = {}
         # The commit number with which each member was first seen.
         self._first_seq: dict[int, int] = {}
         # The keys of the batch that have no outcome yet, each with the id of its request or 0.
@@ -206,7 +206,9 @@ class Deletion:
         await self._withdraw(requests)
         for key in self._open:
             first = await self._store.select(_FIRST_CAST, self._type, self._shard(key), key)
-            self.kept[key] = _BACKLOG if first and first[0][0] < requests[key] else _NO_ANSWER
+            self.skip_reasons[key] = (
+                _BACKLOG if first and first[0][0] < requests[key] else _NO_ANSWER
+            )
         self._may_have_requests = False
         return len(self._open) < len(keys)
 
@@ -241,11 +243,11 @@ class Deletion:
         selected = []
         for entity in await self._store.select_records(Entity, sql, *parameters):
             has_changed = entity.checksum != self._selection.checksums[entity.key]
-            is_match = self._selection.wanted.state_type in ("", entity.state_type)
+            is_match = self._selection.criteria.state_type in ("", entity.state_type)
             if is_match and not (has_changed and self._keeps_changed):
                 selected.append(entity.key)
             else:
-                self.kept[entity.key] = _CHANGED
+                self.skip_reasons[entity.key] = _CHANGED
         for key in sorted(set(keys).difference(selected)):
             del self._open[key]
         return selected
@@ -260,7 +262,7 @@ class Deletion:
         membership.update(view, trio.current_time())
         for member in view.members:
             self._first_seq.setdefault(member.id, member.seq)
-        for member in membership.expired():
+        for member in membership.expired_members():
             await self._store.evict(member.id, member.seq)
 
     def _shard(self, key: bytes) -> str:
@@ -279,7 +281,7 @@ class Deletion:
 
     async def _request(self, keys: Sequence[bytes]) -> None:
         # A running turn may upgrade the state first, so the owner checks the type again.
-        state_type = self._selection.wanted.state_type
+        state_type = self._selection.criteria.state_type
         arguments = encode_term((state_type,) if state_type else ())
         parameters = Parameters([self._type, DELETE, self._token, arguments])
         rows = ", ".join(f"({parameters.add(key, self._shard(key))})" for key in keys)
@@ -300,7 +302,7 @@ class Deletion:
         await self._withdraw(errors)
         for key, error in errors.items():
             if self._open.pop(key, None) is not None:
-                self.kept[key] = error
+                self.skip_reasons[key] = error
 
     async def _withdraw(self, keys: Collection[bytes]) -> None:
         """Remove the requests of `keys`. A request that no longer exists has been handled."""

@@ -35,7 +35,7 @@ _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}
 
 # The handler of the requests that the runtime serves itself.
 _IDENTITY: Final = Handler(lambda _me, state, *_arguments: state, "", False, True, False)
-_DELETION: Final = _IDENTITY._replace(brief=False)
+_DELETION: Final = _IDENTITY._replace(inline=False)
 
 _changes_row: Final = attrgetter("changes_row")
 
@@ -66,7 +66,7 @@ class Activation:
         queue: The turns that have not started, or None if there are none.
         running: The turn that has started and not finished, or None.
         finished: The turns that the next commit covers.
-        unanswered: The number of turns in any stage.
+        pending: The number of turns in any stage.
         ids: The `id:` values of those turns, or None.
         size: The size of its row when it was last loaded or stored, in bytes.
         stored_type: The type of the state in its row, after the finished turns.
@@ -77,7 +77,7 @@ class Activation:
 
     __slots__ = (
         *("address", "behaviour", "checks_each_state", "finished", "has_valid_key", "ids"),
-        *("is_bisected", "queue", "replies", "running", "shard", "size", "state", "unanswered"),
+        *("is_bisected", "queue", "replies", "running", "shard", "size", "state", "pending"),
         *("stored_type", "used_at"),
     )
 
@@ -92,7 +92,7 @@ class Activation:
         self.running: Turn | None = None
         self.finished: list[Turn] = []
         self.ids: dict[bytes, IdRecord] | None = None
-        self.unanswered = self.size = 0
+        self.pending = self.size = 0
         self.used_at = 0.0
         self.stored_type = behaviour.state_type
         self.checks_each_state = self.is_bisected = False

@@ -74,7 +74,7 @@ class Batch:
         deletes = False
         for turn in turns:
             if turn.casts:
-                self.messages += map(self._scheduled, turn.casts)
+                self.messages += map(self._scheduled_message, turn.casts)
             if turn.deletes:
                 timers, deletes = {}, True
             elif turn.timers:
@@ -91,7 +91,7 @@ class Batch:
         for name, cast in timers.items():
             self.cancelled.append((*entity.address, name))
             if cast is not None:
-                self.messages.append(self._scheduled(cast))
+                self.messages.append(self._scheduled_message(cast))
         for message, turn in failed:
             if message.timer is None or not (deletes or message.timer in timers):
                 self.retries.append(retry := self._retry(message, turn))
@@ -107,7 +107,7 @@ class Batch:
             self.crashes.append((message.id, message.crashes))
             del interrupted[message.id]
 
-    def _scheduled(self, cast: Cast) -> Message:
+    def _scheduled_message(self, cast: Cast) -> Message:
         due = 0 if cast.delay is None else min(max(self._wall + cast.delay, 1), NEVER)
         return with_checksum(cast.message._replace(due=due, sent=self._wall))
 

@@ -67,7 +67,7 @@ class Cache:
         for entity in self.entities.values():
             if len(idle) >= excess and excess_bytes <= 0 and now - entity.used_at < _IDLE_TIME:
                 break
-            if not entity.unanswered:
+            if not entity.pending:
                 idle.append(entity)
                 excess_bytes -= entity.size
         for entity in idle:
@@ -126,7 +126,7 @@ class Cache:
         self._load_limit = len(loads) // 2 or _LOAD_LIMIT
         return len(loads) == 1
 
-    def loaded(self, loads: Sequence[Load], rows: Loaded) -> None:
+    def on_loaded(self, loads: Sequence[Load], rows: Loaded) -> None:
         """Take the rows that the store has returned for the result of `next_loads`."""
         self._load_limit = min(2 * self._load_limit, _LOAD_LIMIT)
         states = {(row.type, row.key): row for row in rows.states}

@@ -190,7 +190,7 @@ class Client:
                     self._resent.add(call.number)
                     self._resending_since = since
 
-    def answered(
+    def on_reply(
         self, number: int, attempt: int, status: int, data: bytes | None, value: Any = None
     ) -> None:
         """Handle a reply. If `data` is None, `value` is the reply as a value."""

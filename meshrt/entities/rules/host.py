@@ -76,7 +76,7 @@ class Host:
         return self.membership.settings
 
     def _reset(self) -> None:
-        self.owner = Owner(self.membership, self._answer)
+        self.owner = Owner(self.membership, self._deliver_reply)
         self.inbox = Inbox(self.owner, self.types)
         self.to_claim: dict[str, None] = {}
         self.to_release: dict[str, None] = {}
@@ -117,17 +117,17 @@ class Host:
                     self._post(node, hint)
             self._post(node, request)
 
-    def _answer(self, turn: Turn) -> None:
+    def _deliver_reply(self, turn: Turn) -> None:
         request, data = turn.request, turn.data
         if turn.crash_site and turn.status == protocol.PANICKED:
             data += protocol.SITE_SEPARATOR + turn.crash_site.encode(errors="replace")
         if turn.message is not None:
-            self.inbox.done(turn.message, turn.status)
+            self.inbox.on_message_done(turn.message, turn.status)
         elif turn.origin is not None:
             self._reply(turn.origin, request, turn.status, data)
         else:
             sent = None if turn.has_value else data
-            self.client.answered(request.number, request.attempt, turn.status, sent, turn.value)
+            self.client.on_reply(request.number, request.attempt, turn.status, sent, turn.value)
 
     def _reply(self, node: str, request: Request, status: int, data: bytes) -> None:
         # The caller may have seen a newer view than this member.
@@ -152,7 +152,7 @@ class Host:
         self._compare_stores()
         self.client.reroute(now)
 
-    def opened(self, store_id: str) -> None:
+    def on_store_opened(self, store_id: str) -> None:
         """Record the identifier of the store, and tell it to the connected nodes."""
         self.store_id = store_id
         for node in self.membership.connections:
@@ -186,7 +186,7 @@ class Host:
                     self.owner.admit(Turn(behaviour, item, now + item.timeout, node), now)
             elif isinstance(item, Reply):
                 if item.member == self.membership.me.id:
-                    self.client.answered(item.number, item.attempt, item.status, item.data)
+                    self.client.on_reply(item.number, item.attempt, item.status, item.data)
             elif isinstance(item, Notice):
                 self.inbox.expect((item.type, item.key), item.is_cast)
             elif item == protocol.CLAIMS_CHANGED:
@@ -220,7 +220,7 @@ class Host:
 
     # The store.
 
-    def viewed(self, view: View, now: float, wall: int) -> None:
+    def apply_view(self, view: View, now: float, wall: int) -> None:
         """Take over a view: open the shards that this member has won, and rebalance."""
         membership, owner = self.membership, self.owner
         claims_before, pins_before = membership.claims, membership.pins
@@ -339,12 +339,12 @@ class Host:
         self.to_claim = {n: None for n in self.to_claim if n in self.to_release or n in later}
         self.to_release = {name: None for name in self.to_release if name in later}
 
-    def committed(self, batch: Batch, ids: Sequence[int], now: float, wall: int) -> None:
+    def on_committed(self, batch: Batch, ids: Sequence[int], now: float, wall: int) -> None:
         """Release the replies of a confirmed batch, and notify the receivers of its messages.
 
         `ids` is `Receipt.ids`, or empty if the receipt was lost.
         """
-        self.owner.committed(batch, now)
+        self.owner.on_committed(batch, now)
         if batch.messages:
             self._notify(batch.messages, ids, now, wall)
         for _, message in batch.attempts:
@@ -390,19 +390,19 @@ class Host:
             else:
                 due = now + (message.due - wall + 1) / 1000
                 inbox.scanner.poll_at = min(inbox.scanner.poll_at, due)
-        inbox.stored(casts, now)
+        inbox.on_stored(casts, now)
         for message in timers:
             inbox.expect((message.type, message.key), False)
         for node, receivers in notices.items():
             items = receivers if len(receivers) <= FETCH_LIMIT else [protocol.MESSAGES_STORED]
             self.outbox.setdefault(node, []).extend(items)
 
-    def aborted(
+    def on_aborted(
         self, batch: Batch, missing: Collection[int], error: StoreError, now: float
     ) -> None:
-        """Take back a batch that the store has not applied. See `Owner.aborted`."""
+        """Take back a batch that the store has not applied. See `Owner.on_aborted`."""
         text = f"the store keeps rejecting its changes ({error})"
-        if entity := self.owner.aborted(batch, missing, text, error.is_external, now):
+        if entity := self.owner.on_aborted(batch, missing, text, error.is_external, now):
             self.failures.write(entity.address, text, now)
         if names := [*batch.claim, *batch.release]:
             group = max(self._claim_groups.values(), default=0) + 1
@@ -416,7 +416,7 @@ class Host:
             if now - self._claims_failed_at >= self.settings.lease:
                 self.log(f"cannot claim or release shards and leases: {error}")
 
-    def fenced(self, text: str) -> None:
+    def on_membership_lost(self, text: str) -> None:
         """Discard all entities and unsent replies, because the member has lost its row."""
         ENTITY_SHARD_MOVES.add(("lost",), len(self.held))
         abandoned = [*self.owner.abandoned, *self.owner.running]

@@ -115,7 +115,7 @@ class Inbox:
         """Return whether more entities of a type may wait for a fetch."""
         return len(self._waiting.get(name, ())) < 2 * _MAX_WAITING
 
-    def found(self, queue: Queue, keys: Iterable[bytes]) -> None:
+    def on_keys_found(self, queue: Queue, keys: Iterable[bytes]) -> None:
         """Take the keys that a scan has returned."""
         for key in keys:
             self.expect((queue.type, key), not queue.is_timers, inf)
@@ -152,7 +152,7 @@ class Inbox:
         for key, is_cast in fetching.items():
             self.expect((fetch.type, key), is_cast, inf)
 
-    def fetched(self, fetch: Fetch, casts: Fetched, timers: Fetched, now: float) -> None:
+    def on_fetched(self, fetch: Fetch, casts: Fetched, timers: Fetched, now: float) -> None:
         """Queue the result of a fetch."""
         self._fetching, self._fetch_limit = {}, min(2 * self._fetch_limit, FETCH_LIMIT)
         casts_by_key, timers_by_key = _by_key(casts.messages), _by_key(timers.messages)
@@ -182,7 +182,7 @@ class Inbox:
             if has_more_casts or has_more_timers:
                 self.expect(address, has_more_casts)
 
-    def stored(self, casts: Iterable[Message], now: float) -> None:
+    def on_stored(self, casts: Iterable[Message], now: float) -> None:
         """Take the casts that this member has just committed for its own entities.
 
         A cast with an id is its entity's oldest, and runs without a fetch if it is that one's turn.
@@ -219,7 +219,7 @@ class Inbox:
         request = Request(name, key, message.handler, message.signature, message.arguments)
         self._owner.enqueue(Turn(self._types[name], request, inf, message=message), now)
 
-    def done(self, message: Message, status: int) -> None:
+    def on_message_done(self, message: Message, status: int) -> None:
         """Record that a message has been consumed, postponed or dropped."""
         name, _ = address = message.type, message.key
         if status == REDIRECTED:

@@ -36,7 +36,7 @@ class EntityInstrument:
         """Return the generator function that the turn's process runs: `run`, or a wrapper."""
         return run
 
-    def brief_turn_started(self, turn: Turn, run: Callable[[], None]) -> Callable[[], None]:
+    def inline_turn_started(self, turn: Turn, run: Callable[[], None]) -> Callable[[], None]:
         """Return the function that runs a turn without a process: `run`, or a wrapper."""
         return run
 

@@ -98,7 +98,9 @@ class Membership:
         limit = now - self.settings.lease
         unreachable = tuple(id_ for id_, at in self._connected_at.items() if at <= limit)
         self.me = self.me._replace(unreachable=unreachable)
-        self.isolated = _isolated([self.me, *others], self.claims) if self.me.id else frozenset()
+        self.isolated = (
+            _isolated_members([self.me, *others], self.claims) if self.me.id else frozenset()
+        )
 
     @property
     def is_isolated(self) -> bool:
@@ -113,7 +115,7 @@ class Membership:
         """Return the other members."""
         return [member for member in self.members.values() if member.id != self.me.id]
 
-    def expired(self) -> list[Member]:
+    def expired_members(self) -> list[Member]:
         """Return the members to evict."""
         return [
             member
@@ -133,7 +135,7 @@ class Membership:
         return opened is not None and now - opened >= self.settings.settling_time
 
 
-def _isolated(members: Sequence[Member], claims: Mapping[str, Claim]) -> frozenset[int]:
+def _isolated_members(members: Sequence[Member], claims: Mapping[str, Claim]) -> frozenset[int]:
     """Return the members outside of the largest group of connected members.
 
     Among groups of equal size, the one with the most claims wins, so that the choice is stable.

@@ -58,7 +58,7 @@ class Owner:
 
     def __init__(self, membership: Membership, on_reply: Callable[[Turn], None]) -> None:
         self.membership = membership
-        self._answer = on_reply
+        self._on_reply = on_reply
         self.cache = Cache(membership)
         self.quarantine = Quarantine()
         self.bisection = Bisection()
@@ -99,13 +99,13 @@ class Owner:
         else:
             self.enqueue(turn, now)
             return
-        self._answer(turn)
+        self._on_reply(turn)
 
     def enqueue(self, turn: Turn, now: float) -> None:
         """Queue a turn in an open shard, and activate its entity if necessary."""
         request = turn.request
         entity = self.entities.get((request.type, request.key))
-        if entity is not None and entity.behaviour is not turn.behaviour and not entity.unanswered:
+        if entity is not None and entity.behaviour is not turn.behaviour and not entity.pending:
             # The code has been reloaded, and the new version must decode the stored state itself.
             self.cache.remove(entity)
             entity = None
@@ -115,7 +115,7 @@ class Owner:
         else:
             self.entities.move_to_end(entity.address)
         entity.used_at = now
-        entity.unanswered += 1
+        entity.pending += 1
         self.uncommitted += turn.size
         if request.id is not None:
             if entity.ids is None:
@@ -218,7 +218,7 @@ class Owner:
         self._forget(entity, turn)
         for effect in turn.effects or ():
             effect()
-        self._answer(turn)
+        self._on_reply(turn)
 
     def _redirect(self, entity: Activation, turn: Turn) -> None:
         """Drop a turn that has had no effect. A stored message stays in the store."""
@@ -243,7 +243,7 @@ class Owner:
                 self._advance(entity, now)
 
     def _forget(self, entity: Activation, turn: Turn) -> None:
-        entity.unanswered -= 1
+        entity.pending -= 1
         self.uncommitted -= turn.size
         if turn.message is not None:
             self.quarantine.release(turn.message, turn.status != REDIRECTED)
@@ -256,7 +256,7 @@ class Owner:
             if not record.users:
                 del entity.ids[id_]
                 self.cache.cancel((entity, id_, record))
-        if entity in self.departing and not entity.unanswered:
+        if entity in self.departing and not entity.pending:
             del self.departing[entity]
             self.cache.remove(entity)
 
@@ -270,15 +270,15 @@ class Owner:
         return [turn]
 
     def _requeue(self, entity: Activation, turns: list[Turn]) -> None:
-        again = [turn.restarted() for turn in turns]
+        again = [turn.fresh_copy() for turn in turns]
         self.uncommitted += sum(t.size for t in again) - sum(t.size for t in turns)
         entity.queue = deque([*again, *(entity.queue or ())])
 
     # Loads.
 
-    def loaded(self, loads: Sequence[Load], rows: Loaded, now: float) -> None:
+    def on_loaded(self, loads: Sequence[Load], rows: Loaded, now: float) -> None:
         """Take the rows that the store has returned for the result of `Cache.next_loads`."""
-        self.cache.loaded(loads, rows)
+        self.cache.on_loaded(loads, rows)
         for entity, _, _ in loads:
             self._advance(entity, now)
 
@@ -334,10 +334,10 @@ class Owner:
         self._requeue(entity, later + self._abandon(entity))
         self._advance(entity, now)
 
-    def committed(self, batch: Batch, now: float) -> None:
+    def on_committed(self, batch: Batch, now: float) -> None:
         """Answer the turns of a batch that the store has confirmed."""
         for entity, message in batch.attempts:
-            self.quarantine.recorded(message)
+            self.quarantine.on_attempt_recorded(message)
             if self._attempts.get(entity) is message:
                 del self._attempts[entity]
         for entity, turns in batch.turns:
@@ -347,7 +347,7 @@ class Owner:
         for entity, _ in batch.turns:
             if entity.queue:
                 self._advance(entity, now)
-            if entity.state is None and not entity.unanswered and self._is_active(entity):
+            if entity.state is None and not entity.pending and self._is_active(entity):
                 # Its load has failed, and the next request tries again.
                 self.cache.remove(entity)
         for entity in list(self._quarantined):
@@ -361,7 +361,7 @@ class Owner:
     def _is_active(self, entity: Activation) -> bool:
         return self.entities.get(entity.address) is entity
 
-    def aborted(
+    def on_aborted(
         self, batch: Batch, missing: Collection[int], reason: str, is_external: bool, now: float
     ) -> Activation | None:
         """Take back a batch that the store has not applied, and schedule its turns again.
@@ -441,7 +441,7 @@ class Owner:
         for entity in [
             activation for activation in self.entities.values() if activation.shard in closed
         ]:
-            if entity.unanswered:
+            if entity.pending:
                 self.departing[entity] = None
                 self._drop(entity, lambda _turn: True)
             else:

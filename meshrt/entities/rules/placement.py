@@ -13,7 +13,7 @@ from zlib import crc32
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.store.interface import Address
-from meshrt.node.placement import ranked
+from meshrt.node.placement import rank_nodes
 
 SHARDS: Final = 256
 """The number of shards of each entity type. Stored rows depend on it."""
@@ -44,7 +44,7 @@ def is_pinned(membership: Membership, address: Address) -> bool:
 def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
     if len(nodes) == 1:
         return nodes * SHARDS
-    return tuple(ranked(shard, nodes)[0] for shard in shards_of(type_name))
+    return tuple(rank_nodes(shard, nodes)[0] for shard in shards_of(type_name))
 
 
 def _placement(membership: Membership, leaving: bool) -> Iterator[tuple[str, str]]:

@@ -87,7 +87,7 @@ class Quarantine:
         self._admitted[message.id] = share
         return True
 
-    def recorded(self, message: Message) -> None:
+    def on_attempt_recorded(self, message: Message) -> None:
         """Record that the store has counted an attempt."""
         if message.id in self.suspects:
             self.suspects.remove(message.id)

@@ -77,7 +77,7 @@ class Scanner:
         else:
             self._passes[queue] = _Pass()
 
-    def polled(self, queues: Sequence[Queue], now: float) -> None:
+    def on_polled(self, queues: Sequence[Queue], now: float) -> None:
         """Begin a pass over each of the `queues` that have a due message, unless it is resting."""
         # The backlog that justified the rest of any other queue is gone.
         rests = self._rests_until
@@ -104,7 +104,7 @@ class Scanner:
         """Let the other queues go before this one. Call this before reading a page."""
         self._passes[queue] = self._passes.pop(queue)
 
-    def scanned(self, queue: Queue, page: Scan, now: float, wall: int) -> None:
+    def on_scanned(self, queue: Queue, page: Scan, now: float, wall: int) -> None:
         """Advance past a page that was read with the wall-clock time `wall`."""
         scan = self._passes[queue]
         scan.cursor = page.cursor

@@ -45,7 +45,7 @@ class _StoredTermCodec(TermCodec):
     must therefore not record failures in an attribute.
     """
 
-    def miss(self, name: str) -> None:
+    def on_unknown_type(self, name: str) -> None:
         raise UnknownType(name)
 
 

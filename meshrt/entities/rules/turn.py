@@ -59,7 +59,7 @@ class Handler(NamedTuple):
     function: Callable[..., Any]
     signature: str
     replies: bool
-    brief: bool
+    inline: bool
     suspends: bool
 
 
@@ -216,23 +216,23 @@ class Turn:
         self.effects: list[Callable[[], None]] | None = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
 
-    def restarted(self) -> Turn:
+    def fresh_copy(self) -> Turn:
         """Return a turn for the same request that has not run yet."""
         return Turn(
             self.behaviour, self.request, self.deadline, self.origin, self.arguments, self.message
         )
 
     @property
-    def is_brief(self) -> bool:
-        """Whether `run_brief` can run the turn. `init`, `upgrade` and decoding may take long."""
+    def is_inline(self) -> bool:
+        """Whether `run_inline` can run the turn. `init`, `upgrade` and decoding may take long."""
         state = self.before
         size = len(self.request.data) if self.arguments is None else 0
         if size + len(state.stored or b"") > _BRIEF_BYTES:
             return False
-        return self.handler.brief and state is not ABSENT and state.upgrade is None
+        return self.handler.inline and state is not ABSENT and state.upgrade is None
 
-    def run_brief(self) -> None:
-        """Run a brief turn without a process. Raises the handler's exception."""
+    def run_inline(self) -> None:
+        """Run an inline turn without a process. Raises the handler's exception."""
         state = self.before
         if (state.stored is not None or self.arguments is None) and not self._decode(state):
             return
@@ -384,7 +384,7 @@ class Turn:
 
 
 RUNNING: Final[dict[object, Turn]] = per_run({})
-"""The running turns by process. A brief turn runs outside of any process, so its key is None."""
+"""The running turns by process. An inline turn runs outside of any process, so its key is None."""
 
 
 def current_turn(function: str) -> Turn:
@@ -417,7 +417,7 @@ def defer_effect(effect: Callable[[], None]) -> bool:
 
 
 def serialize(value: object, description: str, limit: int) -> bytes:
-    """Serialize a value of at most `limit` bytes. The `Panic` for a failure calls it `description`."""
+    """Serialize a value of at most `limit` bytes. `description` names it in a `Panic`."""
     try:
         data = encode_term(value)
     except Unsendable as error:

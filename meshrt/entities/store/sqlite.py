@@ -121,7 +121,9 @@ class SqliteStore(SqlStore):
     ) -> list[list[Row]]:
         """Run a transaction, as `Database.run` describes. Raises `StoreError`."""
         verified, self._verified = self._verified, False
-        translated = [(_numbered(sql), executions) for sql, executions in steps if executions]
+        translated = [
+            (_number_parameters(sql), executions) for sql, executions in steps if executions
+        ]
         reply = await self._transact((writes, translated, max_bytes), allowance)
         if isinstance(reply, tuple):
             raise self._error(*reply)
@@ -153,8 +155,8 @@ class SqliteStore(SqlStore):
         return bool((await self._run(True, *steps))[0])
 
     async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
-        rows = await self.select(f"SELECT {_typed(kind)} FROM ({sql})", *parameters)
-        return self.records(kind, _decoded(kind, rows))
+        rows = await self.select(f"SELECT {_cast_columns(kind)} FROM ({sql})", *parameters)
+        return self.records(kind, _decode_rows(kind, rows))
 
     async def open(self) -> str:
         if self.path != MEMORY and self.may_create:
@@ -246,23 +248,23 @@ class SqliteStore(SqlStore):
     ) -> tuple[list[Row], list[Row]]:
         await self._verify()
         states = f"""
-            SELECT {_typed(StateRow)}, coalesce(length(state), 0) + length(replies)
+            SELECT {_cast_columns(StateRow)}, coalesce(length(state), 0) + length(replies)
             FROM _mesh_store_states WHERE type = ? AND key = ?"""
         replies = f"""
-            SELECT {_typed(RequestRow)}, length(reply) FROM _mesh_store_requests
+            SELECT {_cast_columns(RequestRow)}, length(reply) FROM _mesh_store_requests
             WHERE type = ? AND key = ? AND id = ? AND expiry >= {_NOW}"""
         steps = (states, _plain(entities)), (replies, _plain(requests))
         rows = await self._run(False, *steps, max_bytes=READ_BYTES)
         return (
-            _decoded(StateRow, rows[0] if entities else ()),
-            _decoded(RequestRow, rows[-1] if requests else ()),
+            _decode_rows(StateRow, rows[0] if entities else ()),
+            _decode_rows(RequestRow, rows[-1] if requests else ()),
         )
 
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
     ) -> tuple[list[Row], list[Row]]:
         await self._verify()
-        columns = f"{_typed(Message)}, length(arguments)"
+        columns = f"{_cast_columns(Message)}, length(arguments)"
         casts = tables.CASTS_OF.format(type="$1", shard="$2", key="$3", guard="")
         timers = tables.TIMERS_OF.format(type="$1", key="$3")
         cast_rows, timer_rows = await self._run(
@@ -274,7 +276,7 @@ class SqliteStore(SqlStore):
             ),
             max_bytes=READ_BYTES,
         )
-        return _decoded(Message, cast_rows), _decoded(Message, timer_rows)
+        return _decode_rows(Message, cast_rows), _decode_rows(Message, timer_rows)
 
     async def aclose(self) -> None:
         self._verified = False
@@ -353,13 +355,13 @@ class SqliteProcessStore(SqliteStore):
 
 
 @lru_cache(maxsize=256)
-def _numbered(sql: str) -> str:
+def _number_parameters(sql: str) -> str:
     """Convert the parameters `$1`, `$2`, … to SQLite's numbered form."""
     return re.sub(r"\$(?=[0-9])", "?", sql)
 
 
 @cache
-def _typed(kind: Any) -> str:
+def _cast_columns(kind: Any) -> str:
     """Return the columns of a record, each cast to an integer or to bytes.
 
     SQLite accepts any value in any column. A wrong one must fail the checksum of its own row, not
@@ -369,8 +371,8 @@ def _typed(kind: Any) -> str:
     return ", ".join(f"CAST({name} AS {'integer' if t is int else 'blob'})" for name, t in fields)
 
 
-def _decoded(kind: type, rows: Sequence[Row]) -> list[Row]:
-    """Decode the strings in rows with the columns of `_typed`, even if they are invalid UTF-8."""
+def _decode_rows(kind: type, rows: Sequence[Row]) -> list[Row]:
+    """Decode the strings in the columns of `_cast_columns`, even if they are invalid UTF-8."""
     texts = [index for index, hint in enumerate(tables.field_types(kind)) if hint is str]
     decoded = list(map(list, rows))
     for row in decoded:

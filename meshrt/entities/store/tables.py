@@ -264,7 +264,7 @@ class SqlStore(Store, ABC):
         self._identifier = ""
         self._verified = False
         # The multiple of `timeout` for each statement whose last run has timed out.
-        self._patience: dict[str, int] = {}
+        self._timeout_factors: dict[str, int] = {}
         # The members of an old version, and the monotonic time since which they are unchanged.
         self._old_members: list[Row] = []
         self._silent_since = 0.0
@@ -324,14 +324,14 @@ class SqlStore(Store, ABC):
 
         A statement that is slow for a reason succeeds eventually, because its deadline grows.
         """
-        patience = self._patience.get(sql, 1)
+        patience = self._timeout_factors.get(sql, 1)
         seconds = self.timeout * patience + allowance
         with trio.move_on_after(seconds):
             result = await operation
             if patience > 1:
-                del self._patience[sql]
+                del self._timeout_factors[sql]
             return result
-        self._patience[sql] = min(2 * patience, _MAX_PATIENCE)
+        self._timeout_factors[sql] = min(2 * patience, _MAX_PATIENCE)
         raise StoreUnavailable(f"{self.name} is unavailable: no answer within {seconds:.0f} s")
 
     # Opening.
@@ -531,13 +531,13 @@ class SqlStore(Store, ABC):
     ) -> tuple[Fetched, Fetched]:
         keys = [key for _, key in entities]
 
-        def fetched(rows: list[Row]) -> Fetched:
+        def to_fetched(rows: list[Row]) -> Fetched:
             messages = self.records(Message, [row[:-1] for row in rows])
             skipped = keys[keys.index(messages[-1].key) :] if _is_cut_off(rows) else []
             return Fetched(messages, skipped)
 
         casts, timers = await self._find_messages(type, entities, now, limit) if keys else ([], [])
-        return fetched(casts), fetched(timers)
+        return to_fetched(casts), to_fetched(timers)
 
     async def count_messages(self, after: int, now: int) -> Sequence[MessageCount]:
         return self.records(MessageCount, await self.select(_COUNT_MESSAGES, after, now))

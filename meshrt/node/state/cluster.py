@@ -123,7 +123,7 @@ class Cluster:
     # ---------------------------------------------------------------- node lifecycle
 
     @property
-    def started(self) -> bool:
+    def is_started(self) -> bool:
         """Whether the node has been started."""
         return self.creation != 0
 
@@ -151,11 +151,11 @@ class Cluster:
     def pending_peers(self) -> list[str]:
         """Return the nodes that are about to be dialled, are connecting or are being synced."""
         syncing = [session.name for session in self.sessions.all() if not session.ready]
-        return [*self._membership.untried(), *self.sessions.connecting(), *syncing]
+        return [*self._membership.untried_nodes(), *self.sessions.connecting(), *syncing]
 
     def connect(self, name: str, key: int, now: float) -> None:
         """Connect to `name`, and resolve `key` with the code for `Node.connect`."""
-        if not self.started:
+        if not self.is_started:
             self._emit(Report("connect: this node is not started"))
             self._emit(Resolve(key, NOT_STARTED))
         elif name == self.name:
@@ -165,7 +165,7 @@ class Cluster:
 
     def join(self, name: str, now: float) -> None:
         """Connect to `name` in the background, and keep trying if it starts late or is stalled."""
-        if self.started and name != self.name:
+        if self.is_started and name != self.name:
             self.sessions.want(name, now)
             self._membership.expect(name, now + self.settings.connect_time)
 
@@ -176,7 +176,7 @@ class Cluster:
         `Node.disconnect`, to keep the groups of a partition disjoint, or because healing is
         disabled. A failed dial is not retried, so the caller may repeat the call at intervals.
         """
-        if self.started and name != self.name:
+        if self.is_started and name != self.name:
             self._membership.introduce(name, now)
 
     def disconnect(self, name: str, now: float) -> bool:
@@ -205,15 +205,17 @@ class Cluster:
         if rejection is None and session is not None and not session.connection.closed:
             rejection = self._duplicates.refuse(session, creation, now)
             if rejection is None:
-                self._lost(session, "unresponsive, and replaced by a restarted node", now)
-        if rejection is None and self.started:
-            self.sessions.admitted(name, now)
+                self._on_session_lost(
+                    session, "unresponsive, and replaced by a restarted node", now
+                )
+        if rejection is None and self.is_started:
+            self.sessions.on_admitted(name, now)
         return rejection
 
     def connection_up(self, connection: Connection, now: float) -> None:
         """Handle a connection that has completed the handshake."""
-        if self.started:
-            self.sessions.connected(connection, now)
+        if self.is_started:
+            self.sessions.on_connected(connection, now)
         else:
             # The node stopped during the handshake.
             self._emit(Close(connection, "the node has stopped", abort=True))
@@ -222,7 +224,7 @@ class Cluster:
         """Handle a closed connection, after all of its messages have been received."""
         session = self.sessions.of(connection)
         if session is not None:
-            self._lost(session, reason, now)
+            self._on_session_lost(session, reason, now)
 
     def meet(self, name: str, creation: int, now: float) -> int | None:
         """Record that a discovery dial has reached `name`. See `Sessions.meet`.
@@ -273,19 +275,19 @@ class Cluster:
                         connection, message, None, "the requester is on a different node"
                     )
             case SpawnReply():
-                self._spawns.answered(session, message, now)
+                self._spawns.on_reply(session, message, now)
             case _:
                 self._names.receive(session, message, now)
 
-    def _lost(self, session: Session, reason: str, now: float) -> None:
+    def _on_session_lost(self, session: Session, reason: str, now: float) -> None:
         self._emit(Report(f"lost {session.name}: {reason}"))
         self.sessions.end(session, Cause.LOST, reason, now)
 
     # --------------------------------------------------------------- session callbacks
 
     def session_opened(self, session: Session, now: float) -> None:
-        self._membership.opened(session)
-        self._names.opened(session)
+        self._membership.on_session_opened(session)
+        self._names.on_session_opened(session)
 
     def session_ready(self, session: Session, now: float) -> None:
         self._node_monitors.up(session.name)
@@ -294,7 +296,7 @@ class Cluster:
         self._emit(Announce(f"{session.name} joined"))
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
-        self._names.closed(session, now)
+        self._names.on_session_closed(session, now)
         self.links.session_closed(session)
         self._spawns.session_closed(session)
         self.calls.session_closed(session)
@@ -304,7 +306,7 @@ class Cluster:
             if cause in (Cause.LOST, Cause.RESTARTED):
                 self.on_loss(session.name)
             self._emit(Announce(f"{session.name} left: {_DEPARTURES[cause]}"))
-        self._membership.closed(session, cause, now)
+        self._membership.on_session_closed(session, cause, now)
 
     def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
         self._membership.dial_failed(name, now, name_in_use=name_in_use)
@@ -420,9 +422,9 @@ class Cluster:
             for session in self.sessions.all():
                 session.alive_from = now
         for session in self.sessions.all():
-            reason = self._heartbeat.lost(session, now)
+            reason = self._heartbeat.loss_reason(session, now)
             if reason is not None:
-                self._lost(session, reason, now)
+                self._on_session_lost(session, reason, now)
             elif self._heartbeat.wants_ping(session, now):
                 session.pinged_at = now
                 self._emit(Transmit(session.connection, Ping(0)))

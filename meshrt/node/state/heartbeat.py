@@ -32,7 +32,7 @@ class Heartbeat:
         """Return whether this node was stalled, which shows as a late tick."""
         return self._due is not None and now - self._due >= self.ticktime / TICKS
 
-    def lost(self, session: Session, now: float) -> str | None:
+    def loss_reason(self, session: Session, now: float) -> str | None:
         """Return the reason why the peer is considered lost, or None if it is healthy."""
         connection = session.connection
         received_at = max(connection.last_received, session.alive_from)

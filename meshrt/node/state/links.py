@@ -151,7 +151,7 @@ class Links:
                 if is_local and links.drop_link(number, remote.number):
                     self._emit(DropLink(number, remote))
             case Unlinked(id=id_):
-                links.unlinked(number, remote.number, id_)
+                links.on_unlink_ack(number, remote.number, id_)
             case Exit(reason=reason, linked=linked):
                 if is_local and (not linked or links.drop_link(number, remote.number)):
                     self._emit(SignalExit(number, remote, reason, linked))

@@ -76,10 +76,10 @@ class Redial:
 class Break:
     """A connection between two other members that was reported as lost.
 
-    `heard_after` is the time of the report. At `due`, the group is split if both members are alive.
+    `reported_at` is the time of the report. At `due`, the group is split if both members are alive.
     """
 
-    heard_after: float
+    reported_at: float
     due: float
 
 
@@ -140,7 +140,7 @@ class Membership:
         if name not in self._dropped and name not in self._dropped_by:
             self._sessions.want(name, now)
 
-    def untried(self) -> list[str]:
+    def untried_nodes(self) -> list[str]:
         """Return the nodes from peer lists whose first dial has not finished."""
         redials = self._redials.items()
         return [name for name, redial in redials if redial.known_to and redial.pause == FIRST_PAUSE]
@@ -154,7 +154,7 @@ class Membership:
 
     # ------------------------------------------------------------------- session events
 
-    def opened(self, session: Session) -> None:
+    def on_session_opened(self, session: Session) -> None:
         """Send the peer list to a new peer. If it was reported as lost, announce its return."""
         self._redials.pop(session.name, None)
         self._unwanted.discard(session.name)
@@ -172,7 +172,7 @@ class Membership:
             for peer in others:
                 self._emit(Transmit(peer.connection, PeerList((session.name,))))
 
-    def closed(self, session: Session, cause: Cause, now: float) -> None:
+    def on_session_closed(self, session: Session, cause: Cause, now: float) -> None:
         """Handle a closed session: report the loss and schedule a redial, depending on `cause`."""
         name = session.name
         for pairs in (self._breaks, self._prompted):
@@ -380,7 +380,7 @@ class Membership:
     def _both_live(self, pair: tuple[str, str], item: Break) -> bool:
         """Return whether both nodes have sent data since their connection was reported as lost."""
         ends = [self._sessions.find(name) for name in pair]
-        return all(end and end.connection.last_received > item.heard_after for end in ends)
+        return all(end and end.connection.last_received > item.reported_at for end in ends)
 
     def _whole_group(self, broken: set[tuple[str, str]]) -> list[str]:
         group: list[str] = []

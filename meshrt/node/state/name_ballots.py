@@ -27,29 +27,29 @@ class Ballot:
     Attributes:
         number: The ballot number. It changes on each retry, so that stale votes are ignored.
         since: The time at which the operation was requested.
-        asked: The nodes that were sent the request, in order.
+        voters: The nodes that were sent the request, in order.
         awaited: The nodes that have not replied yet.
     """
 
     number: int
     entry: Entry
-    answer: Answer
+    on_result: Answer
     since: float
     phase: Phase = Phase.WAITING
     deadline: float = 0.0
-    asked: dict[str, None] = field(default_factory=dict)
+    voters: dict[str, None] = field(default_factory=dict)
     awaited: set[str] = field(default_factory=set)
     attempts: int = 0
 
     def has_quorum(self) -> bool:
         """Return whether a quorum has granted the lock.
 
-        A quorum is more than half of the nodes in `asked`, or exactly half including the node with
+        A quorum is more than half of the nodes in `voters`, or exactly half including the node with
         the lowest name. Two rivals cannot both have one.
         """
-        for_it, all_votes = len(self.asked) - len(self.awaited), len(self.asked)
+        for_it, all_votes = len(self.voters) - len(self.awaited), len(self.voters)
         if 2 * for_it == all_votes:
-            return min(self.asked) not in self.awaited
+            return min(self.voters) not in self.awaited
         return 2 * for_it > all_votes
 
 

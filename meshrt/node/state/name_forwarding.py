@@ -23,13 +23,13 @@ class ForwardedRequests:
         self._requests[request] = (session, key)
         self._timeouts.begin(session, request, now)
 
-    def answered(self, request: int, session: Session, code: int, now: float) -> None:
+    def on_reply(self, request: int, session: Session, code: int, now: float) -> None:
         """Resolve a request with the home node's reply."""
         if self._requests.get(request, (None,))[0] is session:
             self._timeouts.end(session, request, now)
             self._resolve(request, code)
 
-    def closed(self, session: Session, code: int) -> None:
+    def on_session_closed(self, session: Session, code: int) -> None:
         """Resolve all requests on a closed session with `code`."""
         for request, (at, _) in list(self._requests.items()):
             if at is session:

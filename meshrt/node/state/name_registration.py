@@ -21,7 +21,7 @@ before it can register the name. Without a majority, rivals cannot be ruled out,
 undecided until the nodes respond or are lost.
 
 Requests for a remote process are forwarded to its home node. When a partition heals, entries from
-the two sides can conflict without any vote. `GlobalNames.learn` resolves that.
+the two sides can conflict without any vote. `GlobalNames.merge_entry` resolves that.
 """
 
 from __future__ import annotations
@@ -104,7 +104,7 @@ class GlobalNames:
         """Change this node's identity when it starts or stops. It must have no sessions."""
         waiting, self._waiting = self._waiting, deque()
         for ballot in waiting:
-            ballot.answer(UNDECIDED)
+            ballot.on_result(UNDECIDED)
         for ballot in self._ballots.running():
             self._finish(ballot, UNDECIDED, now)
         self._creation = creation
@@ -159,13 +159,13 @@ class GlobalNames:
             if ballot.phase is not Phase.CONFIRMING:
                 self._finish(ballot, DENIED, now)
         for name in self.table.names_of(number):
-            entry = self.table.own(name)
+            entry = self.table.own_entry(name)
             if entry is not None:
                 self._withdraw(entry)
 
     # ------------------------------------------------------------------ session events
 
-    def opened(self, session: Session) -> None:
+    def on_session_opened(self, session: Session) -> None:
         """Send a snapshot of this node's names to a new peer."""
         entries = self.table.own_entries()
         pieces = [entries[i : i + SYNC_CHUNK] for i in range(0, len(entries), SYNC_CHUNK)] or [[]]
@@ -173,17 +173,17 @@ class GlobalNames:
             sync = RegistrySync(tuple(piece), piece is pieces[-1])
             self._emit(Transmit(session.connection, sync))
 
-    def closed(self, session: Session, now: float) -> None:
+    def on_session_closed(self, session: Session, now: float) -> None:
         """Remove the entries, locks and votes of a lost peer."""
         self.table.remove_home(session.name)
         for name, holder in self._locks.held_by_node(session.name):
             self._unlock(name, holder, now)
-        self._forwarded.closed(session, UNDECIDED)
+        self._forwarded.on_session_closed(session, UNDECIDED)
         for ballot in self._ballots.running():
-            if session.name in ballot.asked or session.name in ballot.awaited:
-                ballot.asked.pop(session.name, None)
+            if session.name in ballot.voters or session.name in ballot.awaited:
+                ballot.voters.pop(session.name, None)
                 ballot.awaited.discard(session.name)
-                self._proceed(ballot, now)
+                self._advance_ballot(ballot, now)
 
     def receive(self, session: Session, message: Message, now: float) -> bool:
         """Handle a registry message. Return False for any other kind of message."""
@@ -193,22 +193,22 @@ class GlobalNames:
             case RegisterVote():
                 self._count_vote(session, message, now)
             case RegisterCommit():
-                self.learn(session, message.entry)
+                self.merge_entry(session, message.entry)
                 self._unlock(message.entry.name, (session.name, message.ballot), now)
                 self._emit(Transmit(session.connection, Registered(message.ballot)))
             case RegisterAbort():
                 self._unlock(message.name, (session.name, message.ballot), now)
             case Registered():
-                self._confirmed(session.name, message.ballot, now)
+                self._on_confirmed(session.name, message.ballot, now)
             case Unregister():
                 self.table.remove(session.name, message.name, message.registration)
                 if message.ballot:
                     self._emit(Transmit(session.connection, Registered(message.ballot)))
             case RegistrySync():
                 for entry in message.entries:
-                    self.learn(session, entry)
+                    self.merge_entry(session, entry)
                 if message.last:
-                    self._sessions.synced(session, now)
+                    self._sessions.on_synced(session, now)
             case RegisterAtHome():
                 on_reply = self._replier(session, message.request)
                 name, number = message.name, message.number
@@ -218,19 +218,19 @@ class GlobalNames:
                     self._begin(name, number, session.name, on_reply, now)
             case UnregisterAtHome():
                 on_reply = self._replier(session, message.request)
-                local_entry = self.table.own(message.name)
+                local_entry = self.table.own_entry(message.name)
                 if local_entry is None or local_entry.registration != message.registration:
                     on_reply(DENIED)
                 else:
                     self._take_back(local_entry, on_reply, now)
             case HomeReply():
                 code = message.code if message.code in (DONE, DENIED) else UNDECIDED
-                self._forwarded.answered(message.request, session, code, now)
+                self._forwarded.on_reply(message.request, session, code, now)
             case _:
                 return False
         return True
 
-    def learn(self, session: Session, entry: Entry) -> None:
+    def merge_entry(self, session: Session, entry: Entry) -> None:
         """Merge an entry from a peer.
 
         If a local process has the same name, the older registration wins. The home node of the
@@ -242,11 +242,14 @@ class GlobalNames:
         if (pid.node, pid.creation) != (session.name, session.creation):
             return
         self.table.add(entry)
-        local_entry = self.table.own(entry.name)
+        local_entry = self.table.own_entry(entry.name)
         if local_entry is None:
             return
         winner, loser = sorted((local_entry, entry), key=conflict_order)
-        outcome = f"{winner.home} registered {local_entry.name} first and retains it, {loser.home} loses it"
+        outcome = (
+            f"{winner.home} registered {local_entry.name} first and retains it, "
+            f"{loser.home} loses it"
+        )
         self.conflicts += 1
         self._emit(Report(f"global name conflict: {outcome}"))
         if loser is local_entry:
@@ -264,15 +267,15 @@ class GlobalNames:
                 self._attempt(ballot, now)
         self._forwarded.tick(now, UNDECIDED)
         if self._ballots and self._next_check_at <= now:
-            self._look(now)
+            self._check_peers(now)
 
-    def _look(self, now: float) -> None:
+    def _check_peers(self, now: float) -> None:
         """Check for unresponsive peers, and advance the ballots that were waiting for them."""
         self._next_check_at = now + INTERVAL
-        if self._suspected.look(now):
+        if self._suspected.check_peers(now):
             for ballot in self._ballots.running():
                 if ballot.phase is not Phase.PAUSE:
-                    self._proceed(ballot, now)
+                    self._advance_ballot(ballot, now)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
@@ -306,7 +309,7 @@ class GlobalNames:
                 self._run(ballot, now)
                 self._attempt(ballot, now)
             else:
-                ballot.answer(DENIED)
+                ballot.on_result(DENIED)
         self._beginning = False
 
     def _run(self, ballot: Ballot, now: float) -> None:
@@ -326,21 +329,21 @@ class GlobalNames:
         ballot.phase = Phase.COORDINATOR
         self._request(ballot, self._members()[:1], now)
 
-    def _proceed(self, ballot: Ballot, now: float) -> None:
+    def _advance_ballot(self, ballot: Ballot, now: float) -> None:
         """Advance to the next phase once all responsive nodes have replied."""
         if ballot.awaited and not self._suspected.all_suspected(ballot.awaited):
             return
         if ballot.phase is Phase.COORDINATOR:
             members = self._members()
-            if len(ballot.awaited) < len(ballot.asked):
+            if len(ballot.awaited) < len(ballot.voters):
                 ballot.phase = Phase.OTHERS
                 # Include unresponsive nodes again, without queueing, since they may grant locks in
                 # any order.
-                granted = ballot.asked.keys() - ballot.awaited
+                granted = ballot.voters.keys() - ballot.awaited
                 self._request(ballot, [name for name in members if name not in granted], now)
             else:
                 # The boss is lost or unresponsive, so try the next node.
-                left = [name for name in members if name not in ballot.asked]
+                left = [name for name in members if name not in ballot.voters]
                 self._request(ballot, left[:1], now)
         elif ballot.phase is Phase.OTHERS:
             if ballot.has_quorum():
@@ -350,7 +353,7 @@ class GlobalNames:
 
     def _request(self, ballot: Ballot, names: list[str], now: float) -> None:
         """Request the lock from the nodes in `names`. This node's own vote counts immediately."""
-        ballot.asked.update(dict.fromkeys(names))
+        ballot.voters.update(dict.fromkeys(names))
         ballot.awaited.update(names)
         wait = ballot.phase is Phase.COORDINATOR
         for name in names:
@@ -366,7 +369,7 @@ class GlobalNames:
                 return
             if held:
                 ballot.awaited.discard(local_node)
-        self._proceed(ballot, now)
+        self._advance_ballot(ballot, now)
 
     def _count_vote(self, session: Session, vote: RegisterVote, now: float) -> None:
         ballot = self._ballots.get(vote.ballot)
@@ -376,7 +379,7 @@ class GlobalNames:
             return
         ballot.awaited.discard(session.name)
         if vote.granted:
-            self._proceed(ballot, now)
+            self._advance_ballot(ballot, now)
         elif vote.holder is not None and self.table.whereis(ballot.entry.name) is not None:
             self._finish(ballot, DENIED, now)
         else:
@@ -408,15 +411,15 @@ class GlobalNames:
             ballot.awaited.add(session.name)
             commit = RegisterCommit(ballot.number, entry)
             self._emit(Transmit(session.connection, commit))
-        ballot.asked.clear()
+        ballot.voters.clear()
         self._unlock(entry.name, (self.table.home, ballot.number), now)
-        self._proceed(ballot, now)
+        self._advance_ballot(ballot, now)
 
-    def _confirmed(self, name: str, number: int, now: float) -> None:
+    def _on_confirmed(self, name: str, number: int, now: float) -> None:
         ballot = self._ballots.get(number)
         if ballot is not None and ballot.phase is Phase.CONFIRMING:
             ballot.awaited.discard(name)
-            self._proceed(ballot, now)
+            self._advance_ballot(ballot, now)
 
     def _overdue(self, ballot: Ballot, now: float) -> None:
         if ballot.phase is Phase.CONFIRMING:
@@ -430,19 +433,19 @@ class GlobalNames:
         if self._decided_at <= since:
             # No ballot is making progress, so fail the queued ones that have waited as long.
             while self._waiting and self._waiting[0].since <= since:
-                self._waiting.popleft().answer(UNDECIDED)
+                self._waiting.popleft().on_result(UNDECIDED)
         self._finish(ballot, UNDECIDED, now)
 
     def _finish(self, ballot: Ballot, code: int, now: float) -> None:
         self._ballots.remove(ballot)
         if code != UNDECIDED:
             self._decided_at = now
-        ballot.answer(code)
+        ballot.on_result(code)
         self._release(ballot, now)
         self._begin_next(now)
 
     def _release(self, ballot: Ballot, now: float) -> None:
-        voters, ballot.asked = ballot.asked, {}
+        voters, ballot.voters = ballot.voters, {}
         ballot.awaited.clear()
         for name in voters:
             session = self._sessions.find(name)
@@ -458,7 +461,7 @@ class GlobalNames:
         self._run(ballot, now)
         ballot.awaited.update(session.name for session in self._sessions.all())
         self._withdraw(entry, ballot.number)
-        self._proceed(ballot, now)
+        self._advance_ballot(ballot, now)
 
     def _withdraw(self, entry: Entry, ballot: int = 0) -> None:
         self.table.remove(entry.home, entry.name, entry.registration)
@@ -491,7 +494,7 @@ class GlobalNames:
                 ballot = self._ballots.get(number)
                 if ballot is not None and taken is None:
                     ballot.awaited.discard(node)
-                    self._proceed(ballot, now)
+                    self._advance_ballot(ballot, now)
                     return
                 if ballot is not None:
                     self._finish(ballot, DENIED, now)

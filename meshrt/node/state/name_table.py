@@ -64,7 +64,7 @@ class NameTable:
         entries = [(name, self.whereis(name)) for name in chosen]
         return [(name, entry.pid) for name, entry in entries if entry is not None]
 
-    def own(self, name: str) -> Entry | None:
+    def own_entry(self, name: str) -> Entry | None:
         """Return this node's own entry for `name`, even if it has lost a conflict."""
         return self._by_home.get(self.home, {}).get(name)
 

@@ -263,7 +263,7 @@ class Sessions:
         """Return the reason to reject a peer that has dialled this node, or None to admit it.
 
         Call this when the peer claims its name, and again when it has authenticated (see
-        `admitted`).
+        `on_admitted`).
         """
         if name == self.own_name:
             return Rejection.OWN_NAME
@@ -292,8 +292,8 @@ class Sessions:
 
     # ---------------------------------------------------------------------- events
 
-    def admitted(self, name: str, now: float) -> None:
-        """Record that the second `admit` succeeded, so that `connected` is about to be called."""
+    def on_admitted(self, name: str, now: float) -> None:
+        """Record that the second `admit` succeeded, so that `on_connected` comes next."""
         relation = self._relations.setdefault(name, _Relation(name))
         relation.expires = max(relation.expires, now + RETRY_AFTER)
         self._step(relation, Event.ADMITTED, now)
@@ -333,7 +333,7 @@ class Sessions:
         relation.name_in_use = outcome is Outcome.NAME_IN_USE
         self._step(relation, outcome.value, now)
 
-    def connected(self, connection: Connection, now: float) -> None:
+    def on_connected(self, connection: Connection, now: float) -> None:
         """Handle a connection that has completed the handshake."""
         peer = connection.peer
         relation = self._relations.setdefault(peer.name, _Relation(peer.name))
@@ -344,7 +344,7 @@ class Sessions:
         alive = session is not None and not session.connection.closed
         self._step(relation, Event.DUPLICATE if alive else Event.CONNECTED, now)
 
-    def synced(self, session: Session, now: float) -> None:
+    def on_synced(self, session: Session, now: float) -> None:
         """Record that the peer's snapshot of global names has been merged."""
         relation = self._relations[session.name]
         self._step(relation, Event.SYNCED, now)
@@ -360,7 +360,7 @@ class Sessions:
     def clear(self) -> None:
         """Fail all pending connects when the node stops. Its sessions must already be closed."""
         for relation in self._relations.values():
-            self._answer(relation, NOT_STARTED)
+            self._resolve_waiters(relation, NOT_STARTED)
         self._relations.clear()
         self._timed.clear()
 
@@ -398,7 +398,7 @@ class Sessions:
             case "fail":
                 self._fail(relation, now)
             case "succeed":
-                self._answer(relation, CONNECTED)
+                self._resolve_waiters(relation, CONNECTED)
             case "open":
                 self._open(relation, now)
             case "replace":
@@ -434,7 +434,7 @@ class Sessions:
         if relation.waiters or news:
             self._emit(Report(f"cannot connect to {relation.name}: {text}"))
         self._reported_duplicate |= relation.name_in_use
-        self._answer(relation, code)
+        self._resolve_waiters(relation, code)
         self._forget_if_idle(relation)
 
     def _open(self, relation: _Relation, now: float) -> None:
@@ -453,7 +453,7 @@ class Sessions:
         assert session is not None
         session.ready = True
         self._observer.session_ready(session, now)
-        self._answer(relation, CONNECTED)
+        self._resolve_waiters(relation, CONNECTED)
 
     def _lose(self, relation: _Relation, now: float) -> None:
         session = relation.session
@@ -465,7 +465,7 @@ class Sessions:
         self._observer.session_closed(session, relation.cause, now)
         relation.reason = ""
 
-    def _answer(self, relation: _Relation, code: int) -> None:
+    def _resolve_waiters(self, relation: _Relation, code: int) -> None:
         waiters, relation.waiters = relation.waiters, []
         for key, _ in waiters:
             self._emit(Resolve(key, code))

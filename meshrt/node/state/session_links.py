@@ -66,7 +66,7 @@ class SessionLinks:
         self.unlinking[local, remote] = self._unlinks
         return self._unlinks
 
-    def unlinked(self, local: int, remote: int, id_: int) -> None:
+    def on_unlink_ack(self, local: int, remote: int, id_: int) -> None:
         """Record that the peer has acknowledged the unlink `id_`."""
         if self.unlinking.get((local, remote)) == id_:
             del self.unlinking[local, remote]

@@ -31,13 +31,13 @@ class Request:
     """A pending spawn.
 
     `key` is None if the requester is no longer waiting. A linked process is then sent the exit
-    reason `why`.
+    reason `reason`.
     """
 
     key: int | None
     session: Session
     spawn: Spawn
-    why: WireReason = field(default=NOCONNECTION)
+    reason: WireReason = field(default=NOCONNECTION)
 
 
 class SpawnRequests:
@@ -88,7 +88,7 @@ class SpawnRequests:
         if waiting is not None and waiting.pop(number, None) is not None and not waiting:
             del self._of_requester[requester]
 
-    def answered(self, session: Session, reply: SpawnReply, now: float) -> None:
+    def on_reply(self, session: Session, reply: SpawnReply, now: float) -> None:
         """Handle the peer's reply to a spawn request."""
         request = self._requests.get(reply.request)
         if request is None or request.session is not session:
@@ -104,7 +104,7 @@ class SpawnRequests:
         child = session.triple(reply.number)
         if request.key is None:
             if spawn.linked:
-                signal = Exit(spawn.requester, child, request.why, True)
+                signal = Exit(spawn.requester, child, request.reason, True)
                 self._emit(Transmit(session.connection, signal))
             return
         if spawn.linked:
@@ -132,7 +132,7 @@ class SpawnRequests:
     def process_exited(self, number: int, reason: WireReason) -> None:
         """Abandon the pending requests of the local process `number`, which has exited."""
         for request in self._of_requester.pop(number, {}).values():
-            request.key, request.why = None, reason
+            request.key, request.reason = None, reason
 
     def tick(self, now: float) -> None:
         """Fail the requests that have timed out."""
@@ -165,10 +165,12 @@ def find_function(
     definition = functions.get((name, arity))
     if definition is not None and definition[1] == signature and result in (None, definition[2]):
         return definition[0]
-    requested_text = _printed(name, signature, result or "")
+    requested_text = _format_signature(name, signature, result or "")
     if definition is not None:
         _, own_signature, own_result = definition
-        defined_text = _printed(name, own_signature, own_result if result is not None else "")
+        defined_text = _format_signature(
+            name, own_signature, own_result if result is not None else ""
+        )
         return f"{requested_text} does not match the remote signature {defined_text}"
     others = sorted(
         name + known_signature
@@ -180,5 +182,5 @@ def find_function(
     return f"undefined function {requested_text}"
 
 
-def _printed(name: str, signature: str, result: str) -> str:
+def _format_signature(name: str, signature: str, result: str) -> str:
     return f"{name}{signature} -> {result}" if result else name + signature

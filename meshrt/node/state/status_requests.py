@@ -23,13 +23,13 @@ PING_TIMEOUT = 1.0
 @dataclass(slots=True)
 class Waiting:
     """A pending request. `awaited` holds the sessions that owe a pong for the ping at
-    `asked_at`.
+    `pinged_at`.
     """
 
     connection: Connection
     request: int
     awaited: set[Session]
-    asked_at: float
+    pinged_at: float
 
 
 class StatusRequests:
@@ -55,7 +55,7 @@ class StatusRequests:
         """Record a peer's round-trip time."""
         waiting = self._waiting.get(token)
         if waiting is not None and session in waiting.awaited:
-            session.round_trip = now - waiting.asked_at
+            session.round_trip = now - waiting.pinged_at
             waiting.awaited.discard(session)
             self._reply_if_done(token)
 
@@ -68,13 +68,13 @@ class StatusRequests:
     def tick(self, now: float) -> None:
         """Complete the requests whose pings have timed out."""
         for token, waiting in list(self._waiting.items()):
-            if now >= waiting.asked_at + PING_TIMEOUT:
+            if now >= waiting.pinged_at + PING_TIMEOUT:
                 waiting.awaited.clear()
                 self._reply_if_done(token)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
-        requested_at = min((waiting.asked_at for waiting in self._waiting.values()), default=None)
+        requested_at = min((waiting.pinged_at for waiting in self._waiting.values()), default=None)
         return None if requested_at is None else requested_at + PING_TIMEOUT
 
     def _reply_if_done(self, token: int) -> None:

@@ -28,7 +28,7 @@ class SuspectedPeers:
         self._silent: set[str] = set()
         self._checked_at = 0.0
 
-    def look(self, now: float) -> bool:
+    def check_peers(self, now: float) -> bool:
         """Check all peers, and return whether any has newly become suspected."""
         in_time = now - self._checked_at < 2 * INTERVAL
         self._checked_at = now
@@ -36,11 +36,11 @@ class SuspectedPeers:
         silent = set()
         for session in self._sessions.all():
             pinged_at = before.get(session, now)
-            is_ping_pending = session in before and not _heard(session, pinged_at)
+            is_ping_pending = session in before and not _has_received_since(session, pinged_at)
             if is_ping_pending and (in_time or session.name in self._silent):
                 silent.add(session.name)
                 self._pinged[session] = pinged_at
-            elif is_ping_pending or not _heard(session, now - INTERVAL):
+            elif is_ping_pending or not _has_received_since(session, now - INTERVAL):
                 # If this node was stalled, a pong may be waiting unread, so ping instead of
                 # suspecting the peer.
                 self._emit(Transmit(session.connection, Ping(0)))
@@ -55,8 +55,10 @@ class SuspectedPeers:
 
     def _is_silent(self, name: str) -> bool:
         session = self._sessions.find(name) if name in self._silent else None
-        return session is not None and not _heard(session, self._pinged.get(session, 0.0))
+        return session is not None and not _has_received_since(
+            session, self._pinged.get(session, 0.0)
+        )
 
 
-def _heard(session: Session, since: float) -> bool:
+def _has_received_since(session: Session, since: float) -> bool:
     return session.connection.last_received > since

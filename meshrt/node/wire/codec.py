@@ -59,7 +59,7 @@ class MessageCodec:
     def __init__(self, terms: TermCodec) -> None:
         self.terms = terms
         for record in RECORDS:
-            terms.know(record, _fields_getter(record))
+            terms.register_encoder(record, _fields_getter(record))
 
     def encode(self, message: Message) -> bytes:
         """Serialize a message. Raises `Unsendable` or `TooLarge`."""
@@ -139,10 +139,10 @@ def message_of(fields: Any) -> Message:
             return Call(request, requester, name, arity, signature, result, args)
     elif tag == _SEND_MANY_TAG:
         return _many_of(fields)
-    return _checked(fields)
+    return _validate_message(fields)
 
 
-def _checked(fields: tuple[Any, ...]) -> Message:
+def _validate_message(fields: tuple[Any, ...]) -> Message:
     """Validate each field against its annotation, and return the message."""
     checks = _CHECKS.get(fields[0])
     if checks is None:

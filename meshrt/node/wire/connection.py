@@ -69,7 +69,7 @@ class Connection(Protocol):
     @property
     def full(self) -> bool:
         """Whether the queue is above the high-water mark, so that senders must wait for
-        `drained`.
+        `wait_drained`.
         """
 
     @property
@@ -98,7 +98,7 @@ class Connection(Protocol):
     def push(self) -> None:
         """Write queued data now, as far as the socket accepts it."""
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         """Wait until the queue is below the low-water mark, or the connection is closed."""
 
     def close(self, reason: str = "", /) -> None:

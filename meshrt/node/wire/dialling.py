@@ -110,7 +110,7 @@ class TransportConfig:
     certificates: Renewable[Contexts] | None = None
     cookie_files: CookieFiles | None = None
 
-    def renewed(self) -> TransportConfig:
+    def with_current_secrets(self) -> TransportConfig:
         """Return the configuration for one handshake, with the secrets that are now on disk."""
         wire = self
         if self.certificates is not None:
@@ -170,7 +170,7 @@ async def _initiate(
     agreed = False
     with _closing_unless_kept(sock) as owner:
         try:
-            wire = wire.renewed()
+            wire = wire.with_current_secrets()
             context = wire.client_context or client_context()
             stream = owner.stream(context, server_side=False)
             await stream.handshake()
@@ -375,7 +375,7 @@ class Listener:
                 if not self._admission.start_tls(scope, trio.current_time()):
                     report(f"connection from {address} closed: too many failed handshakes")
                     return None
-                wire = wire.renewed()
+                wire = wire.with_current_secrets()
                 credentials = wire.credentials
                 assert credentials is not None
                 stream = owner.stream(credentials.server_context, server_side=True)

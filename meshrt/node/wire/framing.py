@@ -215,12 +215,12 @@ class FrameWriter:
             if not queue:
                 return b""
         waiting = len(queue)
-        frame = self._whole(queue, room)
+        frame = self._build_whole_frame(queue, room)
         if self._before and queue is self._queue:
             self._before = max(0, self._before - waiting + len(queue))
         return frame
 
-    def _whole(self, queue: deque[bytes | Batch], room: int) -> bytes:
+    def _build_whole_frame(self, queue: deque[bytes | Batch], room: int) -> bytes:
         """Build a frame of whole messages from `queue`. Return b"" if the first does not fit."""
         first = queue[0]
         if isinstance(first, Batch) or len(first) < SMALL:
@@ -339,28 +339,28 @@ class FrameReader:
             if kind == MANY:
                 self._many(payload, messages)
             elif kind == ONE:
-                self._one(payload, messages)
+                self._decode_message(payload, messages)
             else:
                 self._piece(kind, payload, messages)
         self._buffer = buffer[at:] if at else buffer
         return messages
 
-    def _one(self, payload: bytes, messages: list[Message]) -> None:
+    def _decode_message(self, payload: bytes, messages: list[Message]) -> None:
         terms = self._terms
         terms.unknown = None
         message = message_of(terms.unpack(payload))
         if terms.unknown is None:
             messages.append(message)
         elif message.__class__ is SendMany:
-            self._each(payload, message, messages)
+            self._split_send_many(payload, message, messages)
         else:
             self._on_unknown(terms.unknown, message)
 
-    def _each(self, payload: bytes, message: SendMany, messages: list[Message]) -> None:
+    def _split_send_many(self, payload: bytes, message: SendMany, messages: list[Message]) -> None:
         """Split a `SendMany` that contains an unknown type, and drop only the affected messages."""
         terms = self._terms
         *_, array = terms.split(payload)
-        for send, part in zip(message.each(), terms.split(array), strict=True):
+        for send, part in zip(message.iter_sends(), terms.split(array), strict=True):
             terms.unknown = None
             # Decode each message separately to find out whether it is affected.
             terms.unpack(b"\x91" + part)
@@ -379,7 +379,7 @@ class FrameReader:
             messages += map(message_of, arrays)
         else:
             for part in terms.split(payload):
-                self._one(part, messages)
+                self._decode_message(part, messages)
 
     def _piece(self, kind: int, payload: bytes, messages: list[Message]) -> None:
         if len(self._pieces) + len(payload) > MAX_MESSAGE:
@@ -389,7 +389,7 @@ class FrameReader:
         self._pieces += payload
         if kind == LAST:
             reassembled, self._pieces = bytes(self._pieces), bytearray()
-            self._one(reassembled, messages)
+            self._decode_message(reassembled, messages)
 
 
 _URGENT = frozenset((Ping, Pong))

@@ -252,7 +252,7 @@ class SendMany(Message):
     receivers: tuple[U64, ...]
     messages: tuple[Term, ...]
 
-    def each(self) -> Iterator[Send]:
+    def iter_sends(self) -> Iterator[Send]:
         """Yield the batch as individual `Send` messages."""
         numbers = self.receivers[::2]
         one_each = chain.from_iterable(map(repeat, numbers, self.receivers[1::2]))

@@ -160,10 +160,10 @@ class TermCodec:
         self._decoders: dict[Any, Callable[[list[tuple[Any, Any]]], Any]] = {
             STRUCT: self._struct,
             VARIANT: self._variant,
-            LIST: lambda pairs: List.adopt(_joined(pairs, MAX_ITEMS)),
+            LIST: lambda pairs: List.adopt(_join_pieces(pairs, MAX_ITEMS)),
             MAP: self._map,
             SET: self._set,
-            QUEUE: lambda pairs: Queue(List.adopt(_joined(pairs, MAX_ITEMS))),
+            QUEUE: lambda pairs: Queue(List.adopt(_join_pieces(pairs, MAX_ITEMS))),
             RANGE: _range,
             ATOM: self._atom,
             PID: self._pid,
@@ -181,7 +181,7 @@ class TermCodec:
 
     # ------------------------------------------------------------------- encoding
 
-    def know(self, cls: type, encoder: Callable[[Any], Any]) -> None:
+    def register_encoder(self, cls: type, encoder: Callable[[Any], Any]) -> None:
         """Encode instances of `cls` as the list or dict that `encoder` returns.
 
         A list must not have more than `MAX_ARRAY` items.
@@ -361,7 +361,9 @@ class TermCodec:
             if is_unknown_field(cls, key):
                 self.skip_field(cls, field)
             elif field in cls.mesh_optional:
-                return self.miss(f"{cls.mesh_type} with a different type for field `{field}`")
+                return self.on_unknown_type(
+                    f"{cls.mesh_type} with a different type for field `{field}`"
+                )
             else:
                 return self._miss_struct(name)
         return cls(*parts)
@@ -386,16 +388,16 @@ class TermCodec:
         return cls(*[value for _, value in pairs[2:]])
 
     def _map(self, pairs: list[tuple[Any, Any]]) -> Any:
-        parts = _joined(pairs, 2 * MAX_ITEMS)
+        parts = _join_pieces(pairs, 2 * MAX_ITEMS)
         if len(parts) % 2:
             raise ProtocolError("map with a key and no value")
         halves = iter(parts)
-        return self._hashed(Map.from_pairs, [*zip(halves, halves, strict=True)])
+        return self._build_hashed(Map.from_pairs, [*zip(halves, halves, strict=True)])
 
     def _set(self, pairs: list[tuple[Any, Any]]) -> Any:
-        return self._hashed(Set.from_iterable, _joined(pairs, MAX_ITEMS))
+        return self._build_hashed(Set.from_iterable, _join_pieces(pairs, MAX_ITEMS))
 
-    def _hashed(self, make: Callable[[Any], Any], items: list[Any]) -> Any:
+    def _build_hashed(self, make: Callable[[Any], Any], items: list[Any]) -> Any:
         """Build a hashed collection, and treat a failure as an unknown type.
 
         A user-defined `impl Hash` can fail on a value from a program that defines the type
@@ -404,10 +406,10 @@ class TermCodec:
         try:
             collection = make(items)
         except Exception as error:
-            return self.miss(f"collection whose keys cannot be hashed ({error})")
+            return self.on_unknown_type(f"collection whose keys cannot be hashed ({error})")
         # Keys of unknown types are all None, and have a better explanation already.
         if len(collection) != len(items) and self.unknown is None:
-            return self.miss("collection whose keys are equal in this build")
+            return self.on_unknown_type("collection whose keys are equal in this build")
         return collection
 
     def _atom(self, pairs: list[tuple[Any, Any]]) -> Any:
@@ -419,7 +421,7 @@ class TermCodec:
             atom = Atom.find(name)
             if atom is None:
                 if self._new_atoms >= MAX_ATOMS:
-                    return self.miss(f"atom :{name} (too many atoms received)")
+                    return self.on_unknown_type(f"atom :{name} (too many atoms received)")
                 self._new_atoms += 1
                 atom = Atom(name)
             self._atoms[name] = atom
@@ -432,15 +434,15 @@ class TermCodec:
         name, _, _ = wire.partition("#")
         local_type = TYPES.get(name)
         other = local_type is not None and not isinstance(local_type, dict)
-        self.miss(f"{name} with different fields" if other else name)
+        self.on_unknown_type(f"{name} with different fields" if other else name)
 
     def _miss_variant(self, type_name: str, wire: str) -> None:
         name, _, _ = wire.partition("#")
         variants = TYPES.get(type_name)
         other = isinstance(variants, dict) and any(v.mesh_name == name for v in variants.values())
-        self.miss(f"{type_name}.{name}{' with different fields' if other else ''}")
+        self.on_unknown_type(f"{type_name}.{name}{' with different fields' if other else ''}")
 
-    def miss(self, name: str) -> None:
+    def on_unknown_type(self, name: str) -> None:
         """Handle a value of the unknown type `name`, which the decoder replaces with None."""
         self.unknown = name
 
@@ -573,7 +575,7 @@ def _pieces(kind: int, items: list[Any]) -> dict[int, Any]:
     return {kind: pieces.pop(0)} | pieces
 
 
-def _joined(pairs: list[tuple[Any, Any]], limit: int) -> list[Any]:
+def _join_pieces(pairs: list[tuple[Any, Any]], limit: int) -> list[Any]:
     items: list[Any] = []
     for _, piece in pairs:
         if piece.__class__ is not tuple:

@@ -90,7 +90,7 @@ class TlsConnection:
         self._owner: ConnectionOwner | None = None
         self._in_flight = 0
         self._unsent = b""
-        self._ended_because: str | None = None
+        self._close_reason: str | None = None
         self._running = False
         # The last dispatcher turn in which a message was written immediately.
         self._turn = -1
@@ -106,7 +106,7 @@ class TlsConnection:
 
     @property
     def closed(self) -> bool:
-        return self._ended_because is not None
+        return self._close_reason is not None
 
     @property
     def queued_bytes(self) -> int:
@@ -123,7 +123,7 @@ class TlsConnection:
 
     def send(self, message: Message, sender: int | None = None) -> None:
         """Queue a message. Raises `Unsendable` or `TooLarge`; a closed connection drops it."""
-        if self._ended_because is not None:
+        if self._close_reason is not None:
             return
         self._writer.put(message, sender)
         if self._writer_parked and not self._corked:
@@ -170,14 +170,14 @@ class TlsConnection:
             self._unsent = data[sent:]
             self._in_flight = len(self._unsent)
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         """Wait until at most `LOW_WATER` bytes are queued or the connection is closed."""
-        while self._ended_because is None and self._writer.backlog > LOW_WATER:
+        while self._close_reason is None and self._writer.backlog > LOW_WATER:
             await self._drain_waiters.park()
 
     def close(self, reason: str = "closed") -> None:
         """Close the connection after flushing its queue. Further calls have no effect."""
-        if self._ended_because is not None:
+        if self._close_reason is not None:
             return
         self._end(reason)
         self._write_scope.deadline = min(self._write_scope.deadline, self._now() + _LINGER)
@@ -207,13 +207,13 @@ class TlsConnection:
             self._end("the node is stopping")
             self._running = False
             self._stream.close()
-            owner.connection_lost(self, self._ended_because or "")
+            owner.connection_lost(self, self._close_reason or "")
 
     # ------------------------------------------------------------------- both directions
 
     def _end(self, reason: str) -> None:
-        if self._ended_because is None:
-            self._ended_because = reason
+        if self._close_reason is None:
+            self._close_reason = reason
             self._writer.close_outbox()
         # Break the reference cycle through the reader. The garbage collector rarely scans old
         # objects, so each closed connection would otherwise retain 10 KB, mostly in OpenSSL.
@@ -241,7 +241,7 @@ class TlsConnection:
         while True:
             data, self._unsent = self._unsent or self._writer.next_write(), b""
             if not data:
-                if self._ended_because is not None:
+                if self._close_reason is not None:
                     return
                 in_a_row = 0
                 await self._writer_parked.park()
@@ -264,7 +264,7 @@ class TlsConnection:
         timeout.
         """
         timeout = self._write_timeout
-        if self._ended_because is not None:
+        if self._close_reason is not None:
             timeout = min(timeout, _LINGER)
         sent = 0
         with trio.move_on_after(timeout) as self._write_scope:

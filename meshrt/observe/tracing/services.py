@@ -1,7 +1,7 @@
 """The spans of service calls, casts and jobs, and their propagation to Trio calls.
 
 A handler gets a twin that takes a span as its first argument. A client function uses the twin if
-its caller is in a trace, so the message loop and the inline path of brief handlers are unchanged.
+its caller is in a trace, so the message loop and the path of inline handlers are unchanged.
 """
 
 from __future__ import annotations

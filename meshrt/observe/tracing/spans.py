@@ -289,8 +289,8 @@ def for_thread(process: object, function: Callable[[], Any]) -> Callable[[], Any
     if span is None:
         return function
 
-    def attached() -> Any:
+    def run_in_span() -> Any:
         with hooks.attach(span):
             return function()
 
-    return attached
+    return run_in_span

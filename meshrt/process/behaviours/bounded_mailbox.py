@@ -48,7 +48,7 @@ class BoundedMailbox(CustomMailbox):
         self._popped = False
 
     def append(self, message: Any) -> None:
-        if len(self) + len(self.process.passed) >= self.limit and not _is_system(message):
+        if len(self) + len(self.process.skipped) >= self.limit and not _is_system(message):
             self._reject(message)
             return
         if not self:
@@ -122,7 +122,7 @@ def set_limit(process: Process, limit: int) -> None:
         return
     if not isinstance(process.mailbox, BoundedMailbox):
         process.mailbox = BoundedMailbox(process)
-        if isinstance(process.passed, Skipped):
+        if isinstance(process.skipped, Skipped):
             # The process is in a selective `receive`, which holds on to this list.
-            process.passed.__class__ = _BoundedSkipped
+            process.skipped.__class__ = _BoundedSkipped
     process.mailbox.limit = limit

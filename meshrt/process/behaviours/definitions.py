@@ -39,7 +39,7 @@ def definition(process: Process) -> tuple[str, str]:
 
 def qualified_definition(process: Process) -> str:
     """Return the `definition` of a process as `Module.name`, or "" if it has none."""
-    return _qualified(*definition(process))
+    return _qualified_name(*definition(process))
 
 
 def crashed_definition(failure: BaseException) -> str:
@@ -55,19 +55,19 @@ def crashed_definition(failure: BaseException) -> str:
         assert failure.__traceback__ is not None
         carrier = failure.__traceback__.tb_frame.f_locals
         if "entry" in carrier:
-            return _qualified(*entry_definition(carrier["entry"], carrier["arguments"]))
+            return _qualified_name(*entry_definition(carrier["entry"], carrier["arguments"]))
     step = failure.__traceback__
     while step is not None:
         module, name, _ = _name_of(step.tb_frame)
         if module:
             # Only the handlers of services and entities have names that start in upper case.
             owner, _, last = name.rpartition(".")
-            return _qualified(module, owner if owner and last[0].isupper() else name)
+            return _qualified_name(module, owner if owner and last[0].isupper() else name)
         step = step.tb_next
     return ""
 
 
-def _qualified(module: str, name: str) -> str:
+def _qualified_name(module: str, name: str) -> str:
     return f"{module}.{name}" if module else ""
 
 

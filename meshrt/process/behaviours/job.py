@@ -59,7 +59,7 @@ class Job(Pid):
         if self.process is not None:
             self.process.interrupt(KILLED)
 
-    def ended(self, process: Process) -> None:
+    def on_exit(self, process: Process) -> None:
         """Record the outcome when the job's process exits, and wake the owner if it is waiting."""
         reason = process.exit_reason
         assert reason is not None
@@ -67,7 +67,7 @@ class Job(Pid):
         if self.outcome is None:
             self.outcome = Err(reason.text)
         self.owner.demonitor(_OWNER, self)
-        self.owner.answer(self, None)
+        self.owner.resume(self, None)
         if is_quiescent(process):
             end_work(self.owner)
         else:
@@ -80,11 +80,11 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
         function, arguments = instrument.job_started(owner, (function, arguments))
     job = Job(owner)
     process = job.process = spawn(_run, job, function, arguments)
-    if scheduler.ending:
+    if scheduler.exiting:
         # An owner that still runs, such as a terminate clause, needs the result.
-        process.pending = owner.pending
+        process.pending_exit = owner.pending_exit
     process.role = job
-    process.at_exit(job.ended)
+    process.at_exit(job.on_exit)
     begin_work(owner)
     owner.monitor(_OWNER, job)
     return process
@@ -128,7 +128,7 @@ def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, An
         timer = None
         if ms is not None:
             due = monotonic() + max(ms, 0) / 1000
-            timer = scheduler.timers.start(due, lambda _timer: me.answer(job, None), awaited=True)
+            timer = scheduler.timers.start(due, lambda _timer: me.resume(job, None), awaited=True)
         me.awaiting = job
         try:
             yield

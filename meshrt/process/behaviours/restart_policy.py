@@ -146,13 +146,13 @@ class Supervision:
         """Remove a child."""
         del self._children[child]
 
-    def started(self, child: Child, pid: Pid) -> None:
+    def record_start(self, child: Child, pid: Pid) -> None:
         """Record that `child` runs as `pid`, which must not belong to another child."""
         child.pid = pid
         child.starts += 1
         self._of[pid] = child
 
-    def stopped(self, child: Child) -> None:
+    def record_stop(self, child: Child) -> None:
         """Record that `child` has stopped, so that a later exit signal from it is ignored."""
         if child.pid is not None:
             del self._of[child.pid]
@@ -162,7 +162,7 @@ class Supervision:
         """Return the running child whose process is `pid`, or None."""
         return self._of.get(pid)
 
-    def named(self, name: str) -> Child | None:
+    def child_named(self, name: str) -> Child | None:
         """Return the first running child with this name, or None."""
         for child in self._children:
             if child.name == name and child.pid is not None:
@@ -178,12 +178,12 @@ class Supervision:
         """The number of running children."""
         return len(self._of)
 
-    def exited(self, pid: Pid, reason: Reason, now: float) -> Plan:
+    def on_exit(self, pid: Pid, reason: Reason, now: float) -> Plan:
         """Record that `pid` exited with `reason` at `now` (seconds), and return the response."""
         child = self._of.get(pid)
         if child is None:
             return Plan()
-        self.stopped(child)
+        self.record_stop(child)
         if not child.wants_restart(reason):
             if child.restart == "temporary" or self.template is not None:
                 self.forget(child)

@@ -1,7 +1,7 @@
 """Services: stateful processes that handle calls and casts one at a time.
 
     Till = Service("Main.Till")
-    Till_peek = Till.call("peek", peek, brief=True)     # Till.peek(pid)
+    Till_peek = Till.call("peek", peek, inline=True)     # Till.peek(pid)
     Till_clear = Till.cast("clear", clear)              # Till.clear(pid)
     Till_start = …  Till.start(state)
 
@@ -12,8 +12,8 @@ A call is delivered to the service's mailbox as a `Request`. The caller waits fo
 request, and its own mailbox is not affected. If the service exits before it replies, the caller
 panics with the exit reason.
 
-A *brief* handler neither waits nor loops, directly or indirectly. If the service is idle, so that
-no earlier message is queued, a brief handler runs inline on the caller's stack. This saves two
+An *inline* handler neither waits nor loops, directly or indirectly. If the service is idle, so that
+no earlier message is queued, an inline handler runs on the caller's stack. This saves two
 context switches and is not observable: a panic in the handler still crashes the service. No other
 handler runs inline, even if it rarely waits. If it were preempted, or blocked in non-suspending
 code, the two processes would share one stack and neither could exit without the other.
@@ -94,16 +94,16 @@ class Request:
         arguments = printer.format(*self.arguments[self.handler.hidden :])
         return f"{self.handler.service.name}.{self.handler.name}({arguments})"
 
-    def answer(self, reply: object) -> None:
+    def reply(self, reply: object) -> None:
         """Deliver the reply to the caller."""
         if self.caller is not None:
-            self.caller.answer(self, reply)
+            self.caller.resume(self, reply)
 
     def fail(self, reason: str) -> None:
         """Fail the call with `reason` and wake the caller."""
         self.handler.record_failure(self.arguments, reason)
         self.failure = reason
-        self.answer(None)
+        self.reply(None)
 
 
 class TimedRequest(Request):
@@ -136,7 +136,7 @@ class _RemoteRequest(Request):
         self.caller = self.failure = None
         self.client = client
 
-    def answer(self, reply: object) -> None:
+    def reply(self, reply: object) -> None:
         self.client.reply(reply)
 
     def fail(self, reason: str) -> None:
@@ -193,31 +193,31 @@ class Server:
             self.requests.pop(request, None)
 
     @property
-    def unanswered(self) -> list[Request]:
+    def pending(self) -> list[Request]:
         """All pending calls."""
         return [*self.requests] if self.handed is None else [self.handed, *self.requests]
 
     @property
     def is_awaited(self) -> bool:
         """Whether any pending call is subject to the default timeout."""
-        return any(request.limited for request in self.unanswered)
+        return any(request.limited for request in self.pending)
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """Convert a trapped exit signal to a message."""
         return self.service.exit_message(sender, reason, linked)
 
-    def ended(self, process: Process) -> None:
+    def on_exit(self, process: Process) -> None:
         """Fail all pending calls when the service's process exits."""
         reason = process.exit_reason
         assert reason is not None
         process.role = None
-        requests, self.handed, self.requests = self.unanswered, None, {}
+        requests, self.handed, self.requests = self.pending, None, {}
         # Only a stop request causes a normal exit, so none of these calls has been handled.
         failure = NOPROC.text if reason is NORMAL else f"exit: {reason.text}"
         for request in requests:
             request.fail(with_crash_site(failure, reason.crash_site))
 
-    def initialized(self, process: Process) -> None:
+    def install_terminate(self, process: Process) -> None:
         """Install the service's `terminate` block, now that there is a state to pass to it."""
         terminate = self.service.terminate
         if terminate is not None:
@@ -237,7 +237,7 @@ class Handler:
     """
 
     __slots__ = (
-        *("brief", "full_name", "function", "name", "replies", "service", "suspends", "twin"),
+        *("inline", "full_name", "function", "name", "replies", "service", "suspends", "twin"),
         "types",
     )
     hidden: ClassVar[int] = 0
@@ -259,7 +259,7 @@ class Handler:
         self.replies = replies
         self.suspends = suspends
         self.full_name = (service.name, name, types)
-        self.brief = inline
+        self.inline = inline
         self.twin: Any = None
 
     def send(self, pid: Pid, *arguments: Any) -> None:
@@ -299,7 +299,7 @@ class Twin(Handler):
             plain.types,
             plain.replies,
             plain.suspends,
-            plain.brief,
+            plain.inline,
         )
         self.request = requester(self)
 
@@ -331,7 +331,7 @@ def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
             return (yield from _remote_call(me, handler, pid, arguments, limit))
         server = pid.role
         if server.__class__ is not Server or server.service is not service:
-            raise _failed(_not_served(pid, service.name))
+            raise _call_failure(_not_served(pid, service.name))
         failure = None
         if pid.waiting and FAST_SEND:
             try:
@@ -348,8 +348,8 @@ def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
                     yield me.yield_turn()
                 return reply
         elif pid is me:
-            raise _failed("calling itself")
-        request = _requested(me, handler, arguments)
+            raise _call_failure("calling itself")
+        request = _reuse_request(me, handler, arguments)
         server.expect(request)
         pid.send(request)
         if failure is not None:
@@ -358,17 +358,17 @@ def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
             pid.fail(failure)
             del failure
         me.awaiting = request
-        return (yield from _answer(me, request))
+        return (yield from _await_reply(me, request))
 
     def request(me: Process, pid: Pid, *arguments: Any) -> Generator[Any, Any, Any]:
         if pid.__class__ is not Process:
             return (yield from _remote_call(me, handler, pid, arguments, limit))
         server = pid.role
         if server.__class__ is not Server or server.service is not service:
-            raise _failed(_not_served(pid, service.name))
+            raise _call_failure(_not_served(pid, service.name))
         if pid is me:
-            raise _failed("calling itself")
-        # `_requested`, `Process.send` and `_answer` are inlined here for speed.
+            raise _call_failure("calling itself")
+        # `_reuse_request`, `Process.send` and `_await_reply` are inlined here for speed.
         request = me.request
         if request is None:
             request = Request(handler, arguments, me)
@@ -378,7 +378,7 @@ def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
             request.arguments = arguments
         if pid.waiting and FAST_SEND and server.handed is None and not server.is_unwatched:
             pid.waiting = False
-            pid.out = server.handed = request
+            pid.resume_value = server.handed = request
             ready(pid)
         else:
             server.expect(request)
@@ -386,12 +386,12 @@ def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
         me.awaiting = request
         reply = yield
         if request.failure is not None:
-            raise _failed(request.failure)
+            raise _call_failure(request.failure)
         request.arguments = ()
         me.request = request
         return reply
 
-    client: Any = request_at_once if handler.brief else request
+    client: Any = request_at_once if handler.inline else request
     client.handler = handler
     return client  # type: ignore[no-any-return]
 
@@ -425,7 +425,7 @@ def _instrumented(handler: Handler, plain: Callable[..., Any]) -> Callable[..., 
     return client  # type: ignore[no-any-return]
 
 
-def _requested(me: Process, handler: Handler, arguments: tuple[Any, ...]) -> Request:
+def _reuse_request(me: Process, handler: Handler, arguments: tuple[Any, ...]) -> Request:
     # A process waits for one reply at a time, and the service is done with a request once it has
     # replied. The caller can therefore reuse the object.
     request: Request | None = me.request
@@ -449,9 +449,9 @@ def call_within(
         return (yield from _remote_call(me, handler, pid, arguments, ms))
     server = pid.role
     if server.__class__ is not Server or server.service is not handler.service:
-        raise _failed(_not_served(pid, handler.service.name))
+        raise _call_failure(_not_served(pid, handler.service.name))
     if pid is me:
-        raise _failed("calling itself")
+        raise _call_failure("calling itself")
     instrument = INSTRUMENT.value
     if instrument is not None and me in instrument.senders and not isinstance(handler, StopHandler):
         handler, value = instrument.request_started(handler, me)
@@ -478,7 +478,7 @@ def call_within(
         if timer is not None:
             scheduler.timers.cancel(timer)
     if request.failure is not None:
-        raise _failed(request.failure)
+        raise _call_failure(request.failure)
     return reply
 
 
@@ -487,14 +487,14 @@ def _remote_call(
 ) -> Generator[Any, Any, Any]:
     reply, failure = yield from pid.call(me, handler.full_name, arguments, ms)
     if failure is not None:
-        raise _failed(failure)
+        raise _call_failure(failure)
     return reply
 
 
-def _answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
+def _await_reply(me: Process, request: Request) -> Generator[Any, Any, Any]:
     reply = yield
     if request.failure is not None:
-        raise _failed(request.failure)
+        raise _call_failure(request.failure)
     request.arguments = ()
     me.request = request
     return reply
@@ -562,8 +562,8 @@ class Service:
             server.since = since
         process = spawn(serve, server)
         process.role = server
-        process.at_exit(server.ended)
-        server.initialized(process)
+        process.at_exit(server.on_exit)
+        server.install_terminate(process)
         return process
 
     def before_stop(self, me: Process, state: Any) -> Generator[Any, Any, None]:
@@ -615,13 +615,13 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
             else:
                 server.requests.pop(message, None)
             if caller.awaiting is message:
-                # `Process.answer` is inlined here. The dispatcher is running and needs no wakeup.
+                # `Process.resume` is inlined here. The dispatcher is running and needs no wakeup.
                 caller.awaiting = None
-                caller.out = reply
+                caller.resume_value = reply
                 ready(caller)
         elif handler.replies:
             server.state, reply = result
-            message.answer(reply)
+            message.reply(reply)
             server.requests.pop(message, None)
         else:
             server.state = result
@@ -633,7 +633,7 @@ def _stop(me: Process, state: object) -> Generator[Any, Any, None]:
     raise ExitSignal(NORMAL)
 
 
-def _failed(reason: str) -> Panic:
+def _call_failure(reason: str) -> Panic:
     return CallFailed(reason)
 
 
@@ -643,10 +643,10 @@ def _not_served(process: Process, service: str) -> str:
         return with_crash_site(NOPROC.text, getattr(process.exit_reason, "crash_site", ""))
     if service == STOP[0]:
         return "noproc: the process is not a service"
-    return f"noproc: the process is not an instance of {_shown(service)}"
+    return f"noproc: the process is not an instance of {_display_name(service)}"
 
 
-def _shown(service: str) -> str:
+def _display_name(service: str) -> str:
     """Return the name of a service as it is written in the program."""
     return service.removeprefix("Main.")
 
@@ -682,12 +682,12 @@ def _sweep(_timer: Timer) -> None:
     for server in servers:
         for request in [
             pending_request
-            for pending_request in server.unanswered
-            if pending_request.limited and _is_late(pending_request)
+            for pending_request in server.pending
+            if pending_request.limited and _has_timed_out(pending_request)
         ]:
             server.forget(request)
             request.fail(record_timeout(request.handler.full_name, CALL_TIMEOUT))
-        if server.unanswered:
+        if server.pending:
             _watched.append(server)
         else:
             server.is_unwatched = True
@@ -695,7 +695,7 @@ def _sweep(_timer: Timer) -> None:
         _schedule_sweep()
 
 
-def _is_late(request: Request) -> bool:
+def _has_timed_out(request: Request) -> bool:
     arguments = request.arguments
     if arguments.__class__ is not _Aged:
         request.arguments = _Aged(arguments)
@@ -717,7 +717,7 @@ def record_timeout(handler: tuple[str, str, str], ms: int) -> str:
     """Count a call that timed out and return its error. `handler` is a `Handler.full_name`."""
     service, name, _ = handler
     CALL_TIMEOUTS[service] += 1
-    return f"timeout: {_shown(service)}.{name} timed out after {ms} ms"
+    return f"timeout: {_display_name(service)}.{name} timed out after {ms} ms"
 
 
 # ---------------------------------------------------------------- other nodes
@@ -748,7 +748,10 @@ def accept(
         )
     # A handler's first two parameters are the process and the state.
     if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
-        return f"refused: {handler_name}{types} does not match the remote signature {handler_name}{handler.types}"
+        return (
+            f"refused: {handler_name}{types} does not match the remote signature "
+            f"{handler_name}{handler.types}"
+        )
     instrument = INSTRUMENT.value if context and not isinstance(handler, StopHandler) else None
     if instrument is not None and (diverted := instrument.request_received(handler, context)):
         handler, arguments = diverted[0], (diverted[1], *arguments)

@@ -32,9 +32,9 @@ class _Start:
         """Notify the starter that `init` succeeded, or that it raised `failure`."""
         starter, self.starter = self.starter, None
         if starter is not None:
-            starter.answer(self, failure)
+            starter.resume(self, failure)
 
-    def ended(self, process: Process) -> None:
+    def on_exit(self, process: Process) -> None:
         """Fail the start if the service's process exits before `init` finishes."""
         if self.starter is not None:
             assert process.exit_reason is not None
@@ -53,8 +53,8 @@ def begin(
     start = _Start(me)
     process = spawn(_begin, server, start, init, arguments)
     process.role = server
-    process.at_exit(server.ended)
-    process.at_exit(start.ended)
+    process.at_exit(server.on_exit)
+    process.at_exit(start.on_exit)
     me.awaiting = start
     try:
         failure = yield
@@ -82,6 +82,6 @@ def _begin(
         # The starter re-raises the exception, so any crash report comes from the starter.
         start.over(failure)
         raise ExitSignal(error(message_of(failure))) from None
-    server.initialized(me)
+    server.install_terminate(me)
     start.over(None)
     yield from serve(me, server)

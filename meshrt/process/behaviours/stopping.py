@@ -116,7 +116,7 @@ def shut_down(process: Process, sender: Pid, ms: int | None) -> None:
     if service is not None or (scheduler.stopping and process.on_terminate is not None):
         timers.append(start(now + ms / 2000, interrupt))
 
-    def exited(_process: Process) -> None:
+    def on_exit(_process: Process) -> None:
         del STOP_DEADLINES[process]
         for timer in timers:
             scheduler.timers.cancel(timer)
@@ -124,7 +124,7 @@ def shut_down(process: Process, sender: Pid, ms: int | None) -> None:
     def on_shutdown(_me: Process, _state: object) -> None:
         raise ExitSignal(reason)
 
-    process.at_exit(exited)
+    process.at_exit(on_exit)
     if service is None:
         process.exit(sender, reason, linked=False)
     else:

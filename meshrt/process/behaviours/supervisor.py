@@ -110,7 +110,7 @@ class SupervisorState:
         """Wake the starter, because all children have started or the supervisor has exited."""
         starter, self.starter = self.starter, None
         if starter is not None:
-            starter.answer(self, None)
+            starter.resume(self, None)
 
 
 def supervisor_state(pid: Pid | None) -> SupervisorState | None:
@@ -131,7 +131,7 @@ def supervising(entry: Callable[..., Any]) -> Callable[..., Any]:
 def _prepare(process: Process) -> Server:
     """Set the role of `process` to a supervisor that has no owner yet."""
     process.role = server = Server(_SERVICE, SupervisorState(None, None))
-    process.at_exit(server.ended)
+    process.at_exit(server.on_exit)
     return server
 
 
@@ -147,7 +147,7 @@ def start_supervisor(
     state = SupervisorState(owner, me)
     process = spawn(entry, *arguments)
     process.role = server = Server(_SERVICE, state)
-    process.at_exit(server.ended)
+    process.at_exit(server.on_exit)
     process.at_exit(state.ready)
     if link or supervisor_state(me) is not None:
         process.link(owner)
@@ -192,12 +192,12 @@ def _other(
     if message.linked and message.reason is PROGRAM_END and scheduler.stopping:
         # The program is stopping. A child is not restarted, and this tree waits for its turn.
         if (exited_child := state.supervision.child_of(message.sender)) is not None:
-            state.supervision.stopped(exited_child)
+            state.supervision.record_stop(exited_child)
         return state
     if not message.linked or _ends_with(state, message):
         yield from _stop(me, state, state.supervision.running())
         raise ExitSignal(message.reason)
-    yield from _exited(me, state, message.sender, message.reason)
+    yield from _on_child_exit(me, state, message.sender, message.reason)
     return state
 
 
@@ -218,7 +218,7 @@ def _count(me: Process, state: SupervisorState) -> tuple[SupervisorState, int]:
 
 
 def _child(me: Process, state: SupervisorState, name: str) -> tuple[SupervisorState, Pid]:
-    child = state.supervision.named(name)
+    child = state.supervision.child_named(name)
     return state, NULL_PID if child is None or child.pid is None else child.pid
 
 
@@ -265,11 +265,11 @@ stop_child: Final = _SERVICE.call("stop_child", _stop_child, suspends=True)
 # ---------------------------------------------------------------- starting and stopping children
 
 
-def _exited(
+def _on_child_exit(
     me: Process, state: SupervisorState, pid: Pid, reason: Reason
 ) -> Generator[Any, Any, None]:
     child = state.supervision.child_of(pid)
-    plan = state.supervision.exited(pid, reason, monotonic())
+    plan = state.supervision.on_exit(pid, reason, monotonic())
     if child is not None and plan.start:
         names = ", ".join(restarted_child.name for restarted_child in plan.start)
         text = f"supervisor {state.name} restarts {names}: {child.name} {pid} exited: {reason.text}"
@@ -322,11 +322,11 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         del STARTED[me]
     if pid is NULL_PID:
         return "noproc"
-    taken = _taken(me, state, pid)
+    taken = _conflict_reason(me, state, pid)
     if taken is not None:
         _discard(started)
         return taken
-    state.supervision.started(child, pid)
+    state.supervision.record_start(child, pid)
     if child.starts > 1:
         RESTARTS[qualified_definition(pid) if isinstance(pid, Process) and pid.alive else ""] += 1
     if pid.__class__ is not Process or pid.alive:
@@ -337,7 +337,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         return None
     reason = pid.exit_reason or NOPROC
     if isinstance(reason, _NotStarted):
-        state.supervision.stopped(child)
+        state.supervision.record_stop(child)
         return reason.text
     # The child has already exited. Simulate the exit signal that the link would have delivered.
     me.send(_Exit(pid, reason, True))
@@ -349,7 +349,7 @@ def _discard(processes: list[Process]) -> None:
         process.interrupt(KILLED)
 
 
-def _taken(me: Process, state: SupervisorState, pid: Pid) -> str | None:
+def _conflict_reason(me: Process, state: SupervisorState, pid: Pid) -> str | None:
     """Return the reason why `pid`, the result of a start function, cannot be a child, or None."""
     if pid is me:
         return "its process is the supervisor itself"
@@ -368,7 +368,7 @@ def _stop(
         ms = 0
         for child in group:
             pid = child.pid
-            state.supervision.stopped(child)
+            state.supervision.record_stop(child)
             if isinstance(pid, Process):
                 shut_down(pid, me, child.shutdown)
                 local.append(pid)
@@ -416,7 +416,7 @@ def _await_remote_exits(me: Process, pids: dict[int, Pid], ms: int) -> Generator
 def _await_exit(me: Process, process: Process) -> Generator[Any, Any, None]:
     if process.alive:
         token = me.awaiting = object()
-        process.at_exit(lambda _process: me.answer(token, None))
+        process.at_exit(lambda _process: me.resume(token, None))
         yield
 
 
@@ -431,5 +431,5 @@ def _escalate(state: SupervisorState, reason: Reason) -> None:
 
 
 # A start function can run for a long time, for example in the `init` of a service.
-for _function in (supervise, _other, _exited, _execute, _start_all, _start, _start_child):
+for _function in (supervise, _other, _on_child_exit, _execute, _start_all, _start, _start_child):
     preemptible_in_callback(_function)

@@ -107,7 +107,7 @@ class Carrier:
             entry, arguments = process.start
             process.start = None
             try:
-                pending = process.pending
+                pending = process.pending_exit
                 if pending is not None and (
                     pending.kind == "killed" or not hasattr(entry, "mesh_terminates")
                 ):
@@ -183,7 +183,7 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
 
     A longer shutdown timeout of its supervisor takes precedence.
     """
-    process.pending = None
+    process.pending_exit = None
     due = max(monotonic() + TERMINATE_SECONDS, STOP_DEADLINES.get(process, 0.0))
     limit = scheduler.timers.start(due, lambda _timer: process.interrupt(KILLED))
     try:

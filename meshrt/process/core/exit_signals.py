@@ -60,6 +60,6 @@ def _send_batch(signals: Iterator[None]) -> None:
     """Send signals for one time slice, and schedule the rest in the background."""
     until = monotonic() + _TIME_SLICE
     for _ in signals:
-        if monotonic() > until and not scheduler.ending:
+        if monotonic() > until and not scheduler.exiting:
             scheduler.background[Posted(lambda: _send_batch(signals))] = None
             return

@@ -15,14 +15,14 @@ from typing import Any, Final
 _CALLS: Final = 110 if sys.version_info >= (3, 13) else 0
 
 
-def _nested(depth: int) -> Any:
+def _nested_tuple(depth: int) -> Any:
     classes: Any = int
     for _ in range(depth):
         classes = (classes,)
     return classes
 
 
-_CLASSES: Final = _nested(_CALLS)
+_CLASSES: Final = _nested_tuple(_CALLS)
 
 
 def may_switch() -> bool:

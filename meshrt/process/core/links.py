@@ -9,7 +9,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING
 
-from meshrt.process.core.reason import Reason, linked
+from meshrt.process.core.reason import Reason, linked_reason
 
 if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
@@ -30,7 +30,7 @@ def from_link(sender: Pid, reason: Reason, trapping: bool) -> Reason | Effect:
     if trapping:
         return Effect.MESSAGE
     if reason.crashing:
-        return linked(sender, reason)
+        return linked_reason(sender, reason)
     return Effect.IGNORED
 
 

@@ -121,11 +121,11 @@ class Process(Pid):
         "number",
         "on_terminate",
         "operation",
-        "out",
-        "passed",
-        "pending",
+        "pending_exit",
         "request",
+        "resume_value",
         "role",
+        "skipped",
         "start",
         "step",
         "trap_exit",
@@ -133,17 +133,17 @@ class Process(Pid):
     )
 
     # The messages that the current selective `receive` has skipped.
-    passed: Sequence[object]
+    skipped: Sequence[object]
     waiting: bool
     budget: int
     # The value of the `yield` at which the process resumes.
-    out: Any
+    resume_value: Any
     carrier: Carrier
     step: Callable[[Any], Any]
     start: tuple[Callable[..., Any], tuple[Any, ...]] | None
     operation: trio.CancelScope | None
     exit_reason: Reason | None
-    pending: Reason | None
+    pending_exit: Reason | None
     on_terminate: Callable[[], Any] | None
     role: Role | None
     _timer: Timer | None
@@ -158,14 +158,14 @@ class Process(Pid):
         self.number = number
         self.start = start
         self.mailbox = EMPTY
-        self.passed = ()
+        self.skipped = ()
         self.waiting = False
         self.budget = BUDGET
-        self.out = None
+        self.resume_value = None
         self.awaiting: Any = None
         self.operation = None
         self.nested = 0
-        self.pending = None
+        self.pending_exit = None
         self.exit_reason = None
         self.trap_exit = False
         self.on_terminate = None
@@ -205,7 +205,7 @@ class Process(Pid):
     def send(self, message: object) -> None:
         if self.waiting:
             self.waiting = False
-            self.out = message
+            self.resume_value = message
             ready(self)
         else:
             try:
@@ -234,14 +234,14 @@ class Process(Pid):
 
         Returns the list to which further skipped messages are appended.
         """
-        self.passed = passed = Skipped((message,))
+        self.skipped = passed = Skipped((message,))
         if isinstance(self.mailbox, CustomMailbox):
             self.mailbox.on_skip(passed)
         return passed
 
     def restore_skipped(self, passed: list[object]) -> None:
         """Return the skipped messages to the front of the mailbox after a selective `receive`."""
-        self.passed = ()
+        self.skipped = ()
         if self.mailbox is EMPTY:
             self.mailbox = deque(passed)
         else:
@@ -250,7 +250,7 @@ class Process(Pid):
     @property
     def unread(self) -> int:
         """The number of unread messages, including skipped ones."""
-        return len(self.mailbox) + len(self.passed)
+        return len(self.mailbox) + len(self.skipped)
 
     def start_timer(self, ms: int) -> None:
         """Make the current `receive` return `TIMEOUT` after `ms` milliseconds.
@@ -279,7 +279,7 @@ class Process(Pid):
         if self.waiting:
             self.waiting = False
             self._timer = None
-            self.out = TIMEOUT
+            self.resume_value = TIMEOUT
             ready(self)
         else:
             # The process must check a message first. If that does not match, it waits again and the
@@ -326,11 +326,11 @@ class Process(Pid):
 
     # Waiting for events other than messages.
 
-    def answer(self, token: object, value: object) -> None:
+    def resume(self, token: object, value: object) -> None:
         """Resume the process with `value` if its `awaiting` is `token`. Otherwise do nothing."""
         if self.awaiting is token:
             self.awaiting = None
-            self.out = value
+            self.resume_value = value
             ready(self)
             if scheduler.parked is not None:
                 scheduler.wake()
@@ -346,7 +346,7 @@ class Process(Pid):
             timers.cancel(timer)
 
     def _awake(self, timer: Timer) -> None:
-        self.answer(timer, None)
+        self.resume(timer, None)
 
     def trio(self, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
         """Run `await function(*arguments)` in the process's Trio task and return the result.
@@ -374,12 +374,12 @@ class Process(Pid):
         if yielded is not None:
             ready(self)
         out = self.switch_out(BLOCKED)
-        if self.pending is not None:
-            raise ExitSignal(self.pending)
+        if self.pending_exit is not None:
+            raise ExitSignal(self.pending_exit)
         return out
 
     def switch_out(self, reason: object) -> Any:
-        """Park the current greenlet and pass `reason` to the dispatcher, which picks another worker.
+        """Park this greenlet and pass `reason` to the dispatcher, which picks another worker.
 
         Returns the value with which the greenlet is resumed.
         """
@@ -424,19 +424,19 @@ class Process(Pid):
         killing = reason.kind == "killed"
         if self.exit_reason is not None and (not killing or self.mailbox is CLOSED):
             return
-        if self.pending is not None and (not killing or self.pending.kind == "killed"):
+        if self.pending_exit is not None and (not killing or self.pending_exit.kind == "killed"):
             return
-        self.pending = reason
+        self.pending_exit = reason
         self._signal()
         scheduler.wake()
 
     def _signal(self) -> None:
-        if self.pending is None or self.mailbox is CLOSED:
+        if self.pending_exit is None or self.mailbox is CLOSED:
             return
         if self.waiting or self.awaiting is not None:
             self.waiting = False
             self.awaiting = None
-            self.out = None
+            self.resume_value = None
             self.step = self._throw
             ready(self)
         elif self.operation is not None:
@@ -455,7 +455,7 @@ class Process(Pid):
         The process must have been waiting and must just have been sent a message. A pending exit
         signal takes precedence.
         """
-        if self.pending is None:
+        if self.pending_exit is None:
             self.step = lambda _out: self.carrier.throw(failure)
 
     def _throw(self, _out: object) -> Any:
@@ -463,14 +463,14 @@ class Process(Pid):
             # `block` or the preemption handler raises the exit signal when the greenlet resumes.
             self._resume(None)
             return None
-        assert self.pending is not None
+        assert self.pending_exit is not None
         self.step = self.carrier.step
-        return self.carrier.throw(ExitSignal(self.pending))
+        return self.carrier.throw(ExitSignal(self.pending_exit))
 
     def raise_pending(self) -> None:
         """Raise an exit signal that the running process has just triggered for itself."""
-        if self.pending is not None and scheduler.running is self:
-            raise ExitSignal(self.pending)
+        if self.pending_exit is not None and scheduler.running is self:
+            raise ExitSignal(self.pending_exit)
 
     # Links and monitors.
 
@@ -525,7 +525,7 @@ class Process(Pid):
         return [*(self._links or ())]
 
     @property
-    def watched(self) -> list[Pid]:
+    def monitored_pids(self) -> list[Pid]:
         """The processes that this one monitors."""
         return list(self._monitors.targets.values()) if self._monitors is not None else []
 
@@ -621,8 +621,8 @@ class Process(Pid):
         self.mailbox = CLOSED
         self.waiting = False
         # The object lives as long as any copy of the pid, so it must not retain the program's data.
-        self.pending = self.out = self.on_terminate = self.request = None
-        self.passed = ()
+        self.pending_exit = self.resume_value = self.on_terminate = self.request = None
+        self.skipped = ()
         if self._timer is not None:
             self.stop_timer()
         if scheduler.timers.by_receiver:
@@ -638,7 +638,7 @@ class Process(Pid):
             links, monitors = self._links or (), self._monitors
             self._links = self._monitors = None
             send_exit_signals(self, reason, links, monitors)
-        if scheduler.main is self or scheduler.ending:
+        if scheduler.main is self or scheduler.exiting:
             scheduler.hooks.check_lifetime()
 
 

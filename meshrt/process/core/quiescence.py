@@ -73,13 +73,13 @@ def when_quiescent(process: Process, callback: Callable[[Process], object]) -> N
     returns, the callback is never called. A pending callback does not keep the program alive.
     """
 
-    def exited(process: Process) -> None:
+    def on_exit(process: Process) -> None:
         if process.number in _unfinished:
             _callbacks.setdefault(process.number, []).append(callback)
         else:
             callback(process)
 
-    process.at_exit(exited)
+    process.at_exit(on_exit)
 
 
 def await_quiescence(me: Process, process: Process) -> Generator[Any, Any, None]:
@@ -87,7 +87,7 @@ def await_quiescence(me: Process, process: Process) -> Generator[Any, Any, None]
     if is_quiescent(process):
         return
     token = me.awaiting = object()
-    when_quiescent(process, lambda _process: me.answer(token, None))
+    when_quiescent(process, lambda _process: me.resume(token, None))
     scheduler.operations += 1
     try:
         yield

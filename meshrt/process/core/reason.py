@@ -67,7 +67,7 @@ def error(text: str, crash_site: str = "") -> Reason:
     return Reason("error", text, None, crash_site)
 
 
-def linked(pid: object, reason: Reason) -> Reason:
+def linked_reason(pid: object, reason: Reason) -> Reason:
     """Return the exit reason of a process whose linked process `pid` crashed with `reason`.
 
     Only the original message is retained, so the reason does not grow along a chain of links.
@@ -75,7 +75,7 @@ def linked(pid: object, reason: Reason) -> Reason:
     return Reason("linked", reason.text, pid, reason.crash_site)
 
 
-def requested(text: str) -> Reason:
+def parse_reason(text: str) -> Reason:
     """Convert the string argument of an explicit exit signal to a reason."""
     if text == "kill":
         return KILLED

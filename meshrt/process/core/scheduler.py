@@ -40,23 +40,23 @@ BLOCKED: Final = "blocked"
 class Runnable(Protocol):
     """An entry of the run queue: a process or a `Posted` callback."""
 
-    out: Any
+    resume_value: Any
 
     @property
     def step(self) -> Callable[[Any], Any]:
-        """The function that the dispatcher calls with `out`."""
+        """The function that the dispatcher calls with `resume_value`."""
 
 
 class Posted:
     """A callback in the run queue, with the same interface as a process."""
 
-    __slots__ = ("callback", "out")
+    __slots__ = ("callback", "resume_value")
 
     def __init__(self, callback: Callable[[], object]) -> None:
         self.callback = callback
-        self.out = None
+        self.resume_value = None
 
-    def step(self, _out: object) -> None:
+    def step(self, _value: object) -> None:
         """Run the callback. An exception is reported as a bug in the runtime."""
         try:
             self.callback()
@@ -72,7 +72,7 @@ class Sockets(Protocol):
     def pending(self) -> object:
         """Return whether any socket is ready."""
 
-    def look(self) -> object:
+    def poll(self) -> object:
         """Wake the processes whose sockets are ready."""
 
 
@@ -139,7 +139,7 @@ class Scheduler:
         "at_breakpoint",
         "background",
         "draining",
-        "ending",
+        "exiting",
         "hooks",
         "idle",
         "main",
@@ -190,7 +190,7 @@ class Scheduler:
         self.starting = 0
         self.at_breakpoint = 0
         self.operations = 0
-        self.draining = self.stopping = self.ending = False
+        self.draining = self.stopping = self.exiting = False
         self._holds: dict[str, int] = {}
         self._last_hooks: list[Callable[[], Awaitable[object]]] = []
         self._shutdown_hooks: list[Callable[[], Awaitable[object]]] = []
@@ -225,7 +225,7 @@ class Scheduler:
         return reason in self._holds
 
     @property
-    def held(self) -> bool:
+    def is_held(self) -> bool:
         """Whether any hold keeps the program alive."""
         return bool(self._holds)
 
@@ -256,7 +256,7 @@ class Scheduler:
     def needs_trio(self) -> bool:
         """Return whether a process may be waiting for an event from Trio's loop."""
         waits = self.starting or self.operations or self._holds or self.sockets
-        return bool(waits or self.stopping or self.ending)
+        return bool(waits or self.stopping or self.exiting)
 
     def add_wait_check(self, check: Callable[[], bool]) -> None:
         """Register a check for timed waits that have no timer of their own.

@@ -21,7 +21,7 @@ from meshrt.values.structural import LEAVES
 _MAX_VALUES = 100
 
 
-def near(pid: Pid, kind: str) -> Pid:
+def require_local(pid: Pid, kind: str) -> Pid:
     """Return `pid`, the receiver of a Python object of class `kind`. Panics if `pid` is remote.
 
     The check is needed because some Python objects would be serialized as ordinary data.

@@ -77,10 +77,10 @@ def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
     _initialize(process, number, (entry, arguments))
     if STARTED and scheduler.running in STARTED:
         STARTED[scheduler.running].append(process)
-    if scheduler.ending:
-        process.pending = PROGRAM_END
+    if scheduler.exiting:
+        process.pending_exit = PROGRAM_END
     process.step = scheduler.hooks.admit
-    process.out = process
+    process.resume_value = process
     ready(process)
     if scheduler.parked is not None:
         scheduler.wake()

@@ -58,8 +58,8 @@ def await_trio(
         ready(process)
         scheduler.wake()
         yield park(process.carrier)
-    if process.pending is not None:
-        raise ExitSignal(process.pending)
+    if process.pending_exit is not None:
+        raise ExitSignal(process.pending_exit)
     return result
 
 
@@ -79,7 +79,7 @@ def _await_in_own_task(
         finally:
             scheduler.operations -= 1
             end_work(process)
-            process.answer(token, result)
+            process.resume(token, result)
             scheduler.wake()
 
     scheduler.operations += 1

@@ -101,7 +101,7 @@ class WriteQueue:
         else:
             self._wait(process, text)
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         """Wait until the queue is empty."""
         await self._drained.wait()
 
@@ -160,7 +160,7 @@ class WriteQueue:
         """Remove the first write, which has completed or failed, and wake its process."""
         text = self.texts.popleft()
         if text.process is not None:
-            text.process.answer(text, None)
+            text.process.resume(text, None)
             return
         self._unattended -= len(text.data)
         if self._dropped and self._unattended < MAX_UNATTENDED // 2:
@@ -201,10 +201,10 @@ class AsyncStream:
         if sent < len(data):
             queue.join(data, sent, report)
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         """Wait until all queues are empty."""
         for queue in self._queues:
-            await queue.drained()
+            await queue.wait_drained()
 
     def close(self) -> None:
         """Restore blocking writes."""
@@ -248,7 +248,7 @@ def remove() -> None:
     _streams.clear()
 
 
-async def drained() -> None:
+async def wait_drained() -> None:
     """Wait until all printed output has been written."""
     for async_stream in _streams:
-        await async_stream.drained()
+        await async_stream.wait_drained()

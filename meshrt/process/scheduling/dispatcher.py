@@ -52,8 +52,8 @@ def work() -> None:
     try:
         for _ in _SLICE:
             shared.running = process = queue.popleft()
-            out = process.out
-            process.out = None
+            out = process.resume_value
+            process.resume_value = None
             # Loading the slot into a local first is faster than calling it as a method.
             step = process.step
             try:
@@ -178,7 +178,7 @@ async def _dispatch() -> None:
         if background and scheduler.sockets is not None:
             # Otherwise an actor whose socket is ready would wait for an iteration of Trio's loop
             # plus a tick.
-            scheduler.sockets.look()
+            scheduler.sockets.poll()
         due = timers.next_due()
         now = monotonic()
         if computing:

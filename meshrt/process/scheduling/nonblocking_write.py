@@ -40,20 +40,20 @@ class Sink:
             reopened.
     """
 
-    __slots__ = ("_own", "_poll", "descriptor", "send")
+    __slots__ = ("_owns_descriptor", "_poll", "descriptor", "send")
 
     send: Callable[[Data], int]
 
     def __init__(self, descriptor: int) -> None:
         self.descriptor = descriptor
-        self._own = False
+        self._owns_descriptor = False
         self._poll: Callable[[float], object] | None = None
         kind = os.fstat(descriptor).st_mode
         terminal = stat.S_ISCHR(kind) and os.isatty(descriptor)
         pipe = stat.S_ISFIFO(kind)
         if (terminal or pipe) and (reopened := _reopen(descriptor)) is not None:
             self.descriptor = reopened
-            self._own = True
+            self._owns_descriptor = True
             self.send = self._send_nonblocking
         elif not (terminal or pipe or stat.S_ISSOCK(kind)):
             self.send = self._send_all
@@ -64,9 +64,9 @@ class Sink:
 
     def close(self) -> None:
         """Close the descriptor if this object opened it."""
-        if self._own:
+        if self._owns_descriptor:
             os.close(self.descriptor)
-            self._own = False
+            self._owns_descriptor = False
 
     def _send_all(self, data: Data) -> int:
         sent = os.write(self.descriptor, data)

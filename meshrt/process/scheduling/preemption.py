@@ -99,9 +99,9 @@ class _State:
         armed_at: The time at which the timer was last started.
         left_at: The CPU time at which a process was last preempted.
         seen: The process that the last signal found, in a program with sockets.
-        looks: The number of signals that have found `seen` since it was last preempted.
+        seen_count: The number of signals that have found `seen` since it was last preempted.
         spared: The number of processes that were not preempted because their turn had just begun.
-        met: The process that a signal last found outside of a safepoint.
+        last_unsafe: The process that a signal last found outside of a safepoint.
         grace_ends: The CPU time at which the grace period of the current turn ends, if it has one.
     """
 
@@ -110,10 +110,10 @@ class _State:
         "armed_at",
         "available",
         "grace_ends",
+        "last_unsafe",
         "left_at",
-        "looks",
-        "met",
         "seen",
+        "seen_count",
         "spared",
         "step",
     )
@@ -129,9 +129,9 @@ class _State:
         self.armed_at = 0.0
         self.left_at = 0.0
         self.seen: Process | None = None
-        self.looks = 0
+        self.seen_count = 0
         self.spared = 0
-        self.met: Process | None = None
+        self.last_unsafe: Process | None = None
         self.grace_ends: float | None = None
 
 
@@ -144,7 +144,7 @@ def set_step(code: CodeType) -> None:
 
 
 @contextmanager
-def possible() -> Iterator[None]:
+def enabled() -> Iterator[None]:
     """Enable preemption within this context, if the timer signal is available.
 
     Exit the context before Trio's loop stops. Python reports signals through a wakeup descriptor,
@@ -226,7 +226,7 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         if scheduler.parked is not None:
             _state.armed = False
             signal.setitimer(signal.ITIMER_REAL, 0)
-        _state.met = _state.seen = None
+        _state.last_unsafe = _state.seen = None
         if FOREIGN:
             note_python_code(None, 0.0)
         return
@@ -236,7 +236,7 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
     if sockets is not None:
         if process is not _state.seen:
             _state.seen = process
-            _state.looks = 0
+            _state.seen_count = 0
             if QUEUE and process is not scheduler.resumed:
                 # The turn has just started and will probably finish before the next signal.
                 # Preempting now would delay this process and barely help the others in the queue.
@@ -245,20 +245,20 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
                     _state.spared = 0
                     QUEUE.appendleft(_PAUSE)
                 return
-        _state.looks += 1
-        if _state.looks * POLL_INTERVAL < TICK and not sockets.pending():
+        _state.seen_count += 1
+        if _state.seen_count * POLL_INTERVAL < TICK and not sockets.pending():
             return
     leaves = can_preempt(frame)
     if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):
         return
     if not leaves:
         # A resumed process without a budget has already had a chance to yield in an earlier turn.
-        if not process.budget and (process is _state.met or process is scheduler.resumed):
+        if not process.budget and (process is _state.last_unsafe or process is scheduler.resumed):
             signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
             return
         # Clear the budget so that the process yields voluntarily at its next check, which refills
         # it.
-        _state.met = process
+        _state.last_unsafe = process
         process.budget = 0
         QUEUE.appendleft(_PAUSE)
         return
@@ -314,12 +314,12 @@ def _is_computing(process: object) -> bool:
 
 def preempt(process: Process) -> None:
     """Suspend the running `process` until its next turn. Raises its pending exit signal then."""
-    _state.looks = 0
+    _state.seen_count = 0
     scheduler.background[process] = None
     _state.left_at = thread_time()
     process.switch_out(PREEMPTED)
-    if process.pending is not None:
-        raise ExitSignal(process.pending)
+    if process.pending_exit is not None:
+        raise ExitSignal(process.pending_exit)
 
 
 class Aborted(BaseException):
@@ -363,13 +363,13 @@ def is_safepoint(frame: FrameType | None, bottom: CodeType | None = None) -> boo
 
     The inspection stops at the function with the code `bottom`, by default the dispatcher's step.
     """
-    if frame is None or not (_emitted(frame) or frame.f_code in PREEMPTIBLE):
+    if frame is None or not (_is_generated_code(frame) or frame.f_code in PREEMPTIBLE):
         return False
     passed = False
     for _ in range(_DEPTH):
         if frame is None:
             return True
-        if _emitted(frame):
+        if _is_generated_code(frame):
             if not passed and frame.f_code in FOREIGN:
                 return False
             passed = False
@@ -381,6 +381,6 @@ def is_safepoint(frame: FrameType | None, bottom: CodeType | None = None) -> boo
     return True
 
 
-def _emitted(frame: FrameType) -> bool:
+def _is_generated_code(frame: FrameType) -> bool:
     names = frame.f_globals
     return "__mesh__" in names or "__mesh_preemptible__" in names

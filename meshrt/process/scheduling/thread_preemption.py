@@ -56,7 +56,7 @@ class _Hook:
     def close(self) -> None:
         """Release the hook's resources."""
 
-    def reached(self, frame: FrameType) -> None:
+    def try_preempt(self, frame: FrameType) -> None:
         """Preempt the process at `frame` if that is safe. Raises its pending exit signal."""
         self.tries -= 1
         if can_preempt(frame):
@@ -100,7 +100,7 @@ if sys.version_info >= (3, 12):
 
         def on_event(self, _code: CodeType, offset: int, target: int = -1) -> None:
             if target <= offset and threading.get_ident() == self.thread:
-                self.reached(sys._getframe(1))
+                self.try_preempt(sys._getframe(1))
 
         def disarm(self) -> None:
             codes, self.codes = self.codes, []
@@ -151,11 +151,11 @@ else:
         def on_event(self, frame: FrameType, event: str, _argument: object) -> None:
             offset = frame.f_lasti
             if event == "call" and frame.f_code.co_code.startswith(_ENTRY, offset):
-                self.reached(frame)
+                self.try_preempt(frame)
             elif event == "line" and frame in self.offsets:
                 before, self.offsets[frame] = self.offsets[frame], offset
                 if offset <= before:
-                    self.reached(frame)
+                    self.try_preempt(frame)
 
         def disarm(self) -> None:
             sys.settrace(self.previous)

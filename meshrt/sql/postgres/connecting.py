@@ -140,11 +140,11 @@ async def _connect(explicit_options: Options, rotation: int) -> pq.abc.PGconn:
 
 
 def _start(options: Options) -> pq.abc.PGconn:
-    pairs = (f"{name}={_quoted(value)}" for name, value in options.items())
+    pairs = (f"{name}={_quote_value(value)}" for name, value in options.items())
     return pq.PGconn.connect_start(os.fsencode(" ".join(pairs)))
 
 
-def _quoted(value: str) -> str:
+def _quote_value(value: str) -> str:
     value = value.replace("\\", "\\\\").replace("'", "\\'")
     return f"'{value}'"
 

@@ -76,7 +76,7 @@ class Plans:
         """
         return b"mesh_" + os.urandom(16).hex().encode()
 
-    def prepared(self, sql: str, name: bytes, types: Iterable[int]) -> None:
+    def record_prepared(self, sql: str, name: bytes, types: Iterable[int]) -> None:
         """Record that the server has prepared `sql` as `name`, with these parameter types."""
         self._uses.pop(sql, None)
         self.names[sql] = name if _EXACT.issuperset(types) else None
@@ -87,7 +87,7 @@ class Plans:
             self.names.clear()
             self.discarded = True
 
-    def done(self, tag: bytes) -> None:
+    def on_command_complete(self, tag: bytes) -> None:
         """Invalidate the cache if the command tag of a completed statement requires it."""
         if self.names and tag.startswith(_CHANGES):
             self.forget()

@@ -73,9 +73,9 @@ class PostgresSession:
 
     __slots__ = (
         "_abandoned_by",
+        "_close_requested",
         "_connection",
         "_copying",
-        "_ending",
         "_floats_in_doubt",
         "_in_flight",
         "_number",
@@ -113,7 +113,7 @@ class PostgresSession:
         # Cleanup that must finish before another process gets the connection.
         self._stopping = False
         self._rolling_back = False
-        self._ending = False
+        self._close_requested = False
         self.pooled = False
         self._floats_in_doubt = False
         self._rounds_floats = False
@@ -166,7 +166,7 @@ class PostgresSession:
         return self.usable and self._connection.transaction_status != _IDLE
 
     @property
-    def aborted(self) -> bool:
+    def is_aborted(self) -> bool:
         """Whether the current transaction has failed and can only be rolled back."""
         return self.usable and self._connection.transaction_status == _ABORTED
 
@@ -188,7 +188,7 @@ class PostgresSession:
 
     def end(self) -> None:
         """Close the connection after the queued statements have run."""
-        self._ending = True
+        self._close_requested = True
         if not self._taken:
             self.close()
 
@@ -227,13 +227,13 @@ class PostgresSession:
                     self._floats_in_doubt = connection.transaction_status != _IDLE
             name = self._plans.names.get(sql)
             if name is None or types or connection.transaction_status != _IDLE:
-                return (yield from self._unprepared(me, sql, values, types))
+                return (yield from self._run_unprepared(me, sql, values, types))
             connection.send_query_prepared(name, values)
             self._await_response(me)
             result: Result | Err = yield
             state = _state(result)
             if state.startswith(STALE_PLAN_ERRORS):
-                result = yield from self._unprepared(me, sql, values, None)
+                result = yield from self._run_unprepared(me, sql, values, None)
                 if _state(result) != state:
                     self._plans.forget()
             return result
@@ -262,7 +262,7 @@ class PostgresSession:
             wrong.append(_EXACT_FLOATS)
         return wrong if wrong and connection.transaction_status != _ABORTED else []
 
-    def _unprepared(
+    def _run_unprepared(
         self, me: Process, sql: str, values: list[bytes | None], types: list[int] | None
     ) -> Generator[Any, Any, Result | Err]:
         """Run a statement unprepared. If it is used often, also prepare it for later.
@@ -282,7 +282,7 @@ class PostgresSession:
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
             tag = result.command_status or b""
-            self._plans.done(tag)
+            self._plans.on_command_complete(tag)
             if tag in _RESETS or (tag == b"SET" and "extra_float_digits" in sql.lower()):
                 self._floats_in_doubt = not self.pooled
         return result
@@ -308,7 +308,7 @@ class PostgresSession:
         self._await_response(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
-            plans.prepared(sql, name, map(result.param_type, range(result.nparams)))
+            plans.record_prepared(sql, name, map(result.param_type, range(result.nparams)))
         return result
 
     def _await_response(self, me: Process) -> None:
@@ -325,12 +325,12 @@ class PostgresSession:
         if self._connection.flush():
             self._reactor.change(self._number, READ | WRITE)
 
-    def _answer(self, reply: Result | Err | None) -> None:
+    def _resume_waiter(self, reply: Result | Err | None) -> None:
         """Resume the waiting process, if any, with `reply`."""
         process, self._process = self._process, None
         if process is not None:
             scheduler.operations -= 1
-            process.answer(self, reply)
+            process.resume(self, reply)
 
     def _settle(self) -> None:
         """Run the next cleanup step after a statement, or pass the connection to the next
@@ -338,7 +338,7 @@ class PostgresSession:
         """
         if self._process is not None:
             # The process was killed while it waited for the response.
-            self._answer(None)
+            self._resume_waiter(None)
         if self._abandoned_by is not None and not self._in_flight:
             end_work(self._abandoned_by)
             self._abandoned_by = None
@@ -356,9 +356,9 @@ class PostgresSession:
                 self._roll_back()
             else:
                 self._settle()
-        elif not self._waiters.give(True):
+        elif not self._waiters.wake_first(True):
             self._taken = False
-            if self._ending:
+            if self._close_requested:
                 self.close()
 
     async def _stop(self, cancel: pq.abc.PGcancel) -> None:
@@ -366,9 +366,9 @@ class PostgresSession:
         with suppress(OperationalError), trio.move_on_after(_CANCEL_TIMEOUT) as scope:
             scope.shield = True
             await trio.to_thread.run_sync(cancel.cancel, abandon_on_cancel=True)
-        scheduler.hooks.in_turn(self._stopped)
+        scheduler.hooks.in_turn(self._on_cancel_sent)
 
-    def _stopped(self) -> None:
+    def _on_cancel_sent(self) -> None:
         self._stopping = False
         if not self._in_flight:
             self._settle()
@@ -396,7 +396,7 @@ class PostgresSession:
                 if result is None:
                     self._pass_notifications()
                     if self._in_flight:
-                        self._answered()
+                        self._on_reply()
                     return
                 if self._result is None:
                     self._result = result
@@ -424,14 +424,14 @@ class PostgresSession:
             if size <= 0:
                 return size < 0
 
-    def _answered(self) -> None:
+    def _on_reply(self) -> None:
         result, self._result = self._result, None
         self._in_flight = False
         self.due = NEVER
         if self._process is None:
             self._settle()
         else:
-            self._answer(result)
+            self._resume_waiter(result)
 
     def overdue(self, now: float) -> None:
         if self._process is None:
@@ -439,7 +439,7 @@ class PostgresSession:
         else:
             # The resumed process releases the connection, which cancels the statement.
             self.due = now + _DRAIN_TIMEOUT
-            self._answer(Err("read query: timed out"))
+            self._resume_waiter(Err("read query: timed out"))
 
     def close(self) -> None:
         self._lose("connection is closed")
@@ -461,7 +461,7 @@ class PostgresSession:
         self._connection.finish()
         was_in_flight, self._in_flight = self._in_flight, False
         if self._process is not None:
-            self._answer(Err(f"read query: {reason}"))
+            self._resume_waiter(Err(f"read query: {reason}"))
         elif was_in_flight:
             self._settle()
 

@@ -70,8 +70,8 @@ class Database:
         # An in-memory database has no file.
         self._path = os.path.abspath(path) if path not in ("", ":memory:") else None
         self._file = self._present_file()
-        self._connection.text_factory = _decoded
-        self._connection.set_progress_handler(self._is_late, _INSTRUCTIONS)
+        self._connection.text_factory = _decode_text
+        self._connection.set_progress_handler(self._has_timed_out, _INSTRUCTIONS)
         if strict:
             self._connection.execute("PRAGMA foreign_keys = ON").close()
         self._aborted = False
@@ -99,7 +99,7 @@ class Database:
         self._until = inf
 
     @property
-    def lost(self) -> bool:
+    def is_file_lost(self) -> bool:
         """Whether the file has been deleted or replaced, so that writes are invisible to others."""
         return self._present_file() != self._file
 
@@ -204,7 +204,7 @@ class Database:
             if "\0" in parameter and not isinstance(parameter, Blob):
                 raise _StatementError("parameter contains null byte")
         scanned = statement(sql, self.strict)
-        if not scanned.alone:
+        if not scanned.is_single:
             raise _StatementError("cannot run several statements at once")
         if len(parameters) > scanned.parameters and not self.strict:
             raise _StatementError("column index out of range")
@@ -218,7 +218,7 @@ class Database:
         connection = self._connection
         was_open = connection.in_transaction
         try:
-            values = _bound(parameters)
+            values = _bind_values(parameters)
             exact_numbers(connection, scanned.text, values)
             return connection.execute(scanned.text, values)
         except InexactNumber as error:
@@ -244,7 +244,7 @@ class Database:
             ).close()
             self._waits_for_locks = enabled
 
-    def _is_late(self) -> bool:
+    def _has_timed_out(self) -> bool:
         return monotonic() > self._until
 
     def _remember(self, sql: str, until: float) -> None:
@@ -259,7 +259,7 @@ class _StatementError(Exception):
     """
 
 
-def _decoded(text: bytes) -> str:
+def _decode_text(text: bytes) -> str:
     try:
         return text.decode()
     except UnicodeDecodeError:
@@ -269,7 +269,7 @@ def _decoded(text: bytes) -> str:
         ) from None
 
 
-def _bound(parameters: Sequence[str]) -> list[Any]:
+def _bind_values(parameters: Sequence[str]) -> list[Any]:
     """Return the values to bind."""
     return [
         None if text is NULL else text.data if isinstance(text, Blob) else text

@@ -50,7 +50,7 @@ def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -
             continue
         number = float(text)
         fits = _fits(text, number)
-        if fits and _converted(connection, text) == number:
+        if fits and _cast_to_real(connection, text) == number:
             continue
         uses = uses or _Uses(connection, sql)
         column_uses = uses.of(index + 1)
@@ -75,7 +75,7 @@ def _fits(text: str, number: float) -> bool:
     return Decimal(int(number) if is_integer else repr(number)) == Decimal(text)
 
 
-def _converted(connection: sqlite3.Connection, text: str) -> Any:
+def _cast_to_real(connection: sqlite3.Connection, text: str) -> Any:
     return connection.execute("SELECT CAST(? AS REAL)", (text,)).fetchall()[0][0]
 
 

@@ -38,11 +38,19 @@ class _Request:
     Attributes:
         process: The process that waits for the result, or None.
         abandoned_by: The process that was killed while the call was running, or None.
-        wanted: False if the request was cancelled and need not be started.
+        should_run: False if the request was cancelled and need not be started.
         stoppable: Whether the call is read-only and therefore safe to interrupt.
     """
 
-    __slots__ = ("abandoned_by", "arguments", "call", "process", "result", "stoppable", "wanted")
+    __slots__ = (
+        "abandoned_by",
+        "arguments",
+        "call",
+        "process",
+        "result",
+        "should_run",
+        "stoppable",
+    )
 
     result: outcome.Outcome[Any] | None
 
@@ -54,7 +62,7 @@ class _Request:
         self.call = call
         self.arguments = arguments
         self.stoppable = False
-        self.wanted = True
+        self.should_run = True
         self.result = None
 
 
@@ -76,7 +84,7 @@ class _Worker:
         _workers[self] = None
         self.thread.start()
 
-    def ask(
+    def request(
         self, me: Process, call: Callable[..., Any], *arguments: Any, stoppable: bool = False
     ) -> Generator[Any, Any, Any]:
         """Run `call(*arguments)` in the worker thread and return its result."""
@@ -120,7 +128,7 @@ class _Worker:
     def _cancel(self, me: Process, request: _Request) -> None:
         with self._lock:
             request.process = None
-            request.wanted = False
+            request.should_run = False
             if request is self._running:
                 request.abandoned_by = me
                 begin_work(me)
@@ -130,7 +138,7 @@ class _Worker:
     def _work(self) -> None:
         while (request := self._queue.get()) is not None:
             with self._lock:
-                is_awaited = request.wanted
+                is_awaited = request.should_run
                 self._running = request if is_awaited else None
             result = outcome.capture(request.call, *request.arguments) if is_awaited else None
             with self._lock:
@@ -138,7 +146,9 @@ class _Worker:
                 if self.database is not None:
                     self.database.clear_interrupt()
             try:
-                self._token.run_sync_soon(scheduler.hooks.in_turn, self._answer, request, result)
+                self._token.run_sync_soon(
+                    scheduler.hooks.in_turn, self._deliver_result, request, result
+                )
             except trio.RunFinishedError:
                 break
             # Release the rows now instead of at the next request.
@@ -147,11 +157,11 @@ class _Worker:
             self.database.close()
         _workers.pop(self, None)
 
-    def _answer(self, request: _Request, result: outcome.Outcome[Any] | None) -> None:
+    def _deliver_result(self, request: _Request, result: outcome.Outcome[Any] | None) -> None:
         self.waiting -= 1
         request.result = result
         if request.process is not None:
-            request.process.answer(request, result)
+            request.process.resume(request, result)
         elif request.abandoned_by is not None:
             end_work(request.abandoned_by)
 
@@ -164,7 +174,7 @@ class SqliteSession:
     """A connection to a SQLite database."""
 
     dialect: Final[Literal["sqlite"]] = "sqlite"
-    aborted: Final = False
+    is_aborted: Final = False
 
     def __init__(self, worker: _Worker, database: Database) -> None:
         self._worker = worker
@@ -182,7 +192,7 @@ class SqliteSession:
             selection = database.select_inline(sql, parameters)
         if selection is None:
             stoppable = statement(sql, database.strict).selects
-            selection = yield from self._worker.ask(
+            selection = yield from self._worker.request(
                 me, database.select, sql, parameters, stoppable=stoppable
             )
             assert selection is not None
@@ -194,13 +204,13 @@ class SqliteSession:
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a statement and return `Ok(number of affected rows)` or `Err`."""
-        steps = self._worker.ask(me, self._database.execute, sql, parameters)
+        steps = self._worker.request(me, self._database.execute, sql, parameters)
         return instrumented(me, "sqlite", sql, steps)
 
     @property
     def usable(self) -> bool:
         """Whether the path still refers to the file that was opened."""
-        return not self._database.lost
+        return not self._database.is_file_lost
 
     @property
     def in_transaction(self) -> bool:
@@ -225,7 +235,7 @@ class SqliteSession:
     def finish(self, me: Process) -> Generator[Any, Any, None]:
         """Close the database like `end`, and wait until it is closed."""
         try:
-            yield from self._worker.ask(me, self._database.close)
+            yield from self._worker.request(me, self._database.close)
         finally:
             self.end()
 
@@ -237,7 +247,7 @@ def connect(me: Process, path: str, strict: bool = False) -> Generator[Any, Any,
     worker = _Worker(current_trio_token())
     opened = False
     try:
-        result: Variant = yield from worker.ask(me, worker.open, path, strict)
+        result: Variant = yield from worker.request(me, worker.open, path, strict)
         if result.__class__ is Err:
             return result
         opened = True
@@ -254,14 +264,14 @@ async def _close_all() -> None:
     for worker in workers:
         worker.stop()
     with trio.move_on_after(_GRACE):
-        await _ended(workers)
+        await _join_workers(workers)
         return
     for worker in workers:
         worker.interrupt()
-    await _ended(workers)
+    await _join_workers(workers)
 
 
-async def _ended(workers: list[_Worker]) -> None:
+async def _join_workers(workers: list[_Worker]) -> None:
     for worker in workers:
         await trio.to_thread.run_sync(worker.thread.join, abandon_on_cancel=True)
 

@@ -77,15 +77,15 @@ class Statement:
         parameters: The number of parameters.
         selects: Whether it is a read-only query.
         calls: Whether it calls a function.
-        alone: Whether it was the only statement in the input.
+        is_single: Whether it was the only statement in the input.
     """
 
-    __slots__ = ("alone", "calls", "parameters", "selects", "text")
+    __slots__ = ("calls", "is_single", "parameters", "selects", "text")
 
     def __init__(
         self, text: str, parameters: int, selects: bool, calls: bool, is_single: bool
     ) -> None:
-        self.alone = is_single
+        self.is_single = is_single
         self.text = text
         self.parameters = parameters
         self.selects = selects

@@ -21,7 +21,7 @@ CHUNK_SIZE = 1 << 15
 _STEP = 1 << 8
 
 
-def listed(items: Iterable[Any], length: int) -> list[Any]:
+def build_list(items: Iterable[Any], length: int) -> list[Any]:
     """Return `list(items)`. `length` is the approximate number of items."""
     if length <= 2 * CHUNK_SIZE:
         return list(items)
@@ -32,12 +32,12 @@ def listed(items: Iterable[Any], length: int) -> list[Any]:
     return result
 
 
-def mapped(pairs: Iterable[tuple[Any, Any]], length: int) -> dict[Any, Any]:
+def build_dict(pairs: Iterable[tuple[Any, Any]], length: int) -> dict[Any, Any]:
     """Return `dict(pairs)`. `length` is the number of pairs."""
-    return dict(pairs) if length <= 2 * CHUNK_SIZE else updated({}, pairs, length)
+    return dict(pairs) if length <= 2 * CHUNK_SIZE else update_dict({}, pairs, length)
 
 
-def updated(
+def update_dict(
     result: dict[Any, Any], pairs: Iterable[tuple[Any, Any]], length: int
 ) -> dict[Any, Any]:
     """Call `result.update(pairs)` and return `result`. `length` is the number of pairs."""
@@ -47,7 +47,7 @@ def updated(
     return result
 
 
-def keyed(keys: Sequence[Any]) -> dict[Any, None]:
+def dict_from_keys(keys: Sequence[Any]) -> dict[Any, None]:
     """Return `dict.fromkeys(keys)`."""
     if len(keys) <= 2 * CHUNK_SIZE:
         return dict.fromkeys(keys)
@@ -57,7 +57,7 @@ def keyed(keys: Sequence[Any]) -> dict[Any, None]:
     return result
 
 
-def joined(text: Callable[[Any], str], values: Sequence[Any], separator: str = ", ") -> str:
+def join_values(text: Callable[[Any], str], values: Sequence[Any], separator: str = ", ") -> str:
     """Return `separator.join(map(text, values))`."""
     if len(values) <= 2 * CHUNK_SIZE:
         return separator.join(map(text, values))
@@ -75,18 +75,18 @@ def join(strings: list[str], separator: str) -> str:
     return separator.join([separator.join(strings[at : at + CHUNK_SIZE]) for at in starts])
 
 
-def converted(convert: Callable[[str], str], text: str) -> str:
+def convert_text(convert: Callable[[str], str], text: str) -> str:
     """Return `convert(text)`, for a function that converts each character independently."""
     if len(text) <= 2 * CHUNK_SIZE:
         return convert(text)
     return "".join([convert(text[at : at + CHUNK_SIZE]) for at in range(0, len(text), CHUNK_SIZE)])
 
 
-def translated(text: str, table: dict[int, str]) -> str:
+def translate_text(text: str, table: dict[int, str]) -> str:
     """Return `text.translate(table)`."""
     if len(text) <= 2 * CHUNK_SIZE:
         return text.translate(table)
-    return converted(lambda piece: piece.translate(table), text)
+    return convert_text(lambda piece: piece.translate(table), text)
 
 
 def stripped_start(text: str, characters: str) -> str:
@@ -110,7 +110,7 @@ def stripped_end(text: str, characters: str) -> str:
     return ""
 
 
-def stripped(text: str, characters: str) -> str:
+def strip_text(text: str, characters: str) -> str:
     """Return `text.strip(characters)`."""
     if len(text) <= CHUNK_SIZE:
         return text.strip(characters)

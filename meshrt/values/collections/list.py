@@ -28,13 +28,13 @@ from __future__ import annotations
 from _operator import eq
 from itertools import chain, islice
 
-from meshrt.values.collections.chunked import joined
-from meshrt.values.collections.list_overlay import GAP, patched, patched_range
+from meshrt.values.collections.chunked import join_values
+from meshrt.values.collections.list_overlay import GAP, patch_slot, patched_range
 from meshrt.values.native import is_plain
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
 from meshrt.values.structural import LEAVES, equal, structural_hash
-from meshrt.values.to_string import separated
+from meshrt.values.to_string import separated_tokens
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -103,7 +103,7 @@ class List:
             stop -= start
             start = 0
         else:
-            items = patched(items, stop, item)
+            items = patch_slot(items, stop, item)
         new_list = List()
         new_list.items = items
         new_list.start = start
@@ -121,7 +121,7 @@ class List:
         elif items.__class__ is not list:
             if stop - start <= _SHORT or items.amortizes_copy(1, stop - start):
                 return _with_gap([item], items[start:stop])
-            items = patched(items, start - 1, item)
+            items = patch_slot(items, start - 1, item)
         elif not start:
             return self._with_prefix([item])
         elif (slot := items[start - 1]) is GAP:
@@ -143,14 +143,14 @@ class List:
         new_list.stop = stop
         return new_list
 
-    def replaced(self, index: int, item: Any) -> List:
+    def with_item(self, index: int, item: Any) -> List:
         """Return this list with `item` at `index`, in O(log n). Panics if out of bounds."""
         start = self.start
         stop = self.stop
         if not 0 <= index < stop - start:
             raise Panic(f"List.set: index {index} out of bounds (len {len(self)})")
         if stop - start > _SHORT:
-            return view(patched(self.items, start + index, item), start, stop)
+            return view(patch_slot(self.items, start + index, item), start, stop)
         items = self.items[start:stop]
         items[index] = item
         return view(items, 0, stop - start)
@@ -179,11 +179,11 @@ class List:
         items += added
         return view(items, start, len(items))
 
-    def extended(self, added: list[Any]) -> List:
+    def append_all(self, added: list[Any]) -> List:
         """Return this list followed by the items of `added`, taking ownership of `added`."""
         return self.concat(List.adopt(added)) if added else self
 
-    def prepended(self, added: list[Any]) -> List:
+    def prepend_all(self, added: list[Any]) -> List:
         """Prepend each item of `added` in turn, so that its last item becomes the head.
 
         This method takes ownership of `added`.
@@ -233,10 +233,10 @@ class List:
         self.items[start] = item
         return self
 
-    def replaced_in_place(self, index: int, item: Any) -> List:
+    def with_item_in_place(self, index: int, item: Any) -> List:
         at = self.start + index
         if index < 0 or at >= self.stop:
-            return self.replaced(index, item)
+            return self.with_item(index, item)
         self.items[at] = item
         return self
 
@@ -252,7 +252,7 @@ class List:
         self.start += count
         return self
 
-    def extended_in_place(self, added: list[Any]) -> List:
+    def append_all_in_place(self, added: list[Any]) -> List:
         if self.start == self.stop:
             return List.adopt(added)
         if self.start > 64 + 2 * (self.stop - self.start):
@@ -261,7 +261,7 @@ class List:
         self.stop += len(added)
         return self
 
-    def prepended_in_place(self, added: list[Any]) -> List:
+    def prepend_all_in_place(self, added: list[Any]) -> List:
         if self.stop - self.start <= 4 * len(added):
             return List.adopt(added[::-1] + self.to_python())
         result = self
@@ -270,7 +270,7 @@ class List:
         return result
 
     def concat_in_place(self, other: List) -> List:
-        return self.extended_in_place(other.items[other.start : other.stop])
+        return self.append_all_in_place(other.items[other.start : other.stop])
 
     # Implements `a <> b` in generic code, where the operands may be lists or strings.
     __add__ = concat
@@ -411,8 +411,8 @@ class List:
         if parts:
             cls = parts[0].__class__
             if cls is int or cls is str:
-                return [f"[{joined(cls.__str__, parts)}]"]
-        return separated("[", parts, "]")
+                return [f"[{join_values(cls.__str__, parts)}]"]
+        return separated_tokens("[", parts, "]")
 
 
 # Unwrap the static method, because CPython looks up an ordinary function faster.

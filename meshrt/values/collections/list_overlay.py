@@ -32,7 +32,7 @@ _MASK = _WIDTH - 1
 
 
 class Overlay:
-    """The read-only part of a Python list's interface that `List` needs. See `patched`."""
+    """The read-only part of a Python list's interface that `List` needs. See `patch_slot`."""
 
     __slots__ = ("focus", "leaf", "trie")
 
@@ -93,7 +93,7 @@ class Overlay:
         return True
 
 
-def patched(buffer: Any, index: int, item: Any) -> Overlay:
+def patch_slot(buffer: Any, index: int, item: Any) -> Overlay:
     """Return an overlay like `buffer`, a Python list or an overlay, with `item` in slot `index`."""
     overlay = Overlay()
     overlay.focus = number = index >> _BITS
@@ -117,7 +117,7 @@ def patched_range(buffer: Any, start: int, items: list[Any]) -> Any:
     while done < len(items):
         offset = (start + done) & _MASK
         piece = items[done : done + _WIDTH - offset]
-        buffer = patched(buffer, start + done, GAP)
+        buffer = patch_slot(buffer, start + done, GAP)
         buffer.leaf[offset : offset + len(piece)] = piece  # The leaf is not shared yet.
         done += len(piece)
     return buffer

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, mapped
+from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
@@ -50,7 +50,7 @@ class Map(PersistentDict):
     def of_list(pairs: list[tuple[Any, Any]]) -> Map:
         """Create a map like `from_pairs`, but faster, from pairs of the same static type."""
         if not pairs or pairs[0][0].__class__ is str or is_plain(pairs[0][0]):
-            return Map(dict(pairs) if len(pairs) <= CHUNK_SIZE else mapped(pairs, len(pairs)))
+            return Map(dict(pairs) if len(pairs) <= CHUNK_SIZE else build_dict(pairs, len(pairs)))
         return Map.from_pairs(pairs)
 
     @preemptible_in_callback
@@ -70,7 +70,7 @@ class Map(PersistentDict):
 
     def with_values(self, values: list[Any]) -> Map:
         """Return a map with the same keys and new `values`, which are in key order."""
-        return self._fresh(dict(zip(self.ordered(), values, strict=True)))
+        return self._fresh(dict(zip(self.ordered_entries(), values, strict=True)))
 
     def __iter__(self) -> Iterator[Any]:
         """Iterate over the keys, as Python code expects. Mesh code iterates over pairs."""
@@ -109,7 +109,7 @@ class Map(PersistentDict):
             return None
         if len(self) <= CHUNK_SIZE and self.is_plain() and are_plain(self.values()):
             # Copy first, because reading the other version may reroot the shared dict.
-            return [] if self.copied() == other.own_entries() else None
+            return [] if self.copy_entries() == other.own_entries() else None
         matched = []
         for key, value in self.pairs():
             value_there = other.get(key, ABSENT)

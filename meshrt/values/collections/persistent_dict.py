@@ -34,7 +34,7 @@ from __future__ import annotations
 
 from itertools import chain, filterfalse, islice
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, mapped
+from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
 from meshrt.values.collections.transient_map import TransientMap
 from meshrt.values.collections.undo_log import ABSENT, UndoLog, refill
 from meshrt.values.native import are_plain
@@ -199,7 +199,7 @@ class PersistentDict:
         undo_log.moves += len(path)
         if undo_log.moves > 32 + len(entries):
             undo_log.moves = 0
-            entries, copied_log = undo_log.copied(entries)
+            entries, copied_log = undo_log.copy_with_entries(entries)
             for older in reversed(path):
                 copied_log.apply(entries, older._change)
             self.entries = entries
@@ -256,7 +256,7 @@ class PersistentDict:
         change_count = undo_log.changes - undo_log.left + 1
         limit = 64 + 2 * len(entries)
         if change_count > limit:
-            entries = self.copied()
+            entries = self.copy_entries()
             UndoLog().apply(entries, (key, value, None))
             undo_log.changes = undo_log.left = 0
             return self._fresh(entries)
@@ -278,19 +278,19 @@ class PersistentDict:
     def open(self) -> dict[Any, Any] | TransientMap:
         """Return a mutable mapping of the entries for a loop. The keys must be native.
 
-        This version stays unchanged. `closed` converts the mapping back to a table.
+        This version stays unchanged. `from_transient` converts the mapping back to a table.
         """
-        return self.copied() if len(self) <= _SHORT else TransientMap(self)
+        return self.copy_entries() if len(self) <= _SHORT else TransientMap(self)
 
     @classmethod
-    def closed(cls, entries: dict[Any, Any] | TransientMap) -> Self:
+    def from_transient(cls, entries: dict[Any, Any] | TransientMap) -> Self:
         if isinstance(entries, dict):
             return cls(entries)
-        return entries.table if entries.own is None else cls(entries.own)  # type: ignore[return-value]
+        return entries.table if entries.private_copy is None else cls(entries.private_copy)  # type: ignore[return-value]
 
-    def copied(self) -> dict[Any, Any]:
+    def copy_entries(self) -> dict[Any, Any]:
         """Return an ordered copy of the dict. Computed keys appear as tokens."""
-        return self.ordered().copy()
+        return self.ordered_entries().copy()
 
     # ------------------------------------------------------------------ updates
 
@@ -362,9 +362,9 @@ class PersistentDict:
             return other
         if 4 * len(other) > size and self.is_plain() and other.is_plain():
             if (both := size + len(other)) > 2 * CHUNK_SIZE:
-                return self.__class__(mapped(chain(self.pairs(), other.pairs()), both))
-            entries = self.ordered().copy()
-            entries.update(other.ordered())
+                return self.__class__(build_dict(chain(self.pairs(), other.pairs()), both))
+            entries = self.ordered_entries().copy()
+            entries.update(other.ordered_entries())
             return self.__class__(entries)
         merged = self
         for key, value in other.pairs():
@@ -375,7 +375,7 @@ class PersistentDict:
     def merge_in_place(self, other: Self) -> Self:
         """Apply `merge` in place, with the same requirements as `put_in_place`."""
         if len(other) <= CHUNK_SIZE and self.is_plain() and other.is_plain():
-            self.own_entries().update(other.copied())
+            self.own_entries().update(other.copy_entries())
         else:
             for key, value in other.pairs():
                 self.put_in_place(key, value)
@@ -390,7 +390,7 @@ class PersistentDict:
 
     # ------------------------------------------------------------------ reading
 
-    def ordered(self) -> dict[Any, Any]:
+    def ordered_entries(self) -> dict[Any, Any]:
         """Return the dict in insertion order, for reading only. Computed keys appear as tokens."""
         entries = self.entries
         if entries is None:
@@ -427,7 +427,7 @@ class PersistentDict:
 
     def keys(self) -> list[Any]:
         """Return the keys in order, as a new Python list."""
-        keys = list(self.ordered())
+        keys = list(self.ordered_entries())
         return keys if self._undo_log is None else self._unwrap_tokens(keys)
 
     def _unwrap_tokens(self, keys: list[Any]) -> list[Any]:
@@ -438,7 +438,7 @@ class PersistentDict:
 
         return [key.key if key.__class__ is KeyHandle else key for key in keys]
 
-    def chosen(self, other: Self, *, is_present: bool) -> list[Any]:
+    def filter_keys(self, other: Self, *, is_present: bool) -> list[Any]:
         """Return the keys that are in `other` if `is_present`, and otherwise those that are not.
 
         Both tables must satisfy `is_plain`.
@@ -450,12 +450,12 @@ class PersistentDict:
 
     def values(self) -> list[Any]:
         """Return the values in order, as a new Python list."""
-        return list(self.ordered().values())
+        return list(self.ordered_entries().values())
 
     def pairs(self) -> list[tuple[Any, Any]]:
         """Return the key-value pairs in order, as a new Python list."""
         if self._undo_log is None or self._undo_log.tokens is None:
-            return list(self.ordered().items())
+            return list(self.ordered_entries().items())
         return list(zip(self.keys(), self.values(), strict=True))
 
     def items(self) -> Iterator[tuple[Any, Any]]:
@@ -476,7 +476,7 @@ class PersistentDict:
         """
         start, count = 0, _FIRST_CHUNK
         while True:
-            entries = self.ordered()
+            entries = self.ordered_entries()
             stop = start + count
             keys = self._unwrap_tokens(list(islice(entries, start, stop)))
             if not keys:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.values.collections.list import EMPTY_LIST, List
-from meshrt.values.to_string import separated
+from meshrt.values.to_string import separated_tokens
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -79,4 +79,4 @@ class Queue:
         return ((self.items, other.items),)
 
     def mesh_tokens(self) -> list[Any]:
-        return separated("Queue[", self.items.to_python(), "]")
+        return separated_tokens("Queue[", self.items.to_python(), "]")

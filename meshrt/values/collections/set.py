@@ -5,12 +5,12 @@ This module is preemptible, because all shared state belongs to `PersistentDict`
 
 from __future__ import annotations
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, keyed
+from meshrt.values.collections.chunked import CHUNK_SIZE, dict_from_keys
 from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.native import are_plain
-from meshrt.values.to_string import separated
+from meshrt.values.to_string import separated_tokens
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ class Set(PersistentDict):
     @staticmethod
     def of_list(items: list[Any]) -> Set:
         """Create a set from items that all have the same static type."""
-        return Set(keyed(items)) if are_plain(items) else Set.from_iterable(items)
+        return Set(dict_from_keys(items)) if are_plain(items) else Set.from_iterable(items)
 
     def put(self, item: Any, value: None = None) -> Set:
         """Return this set with `item` added. An existing item retains its position."""
@@ -55,13 +55,13 @@ class Set(PersistentDict):
     def intersection(self, other: Set) -> Set:
         """Return the elements that are in both sets, in this set's order."""
         if self._compares_quickly(other):
-            return Set(dict.fromkeys(self.chosen(other, is_present=True)))
+            return Set(dict.fromkeys(self.filter_keys(other, is_present=True)))
         return Set.from_iterable([item for item in self if item in other])
 
     def difference(self, other: Set) -> Set:
         """Return the elements that are not in `other`, in this set's order."""
         if self._compares_quickly(other):
-            return Set(dict.fromkeys(self.chosen(other, is_present=False)))
+            return Set(dict.fromkeys(self.filter_keys(other, is_present=False)))
         return Set.from_iterable([item for item in self if item not in other])
 
     def _compares_quickly(self, other: Set) -> bool:
@@ -107,7 +107,7 @@ class Set(PersistentDict):
         return () if all(item in other for item in self) else None
 
     def mesh_tokens(self) -> list[Any]:
-        return separated("#{", self.to_python(), "}")
+        return separated_tokens("#{", self.to_python(), "}")
 
 
 CURSORS[Set] = Set.cursor

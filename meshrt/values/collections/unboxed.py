@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import sys
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, updated
+from meshrt.values.collections.chunked import CHUNK_SIZE, update_dict
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
@@ -126,7 +126,7 @@ def entries_merged(entries: dict[Any, Any], others: dict[Any, Any]) -> dict[Any,
     if len(others) <= CHUNK_SIZE:
         entries.update(others)
     else:
-        updated(entries, others.items(), len(others))
+        update_dict(entries, others.items(), len(others))
     return entries
 
 

@@ -53,7 +53,7 @@ class UndoLog:
         refill(entries, {key: entries[key] for key in keys})
         self.sorted = True
 
-    def copied(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
+    def copy_with_entries(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
         """Return a copy of the dict, to which the same changes apply, and a new log for it."""
         new_log = UndoLog()
         if self.tokens is not None:

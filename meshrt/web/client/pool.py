@@ -89,7 +89,7 @@ class Pool:
         if scheme not in self._clients:
             # Loading the system's certificates takes 40 ms, so skip it for unencrypted HTTP. A
             # context without certificates trusts no server.
-            context = trusted() if scheme == "https" else ssl.SSLContext(_CLIENT)
+            context = shared_tls_context() if scheme == "https" else ssl.SSLContext(_CLIENT)
             try:
                 self._clients[scheme] = httpx2.AsyncClient(
                     verify=context,
@@ -138,7 +138,7 @@ _CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT
 _contexts: list[ssl.SSLContext] = []
 
 
-def trusted() -> ssl.SSLContext:
+def shared_tls_context() -> ssl.SSLContext:
     """Return the TLS context that all pools use to verify certificates.
 
     It trusts the system's root certificates, or those in `SSL_CERT_FILE` or `SSL_CERT_DIR`.

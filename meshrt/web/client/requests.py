@@ -76,7 +76,7 @@ class Requests:
     """The table of a program's requests, by handle."""
 
     def __init__(self, max_sent_bytes: int = _MAX_SENT_BYTES) -> None:
-        self._known: dict[int, Request] = {}
+        self._by_handle: dict[int, Request] = {}
         # The sizes of the requests that have been sent, the most recent last.
         self._sent: dict[int, int] = {}
         self._size = 0
@@ -85,23 +85,23 @@ class Requests:
     def add(self, request: Request) -> int:
         """Store `request` and return its handle."""
         handle = next(NUMBERS)
-        self._known[handle] = request
+        self._by_handle[handle] = request
         return handle
 
     def get(self, handle: int) -> Request | None:
         """Return the request for `handle`, or None if it is unknown or has been evicted."""
-        return self._known.get(handle)
+        return self._by_handle.get(handle)
 
     def take(self, handle: int) -> Request | None:
         """Look up a request like `get`, and mark it as sent. This may evict older requests."""
-        request = self._known.get(handle)
+        request = self._by_handle.get(handle)
         if request is not None:
             self._size += request.size - self._sent.pop(handle, 0)
             self._sent[handle] = request.size
             while self._size > self._max_sent_bytes and len(self._sent) > 1:
                 oldest = next(iter(self._sent))
                 self._size -= self._sent.pop(oldest)
-                del self._known[oldest]
+                del self._by_handle[oldest]
         return request
 
 

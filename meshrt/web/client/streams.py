@@ -87,11 +87,11 @@ class Stream:
     def begin(self) -> None:
         """Register the stream, and resume the starter with its handle."""
         _STREAMS[self.handle] = self
-        self._starter.answer(self, self.handle)
+        self._starter.resume(self, self.handle)
 
     def abandon(self) -> None:
         """Resume the starter with 0, unless it already has the handle."""
-        self._starter.answer(self, 0)
+        self._starter.resume(self, 0)
 
     async def read(self) -> str | bytes:
         """Return the next chunk. It is empty at EOF, after a failure and after `cancel`."""
@@ -121,7 +121,7 @@ class Stream:
         if self._waiting is not None:
             self._waiting.cancel()
 
-    def ended(self, _process: Process) -> None:
+    def on_exit(self, _process: Process) -> None:
         """Release the stream after its process has exited."""
         _STREAMS.pop(self.handle, None)
         self.abandon()
@@ -148,7 +148,7 @@ def start(
     """
     stream = Stream(me, is_binary)
     process = spawn(_run, stream, request, function, on_done)
-    process.at_exit(stream.ended)
+    process.at_exit(stream.on_exit)
     me.awaiting = stream
     try:
         handle: int = yield

@@ -18,13 +18,13 @@ _CHUNK_FRAMING: Final = 20
 
 
 class Body:
-    """A body that is being received. `whole` is true when it is complete."""
+    """A body that is being received. `is_complete` is true after its last byte."""
 
-    __slots__ = ("_data", "whole")
+    __slots__ = ("_data", "is_complete")
 
     def __init__(self) -> None:
         self._data = bytearray()
-        self.whole = False
+        self.is_complete = False
 
     def take(self, data: bytes) -> int:
         """Consume the start of `data` that belongs to the body, and return its length.
@@ -53,7 +53,7 @@ class FixedLengthBody(Body):
         part = data[: self._left]
         self._data += part
         self._left -= len(part)
-        self.whole = not self._left
+        self.is_complete = not self._left
         return len(part)
 
 
@@ -93,7 +93,7 @@ class Chunked(Body):
             for piece in pieces:
                 self._feed(piece)
                 taken += len(piece)
-                if self.whole:
+                if self.is_complete:
                     return taken
         return taken
 
@@ -101,7 +101,7 @@ class Chunked(Body):
         try:
             self._parser.feed_data(piece)
         except HttpParserCallbackError:
-            self.whole = True
+            self.is_complete = True
         except HttpParserError as error:
             raise HttpError(413 if "size overflow" in str(error) else 400) from None
         events = self._events

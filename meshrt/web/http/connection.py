@@ -57,26 +57,26 @@ class Server:
 
     Attributes:
         secure: Whether the server uses TLS.
-        ended: None while the server accepts connections. Set when the last one has closed.
+        all_closed: None while the server accepts connections. Set when the last one has closed.
     """
 
-    __slots__ = ("connections", "ended", "parser", "reactor", "secure")
+    __slots__ = ("all_closed", "connections", "parser", "reactor", "secure")
 
     def __init__(self, reactor: Reactor, parser: RequestParser, secure: bool = False) -> None:
         self.reactor = reactor
         self.parser = parser
         self.secure = secure
         self.connections: dict[HttpConnection, None] = {}
-        self.ended: trio.Event | None = None
+        self.all_closed: trio.Event | None = None
 
     async def finish(self) -> None:
         """Shut down gracefully: complete the requests in flight and close all connections."""
-        self.ended = trio.Event()
+        self.all_closed = trio.Event()
         for connection in list(self.connections):
             if connection.idle or connection.streaming:
                 connection.close()
         if self.connections:
-            await self.ended.wait()
+            await self.all_closed.wait()
 
 
 class HttpConnection(Connection):
@@ -109,12 +109,12 @@ class HttpConnection(Connection):
 
     # Reactor callbacks.
 
-    def received(self) -> None:
+    def on_data(self) -> None:
         """Parse new input, and pass a complete request to the process."""
         process = self.process
         if process is not None and (awaiting := process.awaiting) is not self:
             if awaiting is _MORE:
-                process.answer(_MORE, None)
+                process.resume(_MORE, None)
             elif len(self.buffer) >= CHUNK:
                 self.watch(False)
             return
@@ -127,11 +127,11 @@ class HttpConnection(Connection):
             return
         self.due = NEVER
         if process is None:
-            self.process = spawn(answer, self, request)
+            self.process = spawn(handle_requests, self, request)
         else:
-            process.answer(self, request)
+            process.resume(self, request)
 
-    def finished(self) -> None:
+    def on_eof(self) -> None:
         """Handle EOF from the client.
 
         A client that half-closes the connection still receives its pending responses. During a
@@ -141,12 +141,12 @@ class HttpConnection(Connection):
         if process is None or process.awaiting is self or self.streaming:
             self.close()
         else:
-            process.answer(_MORE, None)
+            process.resume(_MORE, None)
 
-    def flushed(self) -> None:
+    def on_flushed(self) -> None:
         """Resume the process if it waits for the output to be flushed."""
         if self.process is not None:
-            self.process.answer(_SENT, None)
+            self.process.resume(_SENT, None)
 
     def overdue(self, now: float) -> None:
         """Handle a timeout: respond with 408 to a partial request, and otherwise close."""
@@ -155,7 +155,7 @@ class HttpConnection(Connection):
         else:
             self.refuse(408)
 
-    def lost(self) -> None:
+    def on_closed(self) -> None:
         """Unregister the closed connection and wake its process."""
         self._forget()
         self._release()
@@ -197,8 +197,8 @@ class HttpConnection(Connection):
     def _forget(self) -> None:
         server = self.server
         server.connections.pop(self, None)
-        if server.ended is not None and not server.connections:
-            server.ended.set()
+        if server.all_closed is not None and not server.connections:
+            server.all_closed.set()
 
     def refuse(self, status: int) -> None:
         """Send an error response and close the connection, unless it is already closing."""
@@ -213,9 +213,9 @@ class HttpConnection(Connection):
         """Resume the process if it is waiting for any event on this connection."""
         process = self.process
         if process is not None:
-            process.answer(self, None)
-            process.answer(_SENT, None)
-            process.answer(_MORE, None)
+            process.resume(self, None)
+            process.resume(_SENT, None)
+            process.resume(_MORE, None)
 
     # Request parsing.
 
@@ -259,7 +259,7 @@ class HttpConnection(Connection):
             self._send_continue()
         assert self._body is not None
         self.buffer = self.buffer[self._body.take(self.buffer) :]
-        if not self._body.whole:
+        if not self._body.is_complete:
             return None
         request.body = self._body.drain()
         self._request = self._body = None
@@ -281,12 +281,12 @@ class HttpConnection(Connection):
             self._send_continue()
             self.buffer = self.buffer[self._body.take(self.buffer) :]
             data = self._body.drain()
-            if self._body.whole:
+            if self._body.is_complete:
                 self._request = self._body = None
             if data:
                 return data
             if self._request is not None:
-                if self.ended or self.closed:
+                if self.at_eof or self.closed:
                     raise HttpError(400)
                 self.due = monotonic() + REQUEST_TIMEOUT
                 self.watch(True)
@@ -311,7 +311,7 @@ class HttpConnection(Connection):
         log.report("error", "mesh.http", f"invalid HTTP response: {wrong}", prefix=log.PREFIX)
         self.send(render(plain(500), request))
 
-    def sent(self, me: Process) -> Generator[Any, Any, None]:
+    def wait_flushed(self, me: Process) -> Generator[Any, Any, None]:
         """Wait until the output is flushed or the connection is closed."""
         while self.unsent:
             self.due = monotonic() + STALLED
@@ -329,7 +329,7 @@ class HttpConnection(Connection):
                 return None
             if request is not None:
                 return request
-        if self.ended:
+        if self.at_eof:
             self.close()
         else:
             if not self._begun and self._request is None:
@@ -340,7 +340,9 @@ class HttpConnection(Connection):
 
 
 @preemptible_in_callback
-def answer(me: Process, connection: HttpConnection, request: Request) -> Generator[Any, Any, None]:
+def handle_requests(
+    me: Process, connection: HttpConnection, request: Request
+) -> Generator[Any, Any, None]:
     """Run the process of a connection: handle `request` and all subsequent requests."""
     ahead = 0
     server = connection.server
@@ -356,12 +358,12 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                     response = handler(request)
             except HttpError as rejection:
                 DECLARED.handler_panicked()
-                request.answered(rejection.status)
+                request.report_status(rejection.status)
                 connection.refuse(rejection.status)
                 return
             except Exception as failure:
                 response = failure_response(failure, request)
-            if server.ended is not None or connection.body_left:
+            if server.all_closed is not None or connection.body_left:
                 request.closing = True
             if response.__class__ is Response:
                 connection.respond(request, response)
@@ -373,10 +375,10 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                     connection.respond_wrong(request, wrong)
             else:
                 connection.respond(request, response)
-            if DECLARED.wanted:
+            if DECLARED.is_used:
                 DECLARED.handler_returned()
             if connection.unsent:
-                yield from connection.sent(me)
+                yield from connection.wait_flushed(me)
             if request.closing:
                 connection.finish(lingering=connection.expecting)
                 return
@@ -398,7 +400,7 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
         if connection.idle:
             connection.close()
         else:
-            status = 503 if scheduler.ending else 500
-            request.answered(status)
+            status = 503 if scheduler.exiting else 500
+            request.report_status(status)
             connection.refuse(status)
         raise

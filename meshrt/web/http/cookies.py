@@ -45,7 +45,7 @@ def cookie(name: str, value: str, seconds: int, attributes: Iterable[tuple[str, 
     if len(name) + len(value) > _LARGEST:
         raise _error(f"{name} is larger than {_LARGEST} bytes when encoded, so browsers drop it")
     chosen = {"Path": "/", "HttpOnly": "true", "SameSite": "Lax"}
-    chosen.update(_checked(*attribute) for attribute in attributes)
+    chosen.update(_validate_attribute(*attribute) for attribute in attributes)
     if seconds >= 0 and chosen.setdefault("Max-Age", str(seconds)) != str(seconds):
         raise _error("Max-Age contradicts the argument for the seconds")
     lower = name.lower()
@@ -69,7 +69,7 @@ def cookie(name: str, value: str, seconds: int, attributes: Iterable[tuple[str, 
     return "; ".join(parts)
 
 
-def _checked(name: str, value: str) -> tuple[str, str]:
+def _validate_attribute(name: str, value: str) -> tuple[str, str]:
     """Return an attribute with its standard spelling. Panics if it is invalid."""
     key = next((key for key in _ATTRIBUTES if key.lower() == name.lower()), None)
     if key is None:

@@ -134,7 +134,7 @@ def _filename(segment: Any) -> Variant:
         return NONE
     if match[1].lower() != "utf-8":
         raise MultipartError("A filename is not in UTF-8")
-    return Some(valid_text(_unquoted(match[2].replace("+", "%2B").encode()), "a filename"))
+    return Some(valid_text(_unquote(match[2].replace("+", "%2B").encode()), "a filename"))
 
 
 class _UrlEncoded:
@@ -166,13 +166,13 @@ class _UrlEncoded:
     def _append(self, piece: bytes) -> None:
         if self._name is None:
             name, equals, piece = piece.partition(b"=")
-            self._text.write(_unquoted(name))
+            self._text.write(_unquote(name))
             if self._text.tell() > HEAD:
                 raise BadRequest("the name of a form field is too long", 413)
             if not equals:
                 return
             self._name, self._text = self._text.getvalue(), BytesIO()
-        self._text.write(_unquoted(piece))
+        self._text.write(_unquote(piece))
 
     def _end_field(self) -> None:
         text = self._text.getvalue()
@@ -182,7 +182,7 @@ class _UrlEncoded:
             self._name, self._text = None, BytesIO()
 
 
-def _unquoted(text: bytes) -> bytes:
+def _unquote(text: bytes) -> bytes:
     """Decode `+` and percent-escapes. A `%` that starts no escape stays as it is."""
     # `urllib` runs Python code for each `%`, which takes up to 1 s for each MiB. This runs in C.
     escaped = _ESCAPE.sub(rb"\\x", text.replace(b"+", b" ").replace(b"\\", b"\\\\"))

@@ -40,7 +40,7 @@ def _find_timed(find: Find, method: str, path: str) -> Target:
         method = "_OTHER"
 
     @preemptible_in_callback
-    def timed(me: Process, request: Request) -> Any:
+    def handle_timed(me: Process, request: Request) -> Any:
         started_at = monotonic()
         request.on_status = lambda status: HTTP_DURATION.observe(
             (method, route, str(status)), monotonic() - started_at
@@ -49,7 +49,7 @@ def _find_timed(find: Find, method: str, path: str) -> Target:
             return handler.generator(me, request)
         return handler(request)
 
-    return target._replace(handler=Suspending(timed))
+    return target._replace(handler=Suspending(handle_timed))
 
 
 @collector

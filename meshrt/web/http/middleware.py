@@ -13,7 +13,7 @@ from meshrt import log
 from meshrt.json.encode import json_string
 from meshrt.process.core.suspending import call
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.response import Response, encoded
+from meshrt.web.http.response import Response, encode_text
 from meshrt.web.http.response_writer import GZIP_FIELDS, SWITCHING
 from meshrt.web.http.static_files import TEXTS, FileResponse
 
@@ -36,7 +36,7 @@ def compress(
     if not _accepts_gzip(request):
         return response
     if response.__class__ is FileResponse:
-        return response.compressed()
+        return response.with_compression()
     names = {name.lower(): value for name, value in response.all_fields}
     body = response.body
     if (
@@ -46,7 +46,7 @@ def compress(
         or not names.get("content-type", "").startswith(TEXTS)
     ):
         return response
-    data = encoded(body)
+    data = encode_text(body)
     if len(data) < _MAX_INLINE_SIZE:
         packed = gzip.compress(data, 5)
     else:
@@ -76,7 +76,7 @@ def access_log(
         address = json_string(request.origin.address)
         log.write(
             "info",
-            request.named,
+            request.log_label,
             f'{{"from":{address},"ms":{ms:.1f},"status":{status}}}',
             logger="mesh.http",
         )
@@ -85,5 +85,5 @@ def access_log(
     response: Response = yield from call(me, next_handler, request)
     if response.status == SWITCHING:
         # Log now, because an upgraded connection bypasses the HTTP response writer.
-        request.answered(SWITCHING)
+        request.report_status(SWITCHING)
     return response

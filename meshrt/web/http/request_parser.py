@@ -221,14 +221,14 @@ class Request:
         value = self.head.fields.get(name.lower())
         return value and valid_text(value, f"the header {name}")
 
-    def answered(self, status: int) -> None:
+    def report_status(self, status: int) -> None:
         """Report the status that the client receives."""
         on_status, self.on_status = self.on_status, None
         if on_status is not None:
             on_status(status)
 
     @property
-    def named(self) -> str:
+    def log_label(self) -> str:
         """The method and the path, for log lines."""
         return f"{self.head.method} {self.head.path}"
 
@@ -240,7 +240,7 @@ class Request:
 
     def mesh_display(self) -> str:
         """Return the display string."""
-        return f"#Request<{self.named}>"
+        return f"#Request<{self.log_label}>"
 
 
 class RequestParser:

@@ -27,7 +27,7 @@ class WrongResponse(Panic):
     """An invalid response that cannot be sent. The message contains the reason."""
 
 
-def encoded(text: str | bytes) -> bytes:
+def encode_text(text: str | bytes) -> bytes:
     """Return `text` in UTF-8. Raises `WrongResponse` if it contains a lone surrogate."""
     try:
         return text.encode() if isinstance(text, str) else text
@@ -35,7 +35,7 @@ def encoded(text: str | bytes) -> bytes:
         raise WrongResponse("the response contains a string that is not valid Unicode") from None
 
 
-def typed(status: int, fields: Fields, binary: bool) -> Fields:
+def with_content_type(status: int, fields: Fields, binary: bool) -> Fields:
     """Return `fields` with the default `Content-Type` of a text or binary body, if needed."""
     if status in BODILESS or any(name.lower() == "content-type" for name, _ in fields):
         return fields
@@ -56,7 +56,7 @@ class Response:
     @property
     def all_fields(self) -> Fields:
         """The fields, including the default `Content-Type`."""
-        return typed(self.status, self.fields, isinstance(self.body, bytes))
+        return with_content_type(self.status, self.fields, isinstance(self.body, bytes))
 
     def for_request(self, request: Request) -> Response:
         """Return this response with its `status` and `preview` adjusted to `request`. May park."""

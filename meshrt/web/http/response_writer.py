@@ -13,7 +13,14 @@ from meshrt.crash.report import report
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
-from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
+from meshrt.web.http.response import (
+    BODILESS,
+    Fields,
+    Response,
+    WrongResponse,
+    encode_text,
+    with_content_type,
+)
 
 _IS_TRACING = is_tracing()
 if _IS_TRACING:
@@ -52,7 +59,7 @@ def failure_response(failure: Exception, request: Request) -> Response:
         return rejection(failure)
     if _IS_TRACING:
         record_panic(failure)
-    report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
+    report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.log_label})")
     return plain(500)
 
 
@@ -63,9 +70,9 @@ def render(response: Response, request: Request) -> bytes:
     binary = body.__class__ is bytes
     start = _start(status, response.fields, binary, request.closing, request.secure, time() // 1)
     if isinstance(body, str):
-        body = body.encode() if body.isascii() else encoded(body)
+        body = body.encode() if body.isascii() else encode_text(body)
     if request.on_status is not None:
-        request.answered(status)
+        request.report_status(status)
     if status in BODILESS:
         return start + b"\r\n"
     sent = b"" if request.head.method == "HEAD" else body
@@ -79,7 +86,7 @@ def start_of(response: Response, request: Request, framing: str) -> bytes:
     """
     status = response.status
     start = _start(status, response.all_fields, False, request.closing, request.secure, time() // 1)
-    request.answered(status)
+    request.report_status(status)
     return start + (f"{framing}\r\n\r\n".encode() if framing else b"\r\n")
 
 
@@ -101,7 +108,9 @@ def _start(
         lines.append(date_field(second))
     if closing:
         lines.append("Connection: close")
-    return encoded("\r\n".join([*lines, ""])) + field_lines(typed(status, fields, binary), secure)
+    return encode_text("\r\n".join([*lines, ""])) + field_lines(
+        with_content_type(status, fields, binary), secure
+    )
 
 
 def field_lines(fields: Fields, secure: bool) -> bytes:
@@ -117,7 +126,7 @@ def field_lines(fields: Fields, secure: bool) -> bytes:
             value += "; Secure"
         if lower not in _OWN:
             lines.append(f"{name}: {value}\r\n")
-    return encoded("".join(lines))
+    return encode_text("".join(lines))
 
 
 def protocol_error_response(status: int) -> bytes:

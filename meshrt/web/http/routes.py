@@ -114,7 +114,7 @@ class Routes:
                 self._exact.setdefault(pattern, []).append((method, wrapped))
         self._patterns = parameterized + wildcards
         self._methods = sorted({method for method, *_ in router.routes if method} | {"HEAD"})
-        self._missing = Target(self._wrap(self._unmatched), _NO_PARAMETERS)
+        self._missing = Target(self._wrap(self._unmatched_response), _NO_PARAMETERS)
 
     def find(self, method: str, path: str) -> Target:
         """Return the handler for a request, wrapped in its middleware, and the path parameters."""
@@ -134,7 +134,7 @@ class Routes:
                 return Target(target.handler, parameters, target.upload, path, target.route)
         return self._missing
 
-    def _unmatched(self, request: Request) -> Response:
+    def _unmatched_response(self, request: Request) -> Response:
         """Return 405 if the path has routes for other methods (RFC 9110, 15.5.6), and else 404."""
         path = request.head.path
         allowed = [name for name in self._methods if self.find(name, path) is not self._missing]

@@ -98,14 +98,14 @@ class FileResponse(Deferred):
         """Return the parts that a snapshot shows."""
         return {"path": self._path, "headers": self.fields, "compressed": self._packed}
 
-    def compressed(self) -> FileResponse:
+    def with_compression(self) -> FileResponse:
         """Return a copy that compresses the file if it is text."""
         response = copy(self)
         response._packed = True
         return response
 
     @property
-    def _added(self) -> tuple[tuple[str, str], ...]:
+    def _general_fields(self) -> tuple[tuple[str, str], ...]:
         """The program's header fields that also apply to a response without the file."""
         of_file = ("content-type", "content-disposition", "content-encoding")
         return tuple(field for field in self.fields if field[0].lower() not in of_file)
@@ -130,7 +130,8 @@ class FileResponse(Deferred):
         # The program's fields may allow caching, which would make a temporary failure last.
         dropped = ("cache-control", "expires") if status == 503 else ()
         return plain(
-            status, tuple(field for field in self._added if field[0].lower() not in dropped)
+            status,
+            tuple(field for field in self._general_fields if field[0].lower() not in dropped),
         )
 
     def follow(
@@ -176,12 +177,14 @@ class FileResponse(Deferred):
             *self.fields,
         )
         if _is_not_modified(request, tag, changed):
-            return Response(304, "", (*fields[1:3], *self._added)), None
+            return Response(304, "", (*fields[1:3], *self._general_fields)), None
         if packed:
             return Response(200, "", (*fields, *GZIP_FIELDS)), None
         part = _range(request, size, tag)
         if part is None:
-            return Response(416, "", (("Content-Range", f"bytes */{size}"), *self._added)), None
+            return Response(
+                416, "", (("Content-Range", f"bytes */{size}"), *self._general_fields)
+            ), None
         if part == (0, size):
             return Response(200, "", fields), part
         covered = ("Content-Range", f"bytes {part[0]}-{part[1] - 1}/{size}")
@@ -199,7 +202,7 @@ class FileResponse(Deferred):
                 return
             first += len(data)
             connection.send(data)
-            yield from connection.sent(me)
+            yield from connection.wait_flushed(me)
 
 
 def _open(path: str, root: str | None) -> tuple[BinaryIO, int, int]:
@@ -305,7 +308,7 @@ class Folder:
         self._prefix = prefix.rstrip("/")
         self._root = os.path.realpath(folder)
 
-    def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
+    def handle_request(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """Return the requested file, a redirect to its canonical path, or 404."""
         below = request.head.path.removeprefix(self._prefix)
         try:

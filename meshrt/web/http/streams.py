@@ -13,7 +13,7 @@ from meshrt.crash.report import report
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encoded
+from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encode_text
 from meshrt.web.http.response_writer import start_of
 
 if TYPE_CHECKING:
@@ -55,11 +55,11 @@ class Streamed(Deferred):
             return False
 
         def write(me: Process, piece: str | bytes) -> Generator[Any, Any, bool]:
-            data = encoded(piece)
+            data = encode_text(piece)
             if data:
                 connection.send(b"%x\r\n%b\r\n" % (len(data), data) if chunked else data)
             if len(connection.unsent) > _HIGH_WATER_MARK:
-                yield from connection.sent(me)
+                yield from connection.wait_flushed(me)
             return not connection.closed
 
         connection.streaming = True
@@ -68,7 +68,7 @@ class Streamed(Deferred):
         except Exception as failure:
             DECLARED.handler_panicked()
             # Close without the final chunk, so that the client sees an incomplete body.
-            report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
+            report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.log_label})")
             connection.close()
             return True
         finally:

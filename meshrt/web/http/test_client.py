@@ -42,7 +42,7 @@ class _Recorder:
     def send(self, data: bytes) -> None:
         self.data += data
 
-    def sent(self, _me: Process) -> Generator[Any, Any, None]:
+    def wait_flushed(self, _me: Process) -> Generator[Any, Any, None]:
         yield from ()
 
     def close(self) -> None:

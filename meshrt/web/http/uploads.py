@@ -28,7 +28,7 @@ class Upload:
         self._handler = handler
 
     @preemptible_in_callback
-    def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
+    def handle_request(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """Write the body to a temporary file, call the handler, and remove the file."""
         try:
             descriptor, path = yield from me.trio(to_thread.run_sync, _create)

@@ -56,7 +56,7 @@ class Backlog:
         self.since = self.lagging_since = 0.0
         waiting, self._waiting = self._waiting, []
         for process in waiting:
-            process.answer(waiting, None)
+            process.resume(waiting, None)
 
 
 class Peer(Protocol):
@@ -71,7 +71,7 @@ class Peer(Protocol):
     def behind(self) -> int:
         """The number of bytes that are buffered for this peer."""
 
-    def give_up(self) -> None:
+    def drop_slow_peer(self) -> None:
         """Drop this peer because it is too slow, and resume the waiting senders."""
 
     @property
@@ -110,7 +110,7 @@ def drop_if_lagging(peer: Peer, allowed: int) -> None:
     elif not backlog.lagging_since:
         backlog.lagging_since = monotonic()
     elif monotonic() - backlog.lagging_since >= PEER_TIMEOUT:
-        peer.give_up()
+        peer.drop_slow_peer()
         return
     _limit(peer)
 
@@ -123,7 +123,7 @@ def let_others_run() -> None:
 
 def _limit(peer: Peer) -> None:
     if peer.behind > UNSENT:
-        peer.give_up()
+        peer.drop_slow_peer()
 
 
 def _steps(me: Process, peer: Peer) -> Generator[Any, Any, None]:

@@ -83,7 +83,7 @@ class OutboundConnection:
         self.backlog = Backlog()
         self.departing = False
         self._failure = LOST
-        self._written = trio.Event()
+        self._outbox_ready = trio.Event()
         self._is_leaving = False
         self._starter = starter
         self._callbacks = on_message, on_close
@@ -112,7 +112,7 @@ class OutboundConnection:
         finally:
             self._is_leaving = True
             if self._process is None:
-                self._starter.answer(self, Err(failure))
+                self._starter.resume(self, Err(failure))
             else:
                 self._deliver(close_frame or self._failure)
             self.unsent = 0
@@ -122,7 +122,7 @@ class OutboundConnection:
     def _begin(self) -> None:
         self.number = enter(self)
         self._process = spawn(_run_callbacks, self, *self._callbacks)
-        self._starter.answer(self, Ok(self.number))
+        self._starter.resume(self, Ok(self.number))
 
     async def _read(self, socket: ClientConnection) -> CloseFrame:
         try:
@@ -142,7 +142,7 @@ class OutboundConnection:
     def _deliver(self, message: str | bytes | CloseFrame) -> None:
         self.inbox.append(message)
         if self._process is not None:
-            self._process.answer(self, None)
+            self._process.resume(self, None)
 
     async def _write(self, socket: ClientConnection) -> None:
         try:
@@ -159,14 +159,14 @@ class OutboundConnection:
                     ) as deadline:
                         await socket.send(payload, text=is_text)
                     if deadline.cancelled_caught:
-                        self.give_up()
+                        self.drop_slow_peer()
                         return
                     self.unsent -= len(payload)
                     if not self.unsent:
                         self.backlog.clear()
                 if not self._outbox:
-                    self._written = trio.Event()
-                    await self._written.wait()
+                    self._outbox_ready = trio.Event()
+                    await self._outbox_ready.wait()
         except ConnectionClosed:
             pass
 
@@ -181,7 +181,7 @@ class OutboundConnection:
             self.backlog.since = monotonic()
         self.unsent += len(payload)
         self._outbox.append((payload, isinstance(message, str)))
-        self._written.set()
+        self._outbox_ready.set()
         return True
 
     @property
@@ -189,7 +189,7 @@ class OutboundConnection:
         """The number of bytes that wait to be written."""
         return self.unsent
 
-    def give_up(self) -> None:
+    def drop_slow_peer(self) -> None:
         """Abort the connection because the server reads too slowly or not at all."""
         if not self.scope.cancel_called:
             report_slow_peer(self.number)
@@ -201,16 +201,16 @@ class OutboundConnection:
         self.departing = True
         self.inbox = shutdown.last(self.inbox)
         if self._process is not None:
-            self._process.answer(self, None)
+            self._process.resume(self, None)
 
     def leave(self, code: int, reason: str) -> None:
         """Close the connection after the pending messages have been sent."""
         if not self._is_leaving:
             self._is_leaving = True
             self._outbox.append(CloseFrame(code, reason, b""))
-            self._written.set()
+            self._outbox_ready.set()
 
-    def taken(self) -> Inbox:
+    def take_inbox(self) -> Inbox:
         """Remove and return the contents of the inbox, and resume reading."""
         messages, self.inbox = self.inbox, []
         self._size = 0
@@ -223,7 +223,7 @@ class OutboundConnection:
             del PEERS[self.number]
             rooms.leave_all(self.number)
             self.number = 0
-            self.taken()
+            self.take_inbox()
         self.leave(code, reason)
 
 
@@ -267,9 +267,9 @@ def _connect(url: str, options: Options) -> connect:
     _check_url(url)
     context: ssl.SSLContext | None = None
     if url[:4].lower() == "wss:":
-        from meshrt.web.client.pool import trusted
+        from meshrt.web.client.pool import shared_tls_context
 
-        context = trusted()
+        context = shared_tls_context()
     return connect(
         url,
         ssl=context,

@@ -193,12 +193,12 @@ class WebSocketConnection(Connection):
             self.handle_read(data)
             return
         process.awaiting = None
-        process.out = text
+        process.resume_value = text
         run(process)
         if scheduler.parked is not None:
             scheduler.wake()
 
-    def received(self) -> None:
+    def on_data(self) -> None:
         """Parse new input: first the handshake, and then frames."""
         process = self.process
         if process is None:
@@ -229,7 +229,7 @@ class WebSocketConnection(Connection):
             self.size += sum(map(memory_size, inbox[before:]))
             if self.size > MESSAGE or inbox[-1].__class__ is CloseFrame:
                 self.watch(False)
-            process.answer(self, None)
+            process.resume(self, None)
 
     def _read_handshake(self) -> None:
         try:
@@ -263,9 +263,9 @@ class WebSocketConnection(Connection):
 
     def _wake(self) -> None:
         if self.process is not None:
-            self.process.answer(self, None)
+            self.process.resume(self, None)
 
-    def flushed(self) -> None:
+    def on_flushed(self) -> None:
         """Resume reading and wake the blocked senders, now that the output is flushed."""
         if self.size <= MESSAGE and not self._leaving:
             self.watch(True)
@@ -273,7 +273,7 @@ class WebSocketConnection(Connection):
             self.due = monotonic() + PING_INTERVAL
         self.backlog.clear()
 
-    def finished(self) -> None:
+    def on_eof(self) -> None:
         """Handle the end of the client's data, which came without a close frame."""
         if self.process is None:
             self.close()
@@ -281,7 +281,7 @@ class WebSocketConnection(Connection):
             self.inbox.append(LOST)
             self._wake()
 
-    def lost(self) -> None:
+    def on_closed(self) -> None:
         """Report the closed socket to the process, and wake the blocked senders."""
         self.inbox.append(LOST)
         self._wake()
@@ -297,7 +297,7 @@ class WebSocketConnection(Connection):
             if self.due > now:
                 return
             if self.backlog.since:
-                self.give_up()
+                self.drop_slow_peer()
             else:
                 self._mark_backlogged()
         elif self._ping and self.reading:
@@ -360,7 +360,7 @@ class WebSocketConnection(Connection):
         """The number of bytes that wait to be written."""
         return len(self.unsent)
 
-    def give_up(self) -> None:
+    def drop_slow_peer(self) -> None:
         """Close the connection because the client reads too slowly or not at all."""
         if not self.closed:
             report_slow_peer(self.number)
@@ -380,7 +380,7 @@ class WebSocketConnection(Connection):
             self._leaving = True
             self.due = monotonic() + PEER_TIMEOUT
 
-    def taken(self) -> Inbox:
+    def take_inbox(self) -> Inbox:
         """Remove and return the contents of the inbox, and resume reading."""
         messages, self.inbox = self.inbox, []
         self.size = 0
@@ -431,7 +431,7 @@ def run_connection(
         close_frame = yield from message_loop(
             me, connection, number, callbacks.message, callbacks.options
         )
-        connection.end(close_frame.answer)
+        connection.end(close_frame.reply_payload)
         if callbacks.short_close:
             yield from call(me, callbacks.close, number)
         else:
@@ -453,7 +453,7 @@ def close_reason(end: BaseException) -> tuple[int, str]:
     The code is 1001 if the program is shutting down, and 1011 if the process was terminated or
     `on_close` panicked.
     """
-    leaving = scheduler.ending or isinstance(end, SystemExit)
+    leaving = scheduler.exiting or isinstance(end, SystemExit)
     return (1001, "") if leaving else (1011, "internal error")
 
 
@@ -467,7 +467,7 @@ class Messages(Protocol):
     inbox: Inbox
     departing: bool
 
-    def taken(self) -> Inbox:
+    def take_inbox(self) -> Inbox:
         """Remove and return the contents of the inbox."""
 
 
@@ -491,7 +491,7 @@ def message_loop(
                     else:
                         on_message(number, message)
                     continue
-            for message in connection.taken():
+            for message in connection.take_inbox():
                 if message.__class__ is CloseFrame:
                     return message
                 if message.__class__ is bytes:

@@ -36,12 +36,12 @@ class CloseFrame:
     is sent to the peer.
     """
 
-    __slots__ = ("answer", "code", "reason")
+    __slots__ = ("code", "reason", "reply_payload")
 
     def __init__(self, code: int, reason: str, reply_payload: bytes) -> None:
         self.code = code
         self.reason = reason
-        self.answer = reply_payload
+        self.reply_payload = reply_payload
 
 
 def failure(code: int, reason: str) -> CloseFrame:

@@ -52,7 +52,7 @@ class Upgrade(Deferred):
         """Accept the handshake, and run the callbacks in the process of the connection."""
         added = tuple(field for field in self.fields if field[0].lower() not in _HANDSHAKE_FIELDS)
         lines = field_lines(added, request.secure)
-        request.answered(self.status)
+        request.report_status(self.status)
         server = Server(current_reactor(), self._callbacks)
         buffer = connection.buffer
         upgraded = WebSocketConnection(server, connection.detach())
@@ -60,7 +60,7 @@ class Upgrade(Deferred):
         upgraded.begin(request.head, lines)
         if buffer:
             upgraded.buffer = buffer
-            upgraded.received()
+            upgraded.on_data()
         yield from run_connection(me, upgraded, request.head)
         return True
 

@@ -18,12 +18,12 @@ def serve(callbacks: Callbacks, port: int, tls: Renewable[ssl.SSLContext] | None
     """Start listening on `port`. Raises `StartupFailure` if the port cannot be opened."""
     server = Server(current_reactor(), callbacks)
 
-    def connected(stream: Any) -> None:
+    def on_connect(stream: Any) -> None:
         # The handshake has usually arrived already, so read without waiting for an event.
         WebSocketConnection(server, stream).ready(READ)
 
     kind = "WebSocket" if tls is None else "WebSocket TLS"
-    listener = announce(kind, "0.0.0.0", server.reactor, port, connected, tls)
+    listener = announce(kind, "0.0.0.0", server.reactor, port, on_connect, tls)
     scheduler.hold("WebSocket server")
 
     async def finish() -> None:

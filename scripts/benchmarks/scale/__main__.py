@@ -23,7 +23,7 @@ import psycopg
 
 from meshrt.entities.rules.placement import SHARDS, shard_of, shards_of
 from meshrt.entities.store.interface import encode_key
-from meshrt.node.placement import ranked
+from meshrt.node.placement import rank_nodes
 from scripts.benchmarks.entities.__main__ import DURABLE, cpu_seconds
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
@@ -59,7 +59,7 @@ class Cluster:
             node = Program(PROGRAM, name, MESH_STORE=self._server.url, MESH_CORES="1")
             self._resources.callback(node.kill)
             self.nodes[node.match("ready (.+)", TIMEOUT)[1]] = node
-        homes = {shard: ranked(shard, self.nodes)[0] for shard in shards_of(ENTITY)}
+        homes = {shard: rank_nodes(shard, self.nodes)[0] for shard in shards_of(ENTITY)}
         wait_until(lambda: self._owners() == homes, "all shards are placed", TIMEOUT)
 
     def _owners(self) -> dict[str, str]:

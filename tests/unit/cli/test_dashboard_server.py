@@ -192,7 +192,7 @@ def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.Monkey
         return view
 
     watcher = Monitor(lambda: "cookie", 60)
-    monkeypatch.setattr(watcher, "ask", lambda query, target: answers[query](target))
+    monkeypatch.setattr(watcher, "run_query", lambda query, target: answers[query](target))
     answers: dict[object, Any] = {
         monitor.query_status: status,  # type: ignore[attr-defined]
         observe_client.query_snapshot: lambda _: {"metrics": [], "crashes": []},
@@ -225,7 +225,7 @@ def test_node_that_waits_for_its_store_is_up_but_not_ready(monkeypatch: pytest.M
         assert arguments[-1] > runtime_metrics.REFRESH_TIMEOUT
         for delay in (runtime_metrics.REFRESH_TIMEOUT, monitor.PATIENCE + 1):
             now += delay
-            states.append(monitor._described("a", node, 0)["state"])
+            states.append(monitor._describe_node("a", node, 0)["state"])
         metrics = [
             runtime_metrics.READINESS_STATUS.snapshot({("failing",): 1, ("ready",): 0}),
             runtime_metrics.READINESS_CHECK.snapshot({("entity_store",): 0, ("own",): 1}),

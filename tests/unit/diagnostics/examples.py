@@ -9,7 +9,9 @@ from meshc.discovery import InputFile, Inputs
 from meshc.tools.python_signatures.checking import check_signatures
 
 EMITTED_CODES = [
-    code for code in catalogue.codes() if catalogue.page(code).given and not code.startswith("H")
+    code
+    for code in catalogue.codes()
+    if catalogue.page(code).has_wrong_example and not code.startswith("H")
 ]
 
 

@@ -105,7 +105,7 @@ service T do
 end
 fn main() do T.start() end
 """)
-        assert bool(effects.brief) is expected, body
+        assert bool(effects.inline_handlers) is expected, body
 
 
 @pytest.mark.parametrize(
@@ -151,7 +151,7 @@ service T do
 end
 fn main() do T.start() end
 """)
-    names = {handler.name for handler in effects.brief}
+    names = {handler.name for handler in effects.inline_handlers}
     assert names == ({"Get", "Act"} if brief else {"Get"})
 
 

@@ -250,7 +250,7 @@ class Node:
             "own pins": host.membership.me.pins,
             "busy counts": any(inbox._busy_entities.values()) or any(inbox._busy_bytes.values()),
             "sizes": owner.cache.sizes.total() - sum(entity.size for entity in entities),
-            "turns": any(e.unanswered or e.queue or e.finished or e.ids for e in entities),
+            "turns": any(e.pending or e.queue or e.finished or e.ids for e in entities),
             "foreign entities": any(entity.shard not in owner.epochs for entity in entities),
         }
         return [name for name, value in values.items() if value]

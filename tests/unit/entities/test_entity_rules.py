@@ -515,7 +515,7 @@ def test_program_shares_its_store_only_with_dead_ones(cluster: Cluster) -> None:
 
 def test_node_with_another_store_is_refused(cluster: Cluster, pair: tuple[Node, Node]) -> None:
     stranger = cluster.start("n3")
-    stranger.host.opened(complete((other := memory_store()).open()))
+    stranger.host.on_store_opened(complete((other := memory_store()).open()))
     complete(other.aclose())
     stranger.store.error = StoreUnavailable("keeps it out of the cluster's store")
     status, text = ask(stranger, "get")

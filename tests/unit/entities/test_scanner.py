@@ -17,12 +17,12 @@ def next_page(scanner: Scanner) -> tuple[Queue, Cursor | None] | None:
 def after_pass(queue: Queue, rows: int) -> Scanner:
     """Return a scanner that has completed a pass of two pages at time 0 and wall-clock time 7."""
     scanner = Scanner()
-    scanner.polled([queue], 0)
-    scanner.scanned(queue, Scan([], rows // 2, (1, 2)), 0, 6)
-    scanner.polled([queue], 0)
+    scanner.on_polled([queue], 0)
+    scanner.on_scanned(queue, Scan([], rows // 2, (1, 2)), 0, 6)
+    scanner.on_polled([queue], 0)
     assert next_page(scanner) == (queue, (1, 2))
     assert (scanner.is_idle, scanner.may_find_casts) == (False, not queue.is_timers)
-    scanner.scanned(queue, Scan([], rows // 2, None), 0, 7)
+    scanner.on_scanned(queue, Scan([], rows // 2, None), 0, 7)
     assert scanner.is_idle
     return scanner
 
@@ -30,9 +30,9 @@ def after_pass(queue: Queue, rows: int) -> Scanner:
 @pytest.mark.parametrize(("rows", "rest"), [(1000, 2), (10**6, 8)])
 def test_passes_over_casts_rest_in_proportion_to_their_cost(rows: int, rest: float) -> None:
     scanner = after_pass(CASTS, rows)
-    scanner.polled([CASTS], rest - 0.01)
+    scanner.on_polled([CASTS], rest - 0.01)
     assert next_page(scanner) is None
-    scanner.polled([CASTS], rest)
+    scanner.on_polled([CASTS], rest)
     assert next_page(scanner) == (CASTS, None)
 
 
@@ -40,17 +40,17 @@ def test_passes_over_casts_rest_in_proportion_to_their_cost(rows: int, rest: flo
 def test_resting_queue_of_timers_is_scanned_only_for_new_ones(rows: int, rest: float) -> None:
     scanner = after_pass(TIMERS, rows)
     for wall in (7, 8):
-        scanner.polled([TIMERS], rest - 0.01)
+        scanner.on_polled([TIMERS], rest - 0.01)
         assert next_page(scanner) == (TIMERS, (wall, NEVER))
-        scanner.scanned(TIMERS, Scan([], 1000, None), rest - 0.01, wall + 1)
-    scanner.polled([TIMERS], rest)
+        scanner.on_scanned(TIMERS, Scan([], 1000, None), rest - 0.01, wall + 1)
+    scanner.on_polled([TIMERS], rest)
     assert next_page(scanner) == (TIMERS, None)
 
 
 def test_rest_ends_when_the_queue_is_empty() -> None:
     scanner = after_pass(CASTS, 1000)
-    scanner.polled([], 0)
-    scanner.polled([CASTS], 0)
+    scanner.on_polled([], 0)
+    scanner.on_polled([CASTS], 0)
     assert next_page(scanner) == (CASTS, None)
 
 
@@ -59,15 +59,15 @@ def test_restart_ends_a_rest_and_repeats_a_running_pass() -> None:
     for cursor in (None, (1, 2)):
         scanner.restart()
         assert scanner.may_find_casts and not scanner.is_idle
-        scanner.polled([CASTS], 0)
+        scanner.on_polled([CASTS], 0)
         assert next_page(scanner) == (CASTS, cursor)
-        scanner.scanned(CASTS, Scan([], 1, None if cursor else (1, 2)), 0, 0)
+        scanner.on_scanned(CASTS, Scan([], 1, None if cursor else (1, 2)), 0, 0)
     assert next_page(scanner) == (CASTS, None)
 
 
 def test_queues_take_turns_and_a_full_type_is_skipped() -> None:
     scanner, other = Scanner(), Queue("Other", False)
-    scanner.polled([CASTS, other], 0)
+    scanner.on_polled([CASTS, other], 0)
     assert scanner.next_page(lambda name: name != "Box") == (other, None)
     scanner.postpone(CASTS)
     assert next_page(scanner) == (other, None)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.source import Source
-from meshc.tools.formatter import Style, formatted
+from meshc.tools.formatter import Style, format_source
 
 
 def laid_out(text: str, width: int = 100, *, path: str = "test.mpl") -> str:
@@ -12,7 +12,7 @@ def laid_out(text: str, width: int = 100, *, path: str = "test.mpl") -> str:
     `⏎` represents a newline in both the argument and the result.
     """
     style = Style(width)
-    once = formatted(Source(path, text.replace("⏎", "\n")), style)
+    once = format_source(Source(path, text.replace("⏎", "\n")), style)
     assert once is not None, f"does not parse: {text}"
-    assert formatted(Source(path, once), style) == once
+    assert format_source(Source(path, once), style) == once
     return once.replace("\n", "⏎")

@@ -16,7 +16,7 @@ from meshc.syntax import parse
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import kind_set
-from meshc.tools.formatter import Style, formatted
+from meshc.tools.formatter import Style, format_source
 from meshc.tools.formatter.equivalence import same
 from tests.fuzz.generators.random_programs import random_program
 from tests.support.tiers import examples, sampled
@@ -33,13 +33,13 @@ _COMMENTS = (" # {}\n", "\n# {}\n", "\n\n# {}\n\n# and {}\n\n", "#= {} =#", "\n#
 
 def check(source: Source, style: Style) -> bool:
     """Format `source` and assert the invariants. Return False if it does not parse."""
-    text = formatted(source, style)
+    text = format_source(source, style)
     if text is None:
         return False
     context = f"{source.path} {style}\n{source.text}"
     assert contents(text) == contents(source.text), context
     again = Source(source.path, text)
-    assert formatted(again, style) == text, context
+    assert format_source(again, style) == text, context
     if '"' not in text and "# fmt" not in text and "#=" not in text:
         assert not re.search(r"[ \t]\n", text), context
     return True
@@ -56,9 +56,9 @@ def test_invariants_hold_for_repository_programs(shard: int) -> None:
 
 @pytest.mark.slow
 def test_ast_is_preserved() -> None:
-    """`formatted` compares the ASTs itself. This test is an independent check."""
+    """`format_source` compares the ASTs itself. This test is an independent check."""
     for source in sources()[::12]:
-        text = formatted(source, STYLES[2])
+        text = format_source(source, STYLES[2])
         if text is not None:
             assert dumped(text) == dumped(source.text)
 
@@ -66,9 +66,9 @@ def test_ast_is_preserved() -> None:
 @pytest.mark.slow
 def test_result_does_not_depend_on_earlier_line_wrapping() -> None:
     for source in sources()[::10]:
-        narrow = formatted(source, Style(30, 3))
+        narrow = format_source(source, Style(30, 3))
         if narrow is not None:
-            assert formatted(Source(source.path, narrow)) == formatted(source)
+            assert format_source(Source(source.path, narrow)) == format_source(source)
 
 
 def test_invariants_hold_for_random_programs() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshc.source import Source, decode_source
-from meshc.tools.formatter import Style, formatted
+from meshc.tools.formatter import Style, format_source
 from tests.unit.formatter.layouts import laid_out
 
 
@@ -81,11 +81,11 @@ def test_fmt_off_and_fmt_skip_disable_formatting(text: str, expected: str) -> No
 
 def test_newlines_are_normalized_and_byte_order_mark_is_removed() -> None:
     data = "\ufefflet a=1\r\n#= b\r\n c =#\rlet d=2\r\n".encode()
-    text = formatted(decode_source(data, "a.mpl"), Style())
+    text = format_source(decode_source(data, "a.mpl"), Style())
     assert text == "let a = 1\n\n#= b\n c =#\nlet d = 2\n"
 
 
 def test_string_contents_are_unchanged() -> None:
     text = 'let a="""\r\n   x  \r\n  """\r\nlet b="${ a+"c\n  d" }  \n e"\n'
     expected = 'let a = """\r\n   x  \r\n  """\n\nlet b = "${a + "c\n  d"}  \n e"\n'
-    assert formatted(Source("a.mpl", text)) == expected
+    assert format_source(Source("a.mpl", text)) == expected

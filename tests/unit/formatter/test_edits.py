@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from meshc.source import Source
-from meshc.tools.formatter import Edit, Style, edits, formatted
+from meshc.tools.formatter import Edit, Style, edits, format_source
 from tests.support.tiers import examples, sampled
 from tests.unit.formatter.corpus import sources
 
@@ -31,7 +31,7 @@ def test_edits_cover_only_changed_lines() -> None:
 
 
 def test_formatted_source_needs_no_edits() -> None:
-    text = formatted(Source("a.mpl", TEXT))
+    text = format_source(Source("a.mpl", TEXT))
     assert text is not None
     assert edits(Source("a.mpl", text)) == []
 
@@ -47,14 +47,14 @@ def test_applying_the_edits_produces_the_formatted_source(lines: list[str]) -> N
         text = end.join(lines)
         found = edits(Source("a.mpl", text))
         assert found is not None
-        assert applied(text, found) == formatted(Source("a.mpl", text))
+        assert applied(text, found) == format_source(Source("a.mpl", text))
 
 
 @pytest.mark.parametrize("first", sampled(range(0, 60, 20), 3))
 def test_edits_for_repository_programs_are_correct_and_small(first: int) -> None:
     style = Style(60)
     for source in sources()[first::60]:
-        text, found = formatted(source, style), edits(source, style)
+        text, found = format_source(source, style), edits(source, style)
         if text is None or found is None:
             continue
         assert applied(source.text, found) == text

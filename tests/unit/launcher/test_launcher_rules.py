@@ -17,7 +17,7 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from meshrt.launcher.output import Output, Pipe, labelled
+from meshrt.launcher.output import Output, Pipe, label_line
 from meshrt.launcher.restarts import GiveUp, RestartPolicy
 from meshrt.launcher.settings import node_count, node_plans, set_node_variables, with_private_cookie
 from meshrt.node.bootstrap import BadEnvironment, Plan
@@ -119,9 +119,9 @@ def test_cookie_is_not_saved_in_a_file_that_another_launcher_has_deleted(
 
 def test_json_lines_stay_valid(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MESH_LOG_FORMAT", "json")
-    found = [json.loads(labelled(line, "a@h:1")) for line in (b"{}", b'{"n":1} ', b'{"node":2}')]
+    found = [json.loads(label_line(line, "a@h:1")) for line in (b"{}", b'{"n":1} ', b'{"node":2}')]
     assert found == [{"node": "a@h:1"}, {"n": 1, "node": "a@h:1"}, {"node": 2}]
-    assert labelled(b"{\xff", "a@h:1") == b"[a] {\xff\n"
+    assert label_line(b"{\xff", "a@h:1") == b"[a] {\xff\n"
 
 
 def test_incomplete_line_waits_until_the_node_exits() -> None:

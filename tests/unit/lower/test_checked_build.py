@@ -177,7 +177,7 @@ def test_value_that_contradicts_specialization_is_reported(monkeypatch: pytest.M
     def specialise(typed: TypedModule) -> TypedModule:
         return replace(typed, types=dict.fromkeys(typed.types, INT))
 
-    monkeypatch.setattr(lowering, "specialised", specialise)
+    monkeypatch.setattr(lowering, "specialize_module", specialise)
     function = load_checked("pub fn f(x) = x")["f"]
     assert violation(function, 7.0) == "1:10: expected the specialized type Int, found 7.0"
 

@@ -8,7 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program, rendered
+from meshc.build.pipeline import (
+    CompilationFailed,
+    analyse_program,
+    compile_program,
+    render_warnings,
+)
 from meshc.build.program import ENTRY_MODULE
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import discover
@@ -38,7 +43,7 @@ def result_of(project: Callable[[str], Path]) -> Callable[[str], object]:
         try:
             install(compile_program(inputs)[0].codes)
         except CompilationFailed as failure:
-            pytest.fail(rendered(failure.diagnostics, color=False), pytrace=False)
+            pytest.fail(render_warnings(failure.diagnostics, color=False), pytrace=False)
         __import__(ENTRY_MODULE)
         vars(sys.modules[ENTRY_MODULE])["__mesh_main__"]()
         return vars(sys.modules[ENTRY_MODULE])["result"]()

@@ -55,7 +55,7 @@ def test_modules_of_installed_packages_are_found(tmp_path: Path) -> None:
         ".mesh/deps/other/mesh.toml",
         ".mesh/deps/other/other.mpl",
     )
-    found = [(file.relative, file.shown) for file in discover(str(tmp_path)).files]
+    found = [(file.relative, file.display_path) for file in discover(str(tmp_path)).files]
     packages = f"{tmp_path}/.mesh/packages"
     assert found == [
         ("main.mpl", f"{tmp_path}/main.mpl"),
@@ -69,10 +69,10 @@ def test_modules_of_installed_packages_are_found(tmp_path: Path) -> None:
 def test_paths_are_shown_as_given(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write(tmp_path, "p/sub/x.mpl")
     monkeypatch.chdir(tmp_path)
-    assert [f.shown for f in discover("p").files] == ["p/sub/x.mpl"]
-    assert [f.shown for f in discover("./p/").files] == ["./p/sub/x.mpl"]
+    assert [f.display_path for f in discover("p").files] == ["p/sub/x.mpl"]
+    assert [f.display_path for f in discover("./p/").files] == ["./p/sub/x.mpl"]
     monkeypatch.chdir(tmp_path / "p")
-    assert [f.shown for f in discover(".").files] == ["./sub/x.mpl"]
+    assert [f.display_path for f in discover(".").files] == ["./sub/x.mpl"]
 
 
 def test_single_file_ignores_its_siblings_and_the_manifest(tmp_path: Path) -> None:

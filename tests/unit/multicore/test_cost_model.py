@@ -15,9 +15,9 @@ def test_reply_updates_estimate_before_job_resumes() -> None:
     known = CostEstimate(test_reply_updates_estimate_before_job_resumes.__code__)
     known.note(2 * MIN_SECONDS)
     _Reply(NULL_PID, known).deliver(None)
-    assert not known.is_brief()
+    assert not known.should_skip_model()
     _Reply(NULL_PID, known).deliver((0.000_001, b""))
-    assert known.is_brief()
+    assert known.should_skip_model()
 
 
 def test_one_job_per_large_burst_is_timed_locally(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -29,4 +29,4 @@ def test_one_job_per_large_burst_is_timed_locally(monkeypatch: pytest.MonkeyPatc
         assert wanted[:probes] == [True] * probes
         assert sum(wanted) == probes
         for _ in range(jobs):
-            cores.job_ended(None)
+            cores.on_job_exit(None)

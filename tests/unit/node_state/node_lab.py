@@ -39,7 +39,7 @@ class FakeConnection:
     def push(self) -> None:
         return
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         return
 
     def close(self, reason: str = "") -> None:

@@ -42,7 +42,7 @@ class Line:
         """Return the messages that were sent to processes."""
         return [one.message for one in self.sent if isinstance(one, Send)]
 
-    async def drained(self) -> None:
+    async def wait_drained(self) -> None:
         await trio.sleep_forever()
 
     def push(self) -> None:

@@ -68,7 +68,7 @@ def received(log: list[object], messages: list[Message]) -> None:
             node.cluster.start("n@h:1", 5, trio.current_time())
             lines: list[Any] = [Line("a@h:1", log), Line("b@h:1", log)]
             for line in lines:
-                node.arrived(line)
+                node.adopt_connection(line)
             log.clear()
             node.messages_received(lines[0], messages)
             nursery.cancel_scope.cancel()
@@ -87,7 +87,7 @@ def with_peer(test: Callable[[Node, Any], None]) -> None:
             node = Node(nursery)
             node.cluster.start("n@h:1", 5, trio.current_time())
             line: Any = Line("a@h:1", [])
-            node.arrived(line)
+            node.adopt_connection(line)
             test(node, line)
             nursery.cancel_scope.cancel()
 
@@ -97,14 +97,14 @@ def with_peer(test: Callable[[Node, Any], None]) -> None:
 def test_only_a_call_that_is_due_before_the_alarm_moves_it(
     log: list[object], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Process, "answer", lambda self, token, value: log.append(value))
+    monkeypatch.setattr(Process, "resume", lambda self, token, value: log.append(value))
 
     def test(node: Node, line: Any) -> None:
         flush, alarms = node.flush, []
         monkeypatch.setattr(node, "flush", lambda: (flush(), alarms.append(node.alarm_at)))
         pid = RemotePid(PidTriple("a@h:1", 7, 3), node)
         for key, ms in enumerate((2000, 2000, None, 3000, 1000), start=1):
-            call = node.ask(Process(4, None), pid, HANDLER, (), ms)
+            call = node.request(Process(4, None), pid, HANDLER, (), ms)
             next(call)
             reply = CallReply(key, True, "answer", "")
             node.messages_received(line, [reply])
@@ -122,7 +122,7 @@ def test_call_that_cannot_be_serialized_is_not_left_pending(
         monkeypatch.setattr(line, "send", make_codec().encode)
         me, pid = Process(4, None), RemotePid(PidTriple("a@h:1", 7, 3), node)
         with pytest.raises(Panic, match="cannot send a function to another node"):
-            next(node.ask(me, pid, HANDLER, (print,), 1000))
+            next(node.request(me, pid, HANDLER, (print,), 1000))
         assert (node.cluster.calls.next_deadline(), me.awaiting) == (None, None)
 
     with_peer(test)

@@ -146,7 +146,7 @@ class Client:
         self.received.append(message)
         return True
 
-    def give_up(self) -> None:
+    def drop_slow_peer(self) -> None:
         self.dropped = True
 
 

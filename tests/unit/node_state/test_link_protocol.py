@@ -53,7 +53,7 @@ def after_receiving(end: End, what: str, id_: int) -> End:
     if what == "link":
         links.link_of_peer(*PAIR)
     else:
-        links.unlinked(*PAIR, id_)
+        links.on_unlink_ack(*PAIR, id_)
     return saved(links, end)
 
 

@@ -47,7 +47,7 @@ class Line:
         found: list[Send] = []
         while data := self.writer.next_write():
             for message in self.reader.receive(data):
-                found += [message] if isinstance(message, Send) else message.each()  # type: ignore[attr-defined]
+                found += [message] if isinstance(message, Send) else message.iter_sends()  # type: ignore[attr-defined]
         return found
 
 

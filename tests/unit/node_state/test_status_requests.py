@@ -93,7 +93,7 @@ def test_tool_is_disconnected_for_a_second_concurrent_request() -> None:
         # No state remains after the tools disconnect.
         server.connection_lost(first, "")
         server.connection_lost(second, "")
-        assert server._asked == set()
+        assert server._queried == set()
 
     trio.run(ask)
 

@@ -33,7 +33,7 @@ def each(messages: list[Message]) -> list[Message]:
     apart: list[Message] = []
     for message in messages:
         if isinstance(message, SendMany):
-            apart += message.each()
+            apart += message.iter_sends()
         else:
             apart.append(message)
     return apart

@@ -447,7 +447,7 @@ def test_unknown_type_drops_only_its_message_from_a_frame() -> None:
     class Elsewhere:
         pass
 
-    codec.terms.know(Elsewhere, lambda value: {-1: "Other.Thing"})
+    codec.terms.register_encoder(Elsewhere, lambda value: {-1: "Other.Thing"})
     writer = FrameWriter(codec)
     for value in (1, Elsewhere(), 2, (3, Elsewhere()), 4, "x" * 2000):
         writer.put(Send(1, 7, value))
@@ -488,7 +488,7 @@ def test_fast_paths_agree_with_the_annotations(message: Message) -> None:
         for value in (-1, 0, 2**32 - 1, 2**32, 2**63 - 1, True, 1.0, None, "", b"", (), (1,)):
             changed.append((*fields[:at], value, *fields[at + 1 :]))
     for case in changed:
-        assert outcome(message_of, case) == outcome(codec_module._checked, case), case
+        assert outcome(message_of, case) == outcome(codec_module._validate_message, case), case
 
 
 def test_call_with_too_many_arguments_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -207,7 +207,7 @@ def test_unknown_type_drops_only_its_message_from_a_batch(among_others: bool) ->
     class Elsewhere:
         pass
 
-    codec.terms.know(Elsewhere, lambda value: {-1: "Other.Thing"})
+    codec.terms.register_encoder(Elsewhere, lambda value: {-1: "Other.Thing"})
     writer = FrameWriter(codec)
     dropped: list[tuple[str, Message]] = []
     reader = FrameReader(codec, lambda name, message: dropped.append((name, message)))
@@ -280,12 +280,12 @@ def test_malformed_batch_is_rejected(fields: tuple[Any, ...]) -> None:
 def test_empty_batch_is_accepted(receivers: tuple[int, ...]) -> None:
     message = message_of((SendMany.tag, 1, receivers, ()))
     assert isinstance(message, SendMany)
-    assert list(message.each()) == []
+    assert list(message.iter_sends()) == []
 
 
 def test_each_expands_a_batch_into_sends() -> None:
     message = SendMany(7, (9, 2, 8, 0, 8, 1, 9, 1), ("a", "b", "c", "d"))
-    sent = [(send.number, send.creation, send.message) for send in message.each()]
+    sent = [(send.number, send.creation, send.message) for send in message.iter_sends()]
     assert sent == [(9, 7, "a"), (9, 7, "b"), (8, 7, "c"), (9, 7, "d")]
 
 

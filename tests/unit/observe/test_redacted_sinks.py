@@ -25,7 +25,7 @@ from meshrt.observe.tracing.spans import Span, clip, parse_context, take_finishe
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.program import run
 from meshrt.python.convert import Mismatch, wrong
-from meshrt.system.redaction import abbreviate, redacted
+from meshrt.system.redaction import abbreviate, redact
 from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic
 from meshrt.web.http import admin
@@ -128,7 +128,7 @@ def mismatch(text: str) -> str:
     ("shorten", "limit"),
     [
         pytest.param(clip, 2048, id="span"),
-        pytest.param(redacted, 16_384, id="log"),
+        pytest.param(redact, 16_384, id="log"),
         pytest.param(text_to_wire, MAX_REASON_LENGTH, id="remote exit reason"),
         pytest.param(failed_turn, 4096, id="entity turn"),
         pytest.param(lambda text: entity_name(("A", encode_key(text))), 80, id="entity key"),
@@ -148,4 +148,4 @@ def test_text_that_is_cut_inside_a_password_does_not_show_it(
 def test_long_text_without_credentials_is_only_cut() -> None:
     assert abbreviate(URL, len(URL)) == URL
     assert abbreviate("http://host/" + "a" * 5000, 15) == "http://host/aa…"
-    assert redacted("http://host/" + "a" * 5000, 12) == "http://host/… (5000 more characters)"
+    assert redact("http://host/" + "a" * 5000, 12) == "http://host/… (5000 more characters)"

@@ -406,7 +406,7 @@ def test_entity_metrics_follow_turns_failures_and_fencing(monkeypatch: pytest.Mo
         driver = runtime.current_driver()
         callers = [spawn(hang_call, 1), spawn(hang_call, 1)]
         entities = driver.host.owner.entities.values()
-        yield from until(me, lambda: sum(each.unanswered for each in entities) == 2)
+        yield from until(me, lambda: sum(each.pending for each in entities) == 2)
         second = yield from scrape(me)
         for caller in callers:
             caller.interrupt(KILLED)

@@ -36,8 +36,8 @@ REWRITTEN = {
         "[1, 2, 3], 0",
         "for x in xs",
     ),
-    "prepending": (counting("xs :: List<Int>", "xs", "n :: xs"), "3, [9]", "xs.prepended("),
-    "appending": (counting("xs :: List<Int>", "xs", "xs ++ [n]"), "3, [9]", "xs.extended("),
+    "prepending": (counting("xs :: List<Int>", "xs", "n :: xs"), "3, [9]", "xs.prepend_all("),
+    "appending": (counting("xs :: List<Int>", "xs", "xs ++ [n]"), "3, [9]", "xs.append_all("),
     "a map": (
         counting("m :: Map<Int, Int>", "m", "m.put(n % 2, m.get_or(n % 2, 0) + m.size())"),
         "5, %{7 => 7}",
@@ -47,7 +47,7 @@ REWRITTEN = {
     "a struct with a list": (
         POINT + counting("p :: P", "p", "P { x: p.x + n, ys: p.x :: p.ys }"),
         "3, P { x: 1, ys: [0] }",
-        "p_ys.prepended(",
+        "p_ys.prepend_all(",
     ),
 }
 

@@ -81,7 +81,7 @@ def settle(me):
         yield from me.sleep(1)
 
 def end_sleep(pid):
-    pid.answer(pid.awaiting, None)
+    pid.resume(pid.awaiting, None)
 """
 
 

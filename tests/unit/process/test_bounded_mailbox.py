@@ -25,7 +25,7 @@ def on_hold(me, total):
 
 Store = Service("Main.Store")
 add = Store.call("add", on_add)
-brief_add = Store.call("brief_add", on_add, brief=True)
+brief_add = Store.call("brief_add", on_add, inline=True)
 hold = Store.cast("hold", on_hold, suspends=True)
 put = Store.cast("put", lambda me, total, n: total + n)
 
@@ -93,7 +93,7 @@ def main(me):
     try:
         yield from {call}(me, pid, 1000)
     except CallFailed as failure:
-        log.append((failure.kind, pid.role.unanswered))
+        log.append((failure.kind, pid.role.pending))
     end_sleep(pid)
     yield from settle(me)
     log.append((yield from {call}(me, pid, 0)))

@@ -156,7 +156,7 @@ def main(me):
     yield from attempt(me, slow, pid, 3_600_000)
     end_sleep(pid)
     yield from attempt(me, call_within, None, slow, pid, 0)
-    log.append(pid.role.unanswered)
+    log.append(pid.role.pending)
 """)
     assert (ran.log, ran.error) == ([True, TIMED_OUT, 3, []], "")
 

@@ -157,8 +157,8 @@ def on_put(me, cash, new):
     return new
 
 Till = Service("Main.Till")
-share = Till.call("share", on_share, brief=True)
-put = Till.cast("put", on_put, brief=True)
+share = Till.call("share", on_share, inline=True)
+put = Till.cast("put", on_put, inline=True)
 
 def main(me):
     pid = Till.start(7)

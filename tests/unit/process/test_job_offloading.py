@@ -59,7 +59,7 @@ def started_locally(program: Program, monkeypatch: pytest.MonkeyPatch) -> Progra
     monkeypatch.setattr(cost_model, "_estimates", {})
     monkeypatch.setattr(jobs, "is_portable", lambda _function: True)
     # A test program replaces `_ask`. This restores it afterwards.
-    monkeypatch.setattr(jobs, "_ask", jobs._ask)
+    monkeypatch.setattr(jobs, "_run_in_worker", jobs._run_in_worker)
     for module in (cost_model, jobs, parallel_map):
         monkeypatch.setattr(module, "thread_time", clock)
     return lambda source: program(JOBS + source, clock=clock).log
@@ -109,7 +109,7 @@ def work(me):
     yield from long(me, 4)
 
 def main(me):
-    jobs._ask = ask
+    jobs._run_in_worker = ask
     clock.step = 0
     for pid in [jobs.start(me, Suspending(work)) for _ in range(4)]:
         yield from job.wait(me, pid)

@@ -42,12 +42,12 @@ def test_removing_a_child_needs_no_linear_search(monkeypatch: pytest.MonkeyPatch
     for pid in pids:
         child = supervision.add()
         assert child is not None
-        supervision.started(child, pid)
+        supervision.record_start(child, pid)
     for pid in reversed(pids):
         assert pid.exit_reason is None
         child = supervision.child_of(pid)
         assert child is not None
-        supervision.stopped(child)
+        supervision.record_stop(child)
         supervision.forget(child)
     assert supervision.children == []
     assert _Compared.comparisons < 500

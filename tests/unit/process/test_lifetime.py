@@ -311,7 +311,7 @@ def late(me):
 def start_late():
     # The runtime does this for a request of another node.
     process = spawn(late)
-    process.pending = None
+    process.pending_exit = None
     process.at_exit(lambda process: log.append(process.exit_reason.text))
 
 def last(me):
@@ -574,7 +574,7 @@ def test_internal_scheduler_error_terminates_the_program(in_own_process: Start) 
 class Broken:
     def step(self, out):
         raise RuntimeError("broken step")
-    out = None
+    resume_value = None
 
 def main(me):
     scheduler.hold("node")

@@ -146,12 +146,12 @@ class Sockets:
         self.asked += 1
         return self.asked % 3 == 0
 
-    def look(self):
+    def poll(self):
         # Like a request, this wakes the waiting process.
         # The dispatcher may poll again before that process has run.
         if waiting.awaiting is self:
             self.looked += 1
-            waiting.answer(self, self.looked)
+            waiting.resume(self, self.looked)
 
 def busy(me):
     while True: pass
@@ -230,7 +230,7 @@ def test_process_preempted_in_a_short_turn_is_not_penalized(
     ran = program("""
 class Sockets:
     def pending(self): return True
-    def look(self): pass
+    def poll(self): pass
 
 turns = 0
 
@@ -263,7 +263,7 @@ from meshrt.process.core.scheduler import scheduler
 
 class Sockets:
     def pending(self): return True
-    def look(self): pass
+    def poll(self): pass
 
 turns = last = 0
 

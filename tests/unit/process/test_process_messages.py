@@ -361,9 +361,9 @@ def test_only_the_first_reply_with_the_right_token_resumes_the_process(program: 
 def asks(me):
     token = me.awaiting = object()
     me.send("kept")
-    scheduler.post(lambda: me.answer(object(), "wrong"))
-    scheduler.post(lambda: me.answer(token, "right"))
-    scheduler.post(lambda: me.answer(token, "too late"))
+    scheduler.post(lambda: me.resume(object(), "wrong"))
+    scheduler.post(lambda: me.resume(token, "right"))
+    scheduler.post(lambda: me.resume(token, "too late"))
     log.append((yield))
     log.append((yield from receive(me)))
 

@@ -19,7 +19,7 @@ from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import thread_offload
 from meshrt.program import run
 from meshrt.python import asyncio as asyncio_calls
-from meshrt.python.threaded_context_managers import managed
+from meshrt.python.threaded_context_managers import run_with_manager
 from meshrt.sql.sqlite.session import connect
 from tests.support.blocked_call import BlockedCall, Steps
 
@@ -34,7 +34,7 @@ def file_access(me: Process, call: BlockedCall) -> Steps:
 
 def sqlite_statement(me: Process, call: BlockedCall) -> Steps:
     opened: Any = yield from connect(me, ":memory:")
-    yield from opened._0._worker.ask(me, call)
+    yield from opened._0._worker.request(me, call)
 
 
 def context_manager(me: Process, call: BlockedCall) -> Steps:
@@ -49,7 +49,7 @@ def context_manager(me: Process, call: BlockedCall) -> Steps:
         call.begun.set()
         yield from me.receive()
 
-    return managed(me, manager, lambda value: value, Suspending(body))
+    return run_with_manager(me, manager, lambda value: value, Suspending(body))
 
 
 def asyncio_cleanup(me: Process, call: BlockedCall) -> Steps:

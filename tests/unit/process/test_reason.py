@@ -13,8 +13,8 @@ from meshrt.process.core.reason import (
     SHUTDOWN,
     Reason,
     error,
-    linked,
-    requested,
+    linked_reason,
+    parse_reason,
 )
 
 PID = dead(7)
@@ -30,7 +30,7 @@ PID = dead(7)
         (Reason("custom", "tired"), "tired", True),
         (NOCONNECTION, "noconnection", True),
         (NOPROC, "noproc", True),
-        (linked(PID, error("boom")), "boom", True),
+        (linked_reason(PID, error("boom")), "boom", True),
     ],
 )
 def test_each_reason_has_a_text_and_a_crash_flag(reason: Reason, text: str, crashing: bool) -> None:
@@ -39,7 +39,7 @@ def test_each_reason_has_a_text_and_a_crash_flag(reason: Reason, text: str, cras
 
 
 def test_chain_of_links_records_the_original_text_and_the_last_pid() -> None:
-    reason = linked(dead(9), linked(PID, error("origin")))
+    reason = linked_reason(dead(9), linked_reason(PID, error("origin")))
     assert (reason.kind, reason.text, reason.pid) == ("linked", "origin", dead(9))
 
 
@@ -60,7 +60,7 @@ def test_reasons_are_compared_by_value() -> None:
     ],
 )
 def test_requested_maps_strings_to_reasons(text: str, reason: Reason) -> None:
-    assert requested(text) == reason
+    assert parse_reason(text) == reason
 
 
 @pytest.mark.parametrize("reason", [NORMAL, SHUTDOWN])
@@ -70,7 +70,7 @@ def test_link_ignores_a_normal_exit_or_shutdown(reason: Reason) -> None:
 
 @pytest.mark.parametrize("reason", [error("x"), KILLED, NOCONNECTION, Reason("custom", "x")])
 def test_link_propagates_a_crash(reason: Reason) -> None:
-    assert from_link(PID, reason, trapping=False) == linked(PID, reason)
+    assert from_link(PID, reason, trapping=False) == linked_reason(PID, reason)
 
 
 @pytest.mark.parametrize("reason", [NORMAL, SHUTDOWN, error("x"), KILLED])

@@ -9,7 +9,15 @@ import pytest
 
 from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.core.process import dead
-from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN, Reason, error, linked, requested
+from meshrt.process.core.reason import (
+    KILLED,
+    NORMAL,
+    SHUTDOWN,
+    Reason,
+    error,
+    linked_reason,
+    parse_reason,
+)
 
 CRASH = error("crash")
 
@@ -31,16 +39,16 @@ class Family:
 
     def start(self, child: Child) -> None:
         self.numbers += 1
-        self.supervision.started(child, dead(self.numbers))
+        self.supervision.record_start(child, dead(self.numbers))
 
     def exit(self, name: str, reason: Reason = CRASH, now: float = 0.0) -> Plan:
-        child = self.supervision.named(name)
+        child = self.supervision.child_named(name)
         assert child is not None and child.pid is not None
-        return self.supervision.exited(child.pid, reason, now)
+        return self.supervision.on_exit(child.pid, reason, now)
 
     def carry_out(self, plan: Plan) -> None:
         for child in plan.stop:
-            self.supervision.stopped(child)
+            self.supervision.record_stop(child)
         for child in plan.start:
             self.start(child)
 
@@ -67,8 +75,8 @@ def names(children: object) -> str:
         ("transient", SHUTDOWN, False),
         ("transient", CRASH, True),
         ("transient", KILLED, True),
-        ("transient", requested("reason"), True),
-        ("transient", linked(dead(9), CRASH), True),
+        ("transient", parse_reason("reason"), True),
+        ("transient", linked_reason(dead(9), CRASH), True),
         ("transient", error("normal"), True),
         ("temporary", CRASH, False),
         ("temporary", NORMAL, False),
@@ -129,12 +137,12 @@ def test_rest_for_one_does_not_stop_earlier_temporary_children() -> None:
 
 def test_exits_of_unknown_pids_are_ignored() -> None:
     family = Family("one_for_all", "permanent")
-    plan = family.supervision.exited(dead(99), CRASH, 0.0)
+    plan = family.supervision.on_exit(dead(99), CRASH, 0.0)
     assert (plan.stop, plan.start, plan.failure) == ([], [], None)
     old = family.supervision.children[0].pid
     assert old is not None
     family.carry_out(family.exit("a"))
-    plan = family.supervision.exited(old, CRASH, 0.0)
+    plan = family.supervision.on_exit(old, CRASH, 0.0)
     assert (plan.stop, plan.start, plan.failure) == ([], [], None)
     assert family.running == "a"
 
@@ -143,8 +151,8 @@ def test_deliberately_stopped_child_is_not_a_failure() -> None:
     family = Family("one_for_one", "permanent", max_restarts=0)
     pid = family.supervision.children[0].pid
     assert pid is not None
-    family.supervision.stopped(family.supervision.children[0])
-    assert family.supervision.exited(pid, SHUTDOWN, 0.0).failure is None
+    family.supervision.record_stop(family.supervision.children[0])
+    assert family.supervision.on_exit(pid, SHUTDOWN, 0.0).failure is None
 
 
 class TestLimit:

@@ -29,11 +29,11 @@ def on_own(me, cash):
     return cash, me
 
 Till = Service("Main.Till")
-peek = Till.call("peek", on_peek, brief=BRIEF)
+peek = Till.call("peek", on_peek, inline=BRIEF)
 slow = Till.call("slow", on_slow, suspends=True)
-fail = Till.call("fail", on_fail, brief=BRIEF)
-own = Till.call("own", on_own, brief=BRIEF)
-put = Till.cast("set", on_set, "(Int)", brief=BRIEF)
+fail = Till.call("fail", on_fail, inline=BRIEF)
+own = Till.call("own", on_own, inline=BRIEF)
+put = Till.cast("set", on_set, "(Int)", inline=BRIEF)
 
 def caller(me, boss, call, *arguments):
     boss.send(("answer", (yield from call(me, *arguments))))
@@ -134,7 +134,7 @@ def on_note(me, cash, how):
         me.exit(me, SHUTDOWN, linked=False)
     raise Panic("after a note")
 
-note = Till.call("note", on_note, brief=BRIEF)
+note = Till.call("note", on_note, inline=BRIEF)
 
 def client(me, boss, pid, how):
     try:

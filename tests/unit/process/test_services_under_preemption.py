@@ -42,11 +42,11 @@ def on_read(me, state):
     return state, state
 
 Sum = Service("Main.Sum")
-add = Sum.call("add", on_add, brief=True)
+add = Sum.call("add", on_add, inline=True)
 work = Sum.call("work", on_work)
 wait = Sum.call("wait", on_wait, suspends=True)
-cast = Sum.cast("cast", on_cast, brief=True)
-read = Sum.call("read", on_read, brief=True)
+cast = Sum.cast("cast", on_cast, inline=True)
+read = Sum.call("read", on_read, inline=True)
 
 def client(me, boss, service, number, rounds):
     plain = Suspending(add)

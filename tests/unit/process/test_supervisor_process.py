@@ -290,7 +290,8 @@ def storm(me, pid, kills):
             if chance.random() < 0.5:
                 victim.exit(me, KILLED, linked=False)
             else:
-                victim.exit(me, chance.choice([SHUTDOWN, NORMAL, requested("storm")]), linked=False)
+                reason = chance.choice([SHUTDOWN, NORMAL, parse_reason("storm")])
+                victim.exit(me, reason, linked=False)
         if chance.random() < 0.3:
             yield from me.sleep(1)
         else:
@@ -318,7 +319,7 @@ def main(me):
 
 @pytest.mark.parametrize("seed", range(3))
 def test_tree_recovers_from_random_kills(tree: Program, seed: int) -> None:
-    source = "from meshrt.process.core.reason import requested\n" + STORM
+    source = "from meshrt.process.core.reason import parse_reason\n" + STORM
     ran = tree(source.replace("SEED", str(seed)).replace("KILLS", "300"))
     assert ran.log == [True, *[5] * 6, True, 1]
     assert ran.error == ""

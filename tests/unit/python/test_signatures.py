@@ -83,8 +83,8 @@ def test_results_are_cached_until_the_package_changes(
     project: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     asked = []
-    ask = checking.ask
-    monkeypatch.setattr(checking, "ask", lambda *about: asked.append(1) or ask(*about))
+    ask = checking.run_queries
+    monkeypatch.setattr(checking, "run_queries", lambda *about: asked.append(1) or ask(*about))
     declared = '@python("shop.discount") fn discount()'
     expected = ["1: `shop` has no `discount`"]
     assert findings(project, declared) == expected

@@ -42,7 +42,7 @@ class FakeBackend:
         self.ran.append(text)
         return Outcome("value", "?")
 
-    async def ask(self, _command: str, _argument: str) -> str:
+    async def query(self, _command: str, _argument: str) -> str:
         return ""
 
     def interrupt(self) -> None:

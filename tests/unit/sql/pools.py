@@ -31,7 +31,7 @@ class RecordingPool:
     It also acts as its own session.
     """
 
-    aborted = False
+    is_aborted = False
 
     def __init__(self, *results: Any, dialect: str = "postgresql") -> None:
         self.results = deque(results)

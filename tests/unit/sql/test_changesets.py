@@ -38,7 +38,9 @@ def test_constraint_error_maps_to_a_field_error(error: str, field: str, message:
 
 
 def test_nul_character_error_is_attributed_to_its_field() -> None:
-    refused = changeset(name="Al", email="a\0@b").refused("a parameter has a NUL in it", "users")
+    refused = changeset(name="Al", email="a\0@b").with_database_error(
+        "a parameter has a NUL in it", "users"
+    )
     assert refused.errors.pairs() == [("email", "is invalid")]
 
 

@@ -20,9 +20,9 @@ QUERY = (
     .adding("joins", "JOIN u ON true")
     .adding("conditions", '"x" = ', *value("9").pieces)
     .adding("groups", '"g"')
-    .changed(limit=3)
+    .with_changes(limit=3)
 )
-CONDITIONS = QUERY.changed(joins=(), limit=-1)
+CONDITIONS = QUERY.with_changes(joins=(), limit=-1)
 NOTHING: Map = Map()
 
 STATEMENTS: list[tuple[str, tuple[Any, ...], str, list[str], Any]] = [

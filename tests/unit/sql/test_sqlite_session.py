@@ -93,7 +93,7 @@ def test_query_is_stopped_if_its_caller_is_killed_before_sqlite_starts_it(
             killed.wait(30)
             finished.append(db.session._database.select(long_query, []))
 
-        yield from db.session._worker.ask(me, select_late, stoppable=True)
+        yield from db.session._worker.request(me, select_late, stoppable=True)
 
     def main(me: Any) -> Any:
         db = yield from opened(me)

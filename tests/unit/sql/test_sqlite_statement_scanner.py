@@ -48,7 +48,7 @@ ALONE = [
 
 @pytest.mark.parametrize(("sql", "alone"), ALONE)
 def test_following_statement_is_detected(sql: str, alone: bool) -> None:
-    assert statement(sql).alone is alone
+    assert statement(sql).is_single is alone
 
 
 PLACEHOLDERS = [

@@ -34,10 +34,10 @@ def test_entry_matches_its_python_function(entry: LibraryFunction) -> None:
         assert inspect.isgeneratorfunction(found)
         assert parameters.pop(0) == "me"
     assert len(parameters) == arity(entry.signature)
-    if entry.alone is not None:
+    if entry.blocking is not None:
         assert entry.suspends
-        assert getattr(module, entry.alone.__name__) is entry.alone
-        assert list(inspect.signature(entry.alone).parameters) == parameters
+        assert getattr(module, entry.blocking.__name__) is entry.blocking
+        assert list(inspect.signature(entry.blocking).parameters) == parameters
 
 
 def arity(signature: str) -> int:

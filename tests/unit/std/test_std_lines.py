@@ -84,7 +84,7 @@ def test_fill_is_skipped_if_another_reader_already_filled_the_buffer() -> None:
     # Simulate a second process that saw the same state. If it did read, it would reach EOF.
     reader._fill(0)
     assert reader.next() == "a"
-    assert not reader._ended
+    assert not reader._at_eof
 
 
 def test_several_threads_get_each_line_once() -> None:

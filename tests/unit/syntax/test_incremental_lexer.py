@@ -20,7 +20,7 @@ FRAGMENTS = (
 
 def tokens(text: str) -> tuple[Scan, list[tuple[str, object]]]:
     problems = SyntaxErrors(Source("a.mpl", text))
-    return scan(text, problems), [(found.message, found.span) for found in problems.found]
+    return scan(text, problems), [(found.message, found.span) for found in problems.reported]
 
 
 @pytest.mark.parametrize("seed", range(10))
@@ -36,7 +36,7 @@ def test_rescan_equals_a_full_scan_after_random_edits(seed: int) -> None:
             changed = text[:at] + added + text[end:]
             problems = SyntaxErrors(Source("a.mpl", changed))
             found = incremental_lexer.rescan(text, known, changed, problems)
-            errors = [(each.message, each.span) for each in problems.found]
+            errors = [(each.message, each.span) for each in problems.reported]
             assert (found, errors) == tokens(changed), (path, text[at:end], added)
             if not errors:
                 text, known = changed, found

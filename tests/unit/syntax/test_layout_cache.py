@@ -46,7 +46,7 @@ def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = 
     scanned = scan(text, SyntaxErrors(source))
     problems = SyntaxErrors(source)
     tokens, found = layout(text, scanned, problems, recovery, known)
-    return tokens, found, [(each.message, each.span) for each in problems.found]
+    return tokens, found, [(each.message, each.span) for each in problems.reported]
 
 
 @pytest.mark.parametrize("seed", sampled(range(10), 10))

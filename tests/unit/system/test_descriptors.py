@@ -69,7 +69,7 @@ def test_static_file_gets_status_503_that_is_not_cached(tmp_path: Path) -> None:
     single = FileResponse(str(tmp_path / "a.txt"))
     single.fields = (("Cache-Control", "max-age=3600"), ("X-Frame-Options", "DENY"))
     with no_free_descriptors():
-        found = result_of(Folder("/", str(tmp_path)).answer(ME, request))
+        found = result_of(Folder("/", str(tmp_path)).handle_request(ME, request))
         assert found.for_request(request).status == single.for_request(request).status == 503
         result_of(single.follow(ME, connection, request))
     assert [(each.status, each.fields) for each in sent] == [(503, single.fields[1:])]
@@ -79,7 +79,7 @@ def test_temporary_files_report_exhaustion(monkeypatch: pytest.MonkeyPatch) -> N
     monkeypatch.setattr(tempfile, "tempdir", None)
     with no_free_descriptors():
         assert file.temporary_directory() == Err(OS_ERROR)
-        assert result_of(Upload(Mock()).answer(ME, Mock())).status == 503
+        assert result_of(Upload(Mock()).handle_request(ME, Mock())).status == 503
 
 
 def test_glob_panics_instead_of_returning_too_few_paths() -> None:

@@ -34,7 +34,7 @@ def test_shrinking_finds_the_minimal_counterexample(
     choices = Choices(random=random)
     while holds(numbers(choices)):
         choices = Choices(random=random)
-    found = simplest(choices.made, lambda tried: not holds(numbers(tried)))
+    found = simplest(choices.drawn, lambda tried: not holds(numbers(tried)))
     assert numbers(Choices(found)) == expected
 
 

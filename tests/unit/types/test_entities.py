@@ -7,7 +7,7 @@ import pytest
 from meshc.effects import analyse
 from meshc.source import Source
 from meshc.syntax import parse
-from meshc.tools.ide.doc_items import documented
+from meshc.tools.ide.doc_items import documented_items
 from meshc.types.terms.print import show_scheme, show_stored
 from tests.unit.types.entity_sources import GET, PUT, Check, entity, running
 
@@ -159,7 +159,7 @@ def test_client_functions_take_the_key_and_stored_types_are_qualified(check: Che
 
 
 def test_documentation_shows_the_stored_name_and_the_key(check: Check) -> None:
-    (item,) = documented(check("## Counts.\n" + entity(GET).replace(" ", "\n", 1)).typed)
+    (item,) = documented_items(check("## Counts.\n" + entity(GET).replace(" ", "\n", 1)).typed)
     assert item.doc == "Counts."
     assert item.header.splitlines() == [
         '@entity("Main.A") service A',
@@ -173,7 +173,7 @@ def test_handler_that_casts_is_brief_and_callers_are_not_portable(check: Check) 
     jobs = 'fn pure() = 1\nfn ask() = A.get("k")\nfn main() = Job.async(pure)'
     typed = check(entity(GET, PUT, handler) + jobs).typed
     effects = analyse([typed])
-    assert effects.brief == set(typed.services[0].definition.handlers)
+    assert effects.inline_handlers == set(typed.services[0].definition.handlers)
     assert ("Main", "pure", 0) in effects.portable
     assert ("Main", "ask", 0) in effects.suspending - effects.portable
 

@@ -7,7 +7,13 @@ from itertools import pairwise
 
 import pytest
 
-from meshrt.values.collections.chunked import CHUNK_SIZE, joined, listed, mapped, sorted_in_chunks
+from meshrt.values.collections.chunked import (
+    CHUNK_SIZE,
+    build_dict,
+    build_list,
+    join_values,
+    sorted_in_chunks,
+)
 
 LENGTHS = (0, 1, 2 * CHUNK_SIZE, 2 * CHUNK_SIZE + 1, 7 * CHUNK_SIZE + 123)
 
@@ -33,6 +39,6 @@ def test_chunked_sort_handles_sorted_and_reversed_input() -> None:
 @pytest.mark.parametrize("length", LENGTHS)
 def test_chunked_list_dict_and_join_match_the_builtins(length: int) -> None:
     values = range(length)
-    assert listed(iter(values), length) == list(values)
-    assert list(mapped(enumerate(values), length).items()) == list(enumerate(values))
-    assert joined(str, values) == ", ".join(map(str, values))
+    assert build_list(iter(values), length) == list(values)
+    assert list(build_dict(enumerate(values), length).items()) == list(enumerate(values))
+    assert join_values(str, values) == ", ".join(map(str, values))

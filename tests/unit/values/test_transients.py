@@ -14,7 +14,7 @@ def test_updating_a_transient_leaves_the_shared_map_unchanged() -> None:
             transient[n] = -1
             transient[n + 1000] = n
             transient.pop(n + 500, None)
-        result = Map.closed(transient)
+        result = Map.from_transient(transient)
         model = {**dict.fromkeys(range(changes), -1), **{n: n for n in range(changes, 1000)}}
         model |= {n + 1000: n for n in range(changes)}
         for n in range(changes):
@@ -29,9 +29,9 @@ def test_transient_switches_to_a_private_dict_after_many_writes() -> None:
     transient = shared.open()
     assert isinstance(transient, TransientMap)
     transient[1000] = None
-    assert transient.own is None
+    assert transient.private_copy is None
     for n in range(100):
         transient[2000 + n] = None
-    assert transient.own is not None
-    assert len(Set.closed(transient)) == 1101
+    assert transient.private_copy is not None
+    assert len(Set.from_transient(transient)) == 1101
     assert len(shared) == 1000

@@ -131,13 +131,13 @@ def _prepend_to_previous_version(versions: list[List], number: int) -> List:
 
 
 SHARED_UPDATES = {
-    "set on the newest": lambda v, n: v[-1].replaced(n, -n),
-    "set on the original": lambda v, n: v[0].replaced(n, -n),
-    "set on a new tail": lambda v, n: v[0].tail().replaced(n, -n),
-    "set on two versions in turn": lambda v, n: v[-2].replaced(n, -n),
-    "set between growth": lambda v, n: v[-1].append(n).replaced(n, v[-1][n]).prepend(n),
+    "set on the newest": lambda v, n: v[-1].with_item(n, -n),
+    "set on the original": lambda v, n: v[0].with_item(n, -n),
+    "set on a new tail": lambda v, n: v[0].tail().with_item(n, -n),
+    "set on two versions in turn": lambda v, n: v[-2].with_item(n, -n),
+    "set between growth": lambda v, n: v[-1].append(n).with_item(n, v[-1][n]).prepend(n),
     "append to the original": lambda v, n: v[0].append(n),
-    "append after set": lambda v, n: v[0].replaced(n, -n).append(n),
+    "append after set": lambda v, n: v[0].with_item(n, -n).append(n),
     "append to a new suffix": lambda v, n: v[0].drop(len(v[0]) * 4 // 5).append(n),
     "prepend to the original": lambda v, n: v[0].prepend(n),
     "prepend to a new suffix": lambda v, n: v[0].drop(len(v[0]) * 4 // 5).prepend(-n),
@@ -155,7 +155,7 @@ def test_updates_of_a_shared_list_do_not_copy_it(name: str) -> None:
 
 
 def test_a_long_queue_on_an_overlay_releases_its_old_items() -> None:
-    items = List.from_iterable(range(500)).replaced(0, 0)
+    items = List.from_iterable(range(500)).with_item(0, 0)
     for number in range(10_000):
         items = items.append(number).tail()
     assert items.start < 2_000

@@ -219,4 +219,4 @@ def test_close_frame_is_decoded_and_later_frames_are_ignored() -> None:
     found, _ = read([client_frame(8, b"\x0f\xa0over") + client_frame(1, b"too late")])
     (closing,) = found
     assert isinstance(closing, CloseFrame)
-    assert (closing.code, closing.reason, closing.answer) == (4000, "over", b"\x0f\xa0")
+    assert (closing.code, closing.reason, closing.reply_payload) == (4000, "over", b"\x0f\xa0")

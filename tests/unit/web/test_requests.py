@@ -34,7 +34,7 @@ def read(pieces: Iterator[bytes]) -> list[tuple[str, str, dict[str, str], bytes]
                 body = Chunked() if request.length == CHUNKED else FixedLengthBody(request.length)
             assert body is not None
             buffer = buffer[body.take(buffer) :]
-            if not body.whole:
+            if not body.is_complete:
                 break
             found.append((request.method, request.path, dict(request.fields), body.drain()))
             request = None

@@ -42,7 +42,7 @@ def actions(view: View, span: Span, context: dict[str, Any]) -> list[dict[str, A
             continue
         if offer.title not in titles and compiles(view, offer):
             titles.add(offer.title)
-            lsp_actions.append(_shown(view, offer))
+            lsp_actions.append(_to_lsp_action(view, offer))
     return lsp_actions
 
 
@@ -61,7 +61,7 @@ def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[CodeAct
             yield CodeAction("Remove unused imports", ORGANIZE_IMPORTS, edits)
 
 
-def _shown(view: View, offer: CodeAction) -> dict[str, Any]:
+def _to_lsp_action(view: View, offer: CodeAction) -> dict[str, Any]:
     changes = {}
     if offer.edits:
         changes[view.uri] = _edits(view.positions, offer.edits)

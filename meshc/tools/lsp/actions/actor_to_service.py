@@ -7,9 +7,9 @@ from itertools import pairwise
 
 from meshc.source import Source, Span
 from meshc.syntax import tree
-from meshc.tools.formatter import formatted
+from meshc.tools.formatter import format_source
 from meshc.tools.ide.symbols import Symbol
-from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, edited, indent_at
+from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, apply_edits, indent_at
 from meshc.tools.lsp.actions.nodes import below
 from meshc.tools.lsp.actions.quick_fixes import whole_lines, written_type
 from meshc.tools.lsp.projects import View
@@ -50,7 +50,7 @@ class _Conversion:
             edits = self._uses()
         except _NotPossible:
             return None
-        service_text = formatted(Source("service.mpl", service))
+        service_text = format_source(Source("service.mpl", service))
         if service_text is None:
             return None
         edits = [*edits, *self._message_type(edits), (self.actor.span, service_text.rstrip("\n"))]
@@ -58,7 +58,7 @@ class _Conversion:
         is_disjoint = all(span.end <= other.start for (span, _), (other, _) in pairwise(edits))
         return edits if is_disjoint else None
 
-    def written(self, node: tree.Node) -> str:
+    def source_text(self, node: tree.Node) -> str:
         return self.text[slice(*node.span)]
 
     # ------------------------------------------------------------ the definition
@@ -71,7 +71,7 @@ class _Conversion:
         names = [p.pattern.name for p in self.actor.params if isinstance(p.pattern, tree.PName)]
         if len(names) != len(self.actor.params):
             raise _NotPossible
-        params = ", ".join(map(self.written, self.actor.params))
+        params = ", ".join(map(self.source_text, self.actor.params))
         parts = [f"fn init({params}) do\n{_tuple(names)}\nend"]
         end = self.text.index("do", receive.span.start) + len("do")
         if "#" in self.text[self.actor.name_span.end : end]:
@@ -99,17 +99,17 @@ class _Conversion:
         for node in below(*self.view.analysis.module.tree.items):
             if isinstance(node, tree.Spawn) and node.target.span in open_:
                 open_.discard(node.target.span)
-                args = ", ".join(map(self.written, node.args))
+                args = ", ".join(map(self.source_text, node.args))
                 edits.append((node.span, f"{self.name}.start({args})"))
             elif isinstance(node, tree.Block):
                 for at, statement in enumerate(node.statements):
                     following = node.statements[at + 1 : at + 2]
-                    edits += self._sent(statement, following, open_)
+                    edits += self._rewrite_send(statement, following, open_)
         if open_:
             raise _NotPossible
         return edits
 
-    def _sent(
+    def _rewrite_send(
         self, statement: tree.Statement, following: tuple[tree.Statement, ...], open_: set[Span]
     ) -> Iterator[Edit]:
         if not isinstance(statement, tree.Send) or len(statement.args) != 2:
@@ -141,7 +141,7 @@ class _Conversion:
         is_named = isinstance(arm.pattern, tree.PName) and arm.pattern not in refs
         if len(receive.arms) == 1 and is_named and len(body) == 1 and "\n" not in body_text:
             indent = indent_at(self.text, statement.span.start)
-            name_ = self.written(arm.pattern)
+            name_ = self.source_text(arm.pattern)
             rest = call if body_text == name_ else f"let {name_} = {call}\n{indent}{body_text}"
             yield Span(statement.span.start, receive.span.end), rest
         else:
@@ -197,7 +197,7 @@ class _Handler:
         bound = {n.name for n in below(*self.args) if isinstance(n, tree.PName)}
         if bound & set(state):
             raise _NotPossible
-        self.answers: set[tree.Send] = set()
+        self.reply_sends: set[tree.Send] = set()
         sends = [n for n in below(arm.body) if isinstance(n, tree.Send) and len(n.args) == 2]
         for at, arg in enumerate(self.args):
             uses = {
@@ -207,18 +207,18 @@ class _Handler:
             }
             replies = {n for n in sends if n.args[0].span in uses}
             if replies and len(replies) == len(uses):
-                self.reply_index, self.answers = at, replies
+                self.reply_index, self.reply_sends = at, replies
                 break
 
     def call(self, pid: tree.Expr, args: list[tree.Expr]) -> str:
         """Return the source of a call to the handler's client function."""
         conversion = self.conversion
-        listed = ", ".join(map(conversion.written, (pid, *args)))
+        listed = ", ".join(map(conversion.source_text, (pid, *args)))
         return f"{conversion.name}.{client_name(self.symbol.name)}({listed})"
 
     def text(self) -> str:
         """Return the source of the handler."""
-        source_of = self.conversion.written
+        source_of = self.conversion.source_text
         typed = self.conversion.view.analysis.typed
         params = []
         for at, arg in enumerate(self.args):
@@ -226,21 +226,21 @@ class _Handler:
                 type_ = written_type(typed.types.get(arg))
                 params.append(f"{source_of(arg)} :: {type_}" if type_ else source_of(arg))
         edits: list[Edit] = []
-        left = set(self.answers)
+        left = set(self.reply_sends)
         self._finish(self.arm.body, None, edits, left)
         if left:
             raise _NotPossible
         kind, result = "cast", ""
         if self.reply_index is not None:
             kind = "call"
-            first = min(self.answers, key=lambda n: n.span)
+            first = min(self.reply_sends, key=lambda n: n.span)
             type_ = written_type(typed.types.get(first.args[1]))
             result = f" :: {type_}" if type_ else ""
         inside = _statements(self.arm.body)
         if "#" in self.conversion.text[self.arm.pattern.span.end : inside.start]:
             raise _NotPossible
         moved = [(Span(a - inside.start, b - inside.start), new) for (a, b), new in edits]
-        body = edited(self.conversion.text[slice(*inside)], moved)
+        body = apply_edits(self.conversion.text[slice(*inside)], moved)
         head = f"{kind} {self.symbol.name}({', '.join(params)}){result} do"
         if len(self.state) == 1:
             head += f" |{self.state[0]}|"
@@ -254,7 +254,7 @@ class _Handler:
         """Rewrite a block to return the new state and any reply in place of the actor's tail
         call.
         """
-        source_of = self.conversion.written
+        source_of = self.conversion.source_text
         if not block.statements:
             raise _NotPossible
         *before, last = block.statements

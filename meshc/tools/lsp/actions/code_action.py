@@ -38,7 +38,7 @@ class CodeAction:
     others: dict[str, Sequence[Edit]] = field(default_factory=dict)
 
 
-def edited(text: str, edits: Sequence[Edit]) -> str:
+def apply_edits(text: str, edits: Sequence[Edit]) -> str:
     """Apply non-overlapping edits to `text`, and return the result."""
     for span, new in sorted(edits, key=lambda edit: edit[0], reverse=True):
         text = text[: span.start] + new + text[span.end :]
@@ -49,9 +49,9 @@ def compiles(view: View, offer: CodeAction) -> bool:
     """Return whether an action introduces no new errors. A fix for an error must also remove
     one.
     """
-    texts = {view.analysis.module.relative: edited(view.text, offer.edits)}
+    texts = {view.analysis.module.relative: apply_edits(view.text, offer.edits)}
     for relative, edits in offer.others.items():
-        texts[relative] = edited(view.project.workspace.text(relative) or "", edits)
+        texts[relative] = apply_edits(view.project.workspace.text(relative) or "", edits)
     workspace = view.project.workspace
     before, after = (
         _errors(space.analyses().values()) for space in (workspace, workspace.trial(texts))

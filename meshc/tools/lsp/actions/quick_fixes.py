@@ -23,12 +23,12 @@ def quick_fixes(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Yield candidate fixes for a diagnostic, the most likely first."""
     for fix in diagnostic.fixes:
         yield CodeAction(fix.title, QUICK_FIX, fix.edits, diagnostic)
-    yield from _suggested(view, diagnostic)
+    yield from _suggested_fixes(view, diagnostic)
     for rule in _RULES.get(diagnostic.code, ()):
         yield from rule(view, diagnostic)
 
 
-def _suggested(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
+def _suggested_fixes(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     """Yield the replacements that a diagnostic's hints suggest."""
     source_text = view.text[slice(*diagnostic.span)]
     for advice in diagnostic.helps:
@@ -62,7 +62,7 @@ def _import(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     for path, module in analysis.scope.paths.items():
         if module == analysis.scope.name or module not in analysis.modules:
             continue
-        symbol = analysis.meanings.imported(module, name)
+        symbol = analysis.meanings.resolve_import(module, name)
         if symbol is not None:
             edit = import_edit(analysis, path, name)
             yield CodeAction(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], diagnostic)
@@ -87,7 +87,7 @@ def _write_function(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
         for name, type_ in zip(names, types, strict=True)
     )
     around = nodes[-1]
-    result_type = _wanted(view, nodes, call)
+    result_type = _expected_annotation(view, nodes, call)
     arrow = f" -> {result_type}" if result_type else ""
     text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {PLACEHOLDER}\nend"
     end = around.span.end
@@ -96,7 +96,7 @@ def _write_function(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     )
 
 
-def _wanted(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
+def _expected_annotation(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
     """Return the annotation that specifies the expected type of a call, if any."""
     for node in nodes:
         if isinstance(node, tree.Let) and node.value is call and node.annotation is not None:
@@ -161,7 +161,7 @@ def _write_handler(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
     params = ", ".join(
         f"{n} :: {t}" if t else n for n, t in zip(_names_for(args), typed, strict=True)
     )
-    reply_type = _wanted(view, nodes, call)
+    reply_type = _expected_annotation(view, nodes, call)
     result = f" :: {reply_type}" if reply_type else ""
     text = f"\n  call {name}({params}){result} do |state|\n    (state, {PLACEHOLDER})\n  end\n"
     end = service.span.end - len("end")

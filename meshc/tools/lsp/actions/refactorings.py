@@ -115,15 +115,15 @@ def _from_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeA
     """Offer to convert `x |> h(1)` to `h(x, 1)`."""
     pipes = [n for n in nodes if isinstance(n, tree.Pipe)]
     if pipes and pipes[-1].slot == 1:
-        text = _called(view.text, pipes[-1])
+        text = _pipe_as_call(view.text, pipes[-1])
         if text is not None:
             yield CodeAction("Convert to calls", REWRITE, [(pipes[-1].span, text)])
 
 
-def _called(text: str, node: tree.Expr) -> str | None:
+def _pipe_as_call(text: str, node: tree.Expr) -> str | None:
     if not isinstance(node, tree.Pipe):
         return text[slice(*node.span)]
-    first = _called(text, node.left)
+    first = _pipe_as_call(text, node.left)
     if first is None or node.slot != 1:
         return None
     if isinstance(node.right, tree.Call):
@@ -139,7 +139,7 @@ def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterato
     joins = [n for n in nodes if isinstance(n, tree.Binary) and n.op == "<>"]
     if not joins:
         return
-    parts = _joined(joins[-1])
+    parts = _concat_operands(joins[-1])
     if not any(isinstance(part, tree.String) for part in parts):
         return
     texts = []
@@ -161,9 +161,9 @@ def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterato
     yield CodeAction("Convert to interpolation", REWRITE, [(joins[-1].span, f'"{"".join(texts)}"')])
 
 
-def _joined(node: tree.Expr) -> list[tree.Expr]:
+def _concat_operands(node: tree.Expr) -> list[tree.Expr]:
     if isinstance(node, tree.Binary) and node.op == "<>":
-        return [*_joined(node.left), *_joined(node.right)]
+        return [*_concat_operands(node.left), *_concat_operands(node.right)]
     return [node]
 
 
@@ -248,7 +248,7 @@ def _extract(view: View, span: Span) -> Iterator[CodeAction]:
         edits = [(before, f"let {name} = {source_text}\n{indent}"), (Span(start, end), name)]
         yield CodeAction("Extract variable", EXTRACT, edits)
     item = around[-1]
-    needed = _needed(view, Span(start, end))
+    needed = _free_locals(view, Span(start, end))
     typed = view.analysis.typed.types
     params = []
     for symbol, use in needed.items():
@@ -264,7 +264,7 @@ def _extract(view: View, span: Span) -> Iterator[CodeAction]:
     yield CodeAction("Extract function", EXTRACT, edits)
 
 
-def _needed(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
+def _free_locals(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
     """Return the free local variables of an expression, in order of first use."""
     free_locals: dict[Symbol, tree.Node | None] = {}
     for name in view.analysis.names.occurrences:

@@ -13,7 +13,7 @@ def import_edit(analysis: Analysis, path: str, name: str) -> tuple[Span, str]:
     The edit extends an existing import list for that module. Otherwise, it adds a line after the
     last import or at the top of the file.
     """
-    source_tree = analysis.module.written or analysis.module.tree
+    source_tree = analysis.module.original_tree or analysis.module.tree
     imports = [item for item in source_tree.items if isinstance(item, tree.Import)]
     for item in imports:
         if ".".join(item.path) == path and item.names:

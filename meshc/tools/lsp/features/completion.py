@@ -169,7 +169,7 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
         name = view.analysis.scope.paths.get(path)
         if name in view.analysis.modules:
             for export in sorted(exports_of(view.analysis.modules[name].tree).public):
-                symbol = view.analysis.meanings.imported(name, export)
+                symbol = view.analysis.meanings.resolve_import(name, export)
                 yield _symbol_item(view, export, symbol, 0)
         for function in sorted(library_modules().get(path, ())):
             yield _item(function, _FUNCTION, 1)
@@ -278,7 +278,7 @@ def _module(view: View) -> Iterator[dict[str, Any]]:
     for actor in interface.actors:
         yield _symbol_item(view, actor, Symbol("actor", name, actor), 1)
     for label, (module, original) in analysis.scope.names.items():
-        yield _symbol_item(view, label, analysis.meanings.imported(module, original), 1)
+        yield _symbol_item(view, label, analysis.meanings.resolve_import(module, original), 1)
     for service in interface.services:
         yield _item(service, _MODULE, 2)
     for qualifier in analysis.scope.qualifiers:
@@ -333,7 +333,7 @@ def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
         if name == analysis.scope.name or name not in analysis.modules:
             continue
         for export in sorted(exports_of(analysis.modules[name].tree).public - names_in_scope):
-            item = _symbol_item(view, export, analysis.meanings.imported(name, export), 5)
+            item = _symbol_item(view, export, analysis.meanings.resolve_import(name, export), 5)
             span, text = import_edit(analysis, path, export)
             edit = {"range": view.positions.range(span), "newText": text}
             yield {**item, "additionalTextEdits": [edit], "labelDetails": {"description": path}}

@@ -26,7 +26,7 @@ def findings(view: View) -> list[Diagnostic]:
     return [*analysis.diagnostics, *hints]
 
 
-def published(view: View) -> list[dict[str, Any]]:
+def lsp_diagnostics(view: View) -> list[dict[str, Any]]:
     """Return a file's LSP diagnostics. A project-level error is placed at the start of the file."""
     diagnostics = [_diagnostic(view, finding) for finding in findings(view)]
     problem = view.project.problem or view.project.workspace.problem

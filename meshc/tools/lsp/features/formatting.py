@@ -8,7 +8,7 @@ from meshc.tools.formatter import edits
 from meshc.tools.lsp.projects import View
 
 
-def formatted(view: View) -> list[dict[str, Any]] | None:
+def formatting_edits(view: View) -> list[dict[str, Any]] | None:
     """Return the edits that format a file, or None if it is formatted or has syntax errors."""
     line_edits = edits(view.analysis.source)
     return [

@@ -16,7 +16,7 @@ CLOSING = ("end", "else")
 _BEFORE_CONDITION = ("if", "while", "case", "match", "for")
 
 
-def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
+def reindent_edits(view: View, offset: int) -> list[dict[str, Any]] | None:
     """Return the edit that aligns the `end` or `else` before `offset` with its opening line.
 
     Return None if the line contains anything else before `offset`, or is already aligned.

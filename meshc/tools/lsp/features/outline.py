@@ -33,7 +33,7 @@ def document_symbols(view: View) -> list[dict[str, Any]]:
     """Return a file's outline. Tests nest in groups, handlers in services, and variants in
     types.
     """
-    source_tree = view.analysis.module.written or view.analysis.module.tree
+    source_tree = view.analysis.module.original_tree or view.analysis.module.tree
     return list(_symbols(view, source_tree.items))
 
 
@@ -96,7 +96,7 @@ def _members(node: tree.Node) -> Iterable[tree.Node]:
 
 def folding_ranges(view: View) -> list[dict[str, Any]]:
     """Return folding ranges for multi-line blocks and for consecutive imports or comments."""
-    source_tree = view.analysis.module.written or view.analysis.module.tree
+    source_tree = view.analysis.module.original_tree or view.analysis.module.tree
     ranges: dict[int, dict[str, Any]] = {}
 
     def fold(start: int, end: int, kind: str | None = None) -> None:

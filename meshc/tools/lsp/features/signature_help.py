@@ -37,7 +37,8 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
     return {
         "signatures": [
             {
-                "label": f"{overload.name}({', '.join(f'{n}: {t}' for n, t in overload.parameters)})"
+                "label": f"{overload.name}("
+                f"{', '.join(f'{n}: {t}' for n, t in overload.parameters)})"
                 f" -> {overload.result}",
                 "parameters": [{"label": f"{n}: {t}"} for n, t in overload.parameters],
                 **(

@@ -40,7 +40,7 @@ class InteractiveInput:
     def __init__(self, history: History, complete: Complete) -> None:
         self._history = history
         self._ahead = ""
-        self._ended = False
+        self._is_at_eof = False
         self._complete = complete
 
     @cached_property
@@ -57,7 +57,7 @@ class InteractiveInput:
 
     def read(self) -> str:
         """Return the next input, including typed-ahead or pasted lines that continue it."""
-        if self._ended:
+        if self._is_at_eof:
             raise EOFError
         text = self._ahead or self._prompt(PROMPT)
         self._ahead = ""
@@ -70,7 +70,7 @@ class InteractiveInput:
             except EOFError:
                 if not complete:
                     raise
-                self._ended = True
+                self._is_at_eof = True
                 break
             if complete and not is_continuation(text + "\n", line):
                 self._ahead = line

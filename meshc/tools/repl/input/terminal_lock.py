@@ -19,15 +19,15 @@ class Foreground:
     """
 
     def __init__(self) -> None:
-        self._given = Event()
+        self._program_has_lock = Event()
         self._reading = Lock()
 
     def __enter__(self) -> None:
-        self._given.set()
+        self._program_has_lock.set()
 
     def __exit__(self, *_failure: object) -> None:
         with self._reading:
-            self._given.clear()
+            self._program_has_lock.clear()
 
     def read(self, size: int) -> bytes:
         """Read up to `size` bytes for the program, or b"" at Ctrl-D. This runs in a worker
@@ -35,10 +35,10 @@ class Foreground:
         """
         while True:
             select.select([0], [], [])
-            self._given.wait()
+            self._program_has_lock.wait()
             with self._reading:
                 # Check again: the prompt may have consumed the data or regained the terminal.
-                if self._given.is_set() and select.select([0], [], [], 0)[0]:
+                if self._program_has_lock.is_set() and select.select([0], [], [], 0)[0]:
                     return os.read(0, size)
 
 
