@@ -74,10 +74,10 @@ def args() -> List:
     "Env.options",
     "(List<String>, List<String>) -> Result<(Map<String, String>, List<String>), String>",
 )
-def options(arguments: List, option_names: List) -> Variant:
+def options(arguments: List, known: List) -> Variant:
     """Parse command-line arguments into a map of options and a list of positional arguments.
 
-    `option_names` lists the option names, with a trailing `=` for an option that takes a value. The
+    `known` lists the option names, with a trailing `=` for an option that takes a value. The
     accepted forms are `--port 80` and `--port=80`, and for one-letter names also `-p 80`, `-p80`,
     and `-vx` for `-v -x`. A flag has the value `"true"`. If an option is repeated, the last value
     wins. Everything after `--` is positional. Returns `Err` for an unknown option, or a missing or
@@ -86,7 +86,7 @@ def options(arguments: List, option_names: List) -> Variant:
     Example: Env.options(["--port", "80", "-v", "a"], ["port=", "v"])
         == Ok((%{"port" => "80", "v" => "true"}, ["a"]))
     """
-    valued = {name.removesuffix("="): name.endswith("=") for name in option_names}
+    valued = {name.removesuffix("="): name.endswith("=") for name in known}
     option_values: dict[str, str] = {}
     others: list[str] = []
     left = [*arguments][::-1]

@@ -246,14 +246,14 @@ def map_values(entries: Map, function: Callable[[Any], Any]) -> Map:
 
 
 @mesh("Map.take", "(Map<K, V>, List<K>) -> Map<K, V>")
-def take(entries: Map, keys: List) -> Map:
-    """Return the entries whose keys are in `keys`.
+def take(entries: Map, wanted: List) -> Map:
+    """Return the entries whose keys are in `wanted`.
 
     Cost: O(n + m) for a list of m keys.
 
     Example: Map.take(%{"a" => 1, "b" => 2}, ["b", "c"]) == %{"b" => 2}
     """
-    chosen = Set.from_iterable(keys)
+    chosen = Set.from_iterable(wanted)
     return Map.from_pairs([pair for pair in entries.pairs() if pair[0] in chosen])
 
 

@@ -192,9 +192,9 @@ def skew(name: str, ms: int) -> None:
 # ---------------------------------------------------------------- the network
 
 
-def _check_link(function: str, first: str, other: str) -> None:
-    if _machine(function, first) is _machine(function, other):
-        raise Panic(f'Sim.{function} needs two different machines, but both are "{first}"')
+def _check_link(function: str, one: str, other: str) -> None:
+    if _machine(function, one) is _machine(function, other):
+        raise Panic(f'Sim.{function} needs two different machines, but both are "{one}"')
 
 
 @mesh("Sim.partition", "(List<String>) -> ()", process=True)
@@ -234,14 +234,14 @@ def heal() -> None:
 
 
 @mesh("Sim.reset", "(String, String) -> ()", process=True)
-def reset(first: str, other: str) -> None:
+def reset(one: str, other: str) -> None:
     """Break the connections between two machines. Data in flight is lost.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.start("b",
         Node.start_from_env), Sim.reset("a", "b"), Timer.sleep(10)] end) == ()
     """
-    _check_link("reset", first, other)
-    _inject("reset", first, other)
+    _check_link("reset", one, other)
+    _inject("reset", one, other)
 
 
 @mesh("Sim.chaos/1", "(Int) -> ()", suspends=True)
