@@ -215,8 +215,8 @@ def help_for_module(module: str, member: str, exists: Callable[[str], bool]) -> 
     names = [f"{owner}.{member}" for owner in owners] + _table(_FUNCTION_ALIASES).get(
         normalize_name(member), []
     )
-    near = next((name for name in names if exists(name)), owners[0])
-    return [suggestion_for(near)]
+    closest = next((name for name in names if exists(name)), owners[0])
+    return [suggestion_for(closest)]
 
 
 def suggest_for_arity(function: str, arguments: int) -> str | None:

@@ -49,15 +49,15 @@ def change(help_text: str, template: str) -> str:
     return replacement
 
 
-def suggestion_for(near: str) -> str:
-    """Return a "did you mean" help line that replaces the primary span with `near`."""
-    return change(f"did you mean `{near}`?", near)
+def suggestion_for(closest: str) -> str:
+    """Return a "did you mean" help line that replaces the primary span with `closest`."""
+    return change(f"did you mean `{closest}`?", closest)
 
 
 def did_you_mean(name: str, candidates: Iterable[str]) -> list[str]:
     """Return a list with a help line for the closest candidate, or an empty list."""
-    near = suggest(name, candidates)
-    return [suggestion_for(near)] if near is not None else []
+    closest = suggest(name, candidates)
+    return [suggestion_for(closest)] if closest is not None else []
 
 
 def normalize_name(name: str) -> str:

@@ -135,7 +135,7 @@ class ModuleContext:
     """The bodies of the named functions that are currently being inlined into loops."""
     inlined: set[str] = field(default_factory=set)
     """The Python names of the functions that have been inlined into loops."""
-    discarded_results: dict[tree.Node, Ending] = field(default_factory=dict)
+    discarded_results: dict[tree.Node, FailureHandler] = field(default_factory=dict)
     """Closures that run as processes or tests, whose results are therefore discarded."""
     server_callbacks: set[tree.Node | ast.expr] = field(default_factory=set)
     """Callbacks that run in the process of a connection. An actor among them is not spawned."""
@@ -235,14 +235,14 @@ class ModuleContext:
 ModulePass = Callable[[ModuleContext, Statements], None]
 """A pass that rewrites the functions among the top-level statements of a module, in place."""
 
-Ending = tuple[str, str]
+FailureHandler = tuple[str, str]
 """The (module, name) of the runtime function that handles a failed `?` in a process or test.
 
 No caller receives the result there, so the function reports the failure at the line of the `?`.
 """
 
-PROCESS_ENDING: Ending = ("meshrt.crash.report", "end_process")
-TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
+END_PROCESS: FailureHandler = ("meshrt.crash.report", "end_process")
+END_TEST: FailureHandler = ("meshrt.std.test", "end_test")
 
 
 @dataclass(slots=True)
@@ -297,7 +297,7 @@ class Lowerer:
         self.void = False
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
-        self.try_failure_handler: Ending | None = None
+        self.try_failure_handler: FailureHandler | None = None
         self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {})
 
     # -- expressions

@@ -15,7 +15,7 @@ from meshc.source import Source, Span
 def missing(manifest: bytes, display_path: str) -> list[Diagnostic]:
     """Return a warning (W0007) for each requirement that this environment does not satisfy.
 
-    `display_path` is the path of the manifest, for display.
+    `display_path` identifies the manifest in messages.
     """
     text = manifest.decode("utf-8")
     warnings = []

@@ -270,13 +270,13 @@ class _Lifter:
             )
             return
         names = sorted(n for space in spaces for n, m in module.table(space).items() if m.public)
-        near = suggest(name, names)
+        closest = suggest(name, names)
         self.report(
             "E0034",
             f"`{name}` is not exported by module `{module.name}`",
             span,
             "not exported",
-            [suggestion_for(near)] if near else [],
+            [suggestion_for(closest)] if closest else [],
             notes=[f"available exports: {', '.join(names) or 'none'}"],
         )
 
@@ -558,13 +558,13 @@ class _Lifter:
         if isinstance(node.object, tree.Name) and _is_library_function(node.object.name, node.name):
             return node
         public_names = [n for space in spaces for n, m in module.table(space).items() if m.public]
-        near = suggest(node.name, public_names)
+        closest = suggest(node.name, public_names)
         self.report(
             "E0004",
             f"module `{module.name}` has no function `{node.name}`",
             node.name_span,
             "not found",
-            [f"did you mean `{module.name}.{near}`?"] if near else [],
+            [f"did you mean `{module.name}.{closest}`?"] if closest else [],
         )
         return tree.ErrorExpr(node.span)
 

@@ -291,7 +291,7 @@ def _not_exported(
     source: Source, span: tree.Span, name: str, module: str, available: frozenset[str]
 ) -> Diagnostic:
     names = sorted(available)
-    near = suggest(name, names)
+    closest = suggest(name, names)
     listing = ", ".join(names) if names else "none"
     return Diagnostic(
         "E0034",
@@ -299,7 +299,7 @@ def _not_exported(
         source,
         span,
         label="not exported",
-        helps=[suggestion_for(near)] if near else [],
+        helps=[suggestion_for(closest)] if closest else [],
         notes=[f"available exports: {listing}"],
     )
 
@@ -350,8 +350,8 @@ def _module_not_found(
     last = name.rpartition(".")[2]
     # Users often omit the directory from the name of a nested module.
     same_end = (other for other in module_names if other.rpartition(".")[2] == last)
-    near = suggest(name, module_names) or next(same_end, None)
-    helps = [suggestion_for(near)] if near else []
+    closest = suggest(name, module_names) or next(same_end, None)
+    helps = [suggestion_for(closest)] if closest else []
     elsewhere = importables.paths.everywhere(name)
     if elsewhere and importables.package is not None:
         owner = elsewhere[0].package

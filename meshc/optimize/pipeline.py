@@ -50,7 +50,7 @@ PASSES = (
     Pass("inline-send", "append to a mailbox without a call in loops", inline_sends),
 )
 
-ALL_PASSES: frozenset[str] = frozenset(each.name for each in PASSES)
+ALL_PASSES: frozenset[str] = frozenset(pass_.name for pass_ in PASSES)
 
 OMIT_ASSERTIONS = "omit-assertions"
 """A step that is selected like a pass, but that `ALL_PASSES` does not include.

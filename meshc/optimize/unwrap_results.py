@@ -34,7 +34,7 @@ from meshc.types.terms.term import TFun, prune
 Kinds = Mapping[str, str]
 """A mapping from function or variable names to "Option" or "Result"."""
 
-_HERE = "."
+_LOCAL_OPTION = "."
 
 
 def unwrap_results(module: ModuleContext, body: Statements) -> None:
@@ -121,20 +121,20 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
 
 
 def _sources(value: ast.expr) -> set[str]:
-    """Return the functions that a value may come from, with `_HERE` for a local Option."""
+    """Return the functions that a value may come from, with `_LOCAL_OPTION` for a local Option."""
     match value:
         case ast.IfExp(_, then, orelse):
             return _sources(then) | _sources(orelse)
         case ast.Call(ast.Name("Some") as name) if isinstance(name, DISTINCT):
-            return {_HERE}
+            return {_LOCAL_OPTION}
         case ast.Name("NONE"):
-            return {_HERE}
+            return {_LOCAL_OPTION}
     return {_callee_name(value)}
 
 
 def _common_kind(sources: set[str], bare: Kinds) -> str:
     """Return the kind of bare value that all sources produce, or an empty string if they differ."""
-    kinds = {"Option" if source == _HERE else bare.get(source, "") for source in sources}
+    kinds = {"Option" if source == _LOCAL_OPTION else bare.get(source, "") for source in sources}
     return kinds.pop() if len(kinds) == 1 else ""
 
 

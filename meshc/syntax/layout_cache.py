@@ -38,7 +38,7 @@ class Reuse:
     """
 
     def __init__(self, cached_layout: KnownLayout, text: str, scan: Scan) -> None:
-        self._previous = cached_layout
+        self._cached_layout = cached_layout
         self._scan = scan
         same = common_prefix_length(cached_layout.text, text)
         limit = min(len(text), len(cached_layout.text)) - same
@@ -56,10 +56,10 @@ class Reuse:
 
     def _unchanged_boundaries(self, same: int, blamed: int) -> list[ItemBoundary]:
         """Return the boundaries that precede both the first change and the first error."""
-        old, new = self._previous.scan, self._scan
+        old, new = self._cached_layout.scan, self._scan
         read = bisect_left(old.ends, same) - _LOOKAHEAD
         boundaries = [
-            p for p in self._previous.boundaries if p.read <= read and p.output_count <= blamed
+            p for p in self._cached_layout.boundaries if p.read <= read and p.output_count <= blamed
         ]
         end = boundaries[-1].read + _LOOKAHEAD if boundaries else 0
         # The extent of an unterminated string depends on the source after it.
@@ -68,7 +68,7 @@ class Reuse:
 
     def before(self) -> tuple[list[str], list[int], list[int], list[tuple[int, int]], list[int]]:
         """Return the output tokens, items and depths before `begin`."""
-        tokens, (_, output_count, items) = self._previous.tokens, self.begin
+        tokens, (_, output_count, items) = self._cached_layout.tokens, self.begin
         return (
             list(tokens.kinds[:output_count]),
             tokens.starts[:output_count],
@@ -85,7 +85,7 @@ class Reuse:
         if same is None or same.output_count <= self._last_blamed:
             return None
         cached_layout, by, more = (
-            self._previous,
+            self._cached_layout,
             self._offset_shift,
             boundary.output_count - same.output_count,
         )

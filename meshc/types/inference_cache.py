@@ -55,7 +55,7 @@ _Place = tuple[int, int, int]
 
 
 @dataclass(slots=True, eq=False)
-class _Known:
+class _InferredTypes:
     """The inferred types of one declaration, and the spans that determined them."""
 
     types: list[Scheme | Type]
@@ -69,7 +69,7 @@ class _Group:
     roots: tuple[tree.Node, ...]
     needs: tuple[object, ...]
     fingerprints: list[str]
-    results: list[_Known]
+    results: list[_InferredTypes]
     tables: dict[str, dict[Any, Any]] = field(default_factory=dict)
     sets: dict[str, set[Any]] = field(default_factory=dict)
     names: set[str] | None = None
@@ -335,7 +335,7 @@ def _cache_entry(
                 return None
             because.append(where)
         dictionaries = subject.dictionaries if isinstance(subject, Overload) else []
-        cached_subjects.append(_Known(types, dictionaries, because, reasons))
+        cached_subjects.append(_InferredTypes(types, dictionaries, because, reasons))
     return _Group(roots, needs, texts, cached_subjects)
 
 

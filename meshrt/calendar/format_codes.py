@@ -22,7 +22,7 @@ MONTHS = (
 
 # The size limit of the pattern cache. Most programs use only a few literal patterns.
 _LIMIT = 256
-_known: dict[str, tuple[FormatToken, ...]] = {}
+_token_cache: dict[str, tuple[FormatToken, ...]] = {}
 
 
 class FormatToken:
@@ -42,11 +42,11 @@ class UnknownCode(ValueError):
 
 def pieces(pattern: str) -> tuple[FormatToken, ...]:
     """Return the tokens of a pattern, using a cache. Raises UnknownCode."""
-    tokens = _known.get(pattern)
+    tokens = _token_cache.get(pattern)
     if tokens is None:
-        if len(_known) >= _LIMIT:
-            _known.clear()
-        tokens = _known[pattern] = tuple(_split(pattern))
+        if len(_token_cache) >= _LIMIT:
+            _token_cache.clear()
+        tokens = _token_cache[pattern] = tuple(_split(pattern))
     return tokens
 
 

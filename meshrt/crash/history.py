@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any, Final
 
-_KEPT: Final = 100
+_MAX_REPORTS: Final = 100
 
 # Each position gets at most this many reports in a window of this many seconds.
 _BURST: Final = 10
@@ -23,7 +23,7 @@ class CrashHistory:
     """
 
     def __init__(self, summarize: Callable[[str, int], None]) -> None:
-        self.reports: deque[dict[str, Any]] = deque(maxlen=_KEPT)
+        self.reports: deque[dict[str, Any]] = deque(maxlen=_MAX_REPORTS)
         self.call_later: Callable[[float, Callable[[], None]], None] | None = None
         self._summarize = summarize
         self._counts: dict[str, int] = {}

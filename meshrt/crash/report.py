@@ -46,7 +46,7 @@ _RESUME = (lambda: None).__code__.co_code[0]
 _FIRST, _LAST = 20, 5
 
 # The number of characters of each line that the history keeps.
-_KEPT_LENGTH = 4000
+_MAX_HISTORY_LINE = 4000
 
 # If MESH_CRASH=full is set, messages that start like this are followed by Python's traceback.
 _INTERNAL = "internal error"
@@ -153,12 +153,12 @@ def _report(failure: BaseException, summary: str, file: str, line: int) -> None:
     cause = getattr(failure, "crash_site", "")
     details = _details(full_context, stack, cause)
     text, full_text = (
-        "\n".join(safe_line(report_line)[:_KEPT_LENGTH] for report_line in (summary, *lines))
+        "\n".join(safe_line(report_line)[:_MAX_HISTORY_LINE] for report_line in (summary, *lines))
         for lines in (_details(named, stack, cause), details)
     )
     history_entry = {"time": time.time(), "file": file, "line": line, "count": 1, "text": text}
     history_entry |= {"full_text": full_text, "process": safe_line(named.process)}
-    history_entry["cause"] = safe_line(cause)[:_KEPT_LENGTH]
+    history_entry["cause"] = safe_line(cause)[:_MAX_HISTORY_LINE]
     HISTORY.add(f"{file}:{line}", history_entry | {"summary": text.partition("\n")[0]})
     fields: dict[str, Any] = {"file": file, "line": line, **getattr(failure, "mesh_log_fields", {})}
     if mode == "short":

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-WHOLE = 1 << 19
+MAX_SINGLE_SCAN = 1 << 19
 """The length in characters up to which a document is scanned in one call, in at most 30 ms."""
 
 WINDOW = 1 << 16
@@ -41,7 +41,7 @@ _scanners: dict[Callable[[str], Any], Scanner] = {}
 
 def parse(text: str) -> Any:
     """Parse a document. Raises JsonSyntaxError."""
-    if len(text) <= WHOLE:
+    if len(text) <= MAX_SINGLE_SCAN:
         document = text.strip(_WHITESPACE)
         if not _is_too_deep(document):
             scanned = _scan(document)

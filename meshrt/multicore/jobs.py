@@ -34,7 +34,7 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
     if not cores.count:
         return job.start(owner, function)
     cores.jobs += 1
-    process = job.start(owner, _ONE, cores, function)
+    process = job.start(owner, _RUN_JOB, cores, function)
     process.at_exit(cores.on_job_exit)
     return process
 
@@ -71,7 +71,7 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
             cores.done_here()
 
 
-_ONE: Final = Suspending(_run)
+_RUN_JOB: Final = Suspending(_run)
 
 
 def _should_offload(cores: Cores, estimate: CostEstimate) -> bool:

@@ -231,7 +231,7 @@ class _Mapping:
 
     def do_here(self, batch: Batch, first: int, last: int) -> None:
         """Run a batch in local jobs instead of in a worker."""
-        process = job.start(self.me, _HERE, self.items[first:last], self.function)
+        process = job.start(self.me, _MAP_LOCALLY, self.items[first:last], self.function)
         group = process.role
         assert isinstance(group, job.Job)
 
@@ -252,7 +252,7 @@ class _Mapping:
         self.me.resume(self, None)
 
 
-_HERE: Final = Suspending(job.map_jobs)
+_MAP_LOCALLY: Final = Suspending(job.map_jobs)
 
 
 def _result(outcome: tuple[Any, ...]) -> Any:

@@ -13,7 +13,7 @@ _NESTED: Final = 0x10
 
 # Keyed by identity, because equal code in two modules may call different functions. Each entry
 # references the code object, so that its ID is not reused.
-_known: dict[int, tuple[CodeType, bool]] = {}
+_portability_cache: dict[int, tuple[CodeType, bool]] = {}
 
 
 def is_portable(function: Callable[..., Any]) -> bool:
@@ -23,11 +23,11 @@ def is_portable(function: Callable[..., Any]) -> bool:
     if function.__class__ is not FunctionType:
         return False
     code = function.__code__
-    cache_entry = _known.get(id(code))
+    cache_entry = _portability_cache.get(id(code))
     if cache_entry is None:
         marks = function.__globals__.get("__mesh_portable__", ())
         line = -code.co_firstlineno if code.co_flags & _NESTED else code.co_firstlineno
         parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
         marked = (line, *parameters) in marks
-        cache_entry = _known[id(code)] = code, marked
+        cache_entry = _portability_cache[id(code)] = code, marked
     return cache_entry[1]

@@ -129,9 +129,9 @@ def reduce_closure(function: FunctionType) -> Any:
     decides whether the function may run there.
     """
     code = function.__code__
-    encoded_code = _written.get(id(code))
+    encoded_code = _encoded_code.get(id(code))
     if encoded_code is None:
-        encoded_code = _written[id(code)] = code, marshal.dumps(code)
+        encoded_code = _encoded_code[id(code)] = code, marshal.dumps(code)
     cells = function.__closure__
     # Captured values may refer to the function itself, so they are restored after its creation.
     arguments = (
@@ -155,8 +155,8 @@ def _is_portable_stdlib(function: FunctionType) -> bool:
 
 
 # Keyed by identity, because equal code objects may come from different files.
-_written: dict[int, tuple[CodeType, bytes]] = {}
-_read: dict[bytes, CodeType] = {}
+_encoded_code: dict[int, tuple[CodeType, bytes]] = {}
+_decoded_code: dict[bytes, CodeType] = {}
 
 
 def _global_function(module: str, name: str) -> Any:
@@ -165,9 +165,9 @@ def _global_function(module: str, name: str) -> Any:
 
 def _new_function(marshalled_code: bytes, module: str, cells: int) -> FunctionType:
     # Reuse the code object, so that the interpreter's specialization of it is preserved.
-    code = _read.get(marshalled_code)
+    code = _decoded_code.get(marshalled_code)
     if code is None:
-        code = _read[marshalled_code] = marshal.loads(marshalled_code)
+        code = _decoded_code[marshalled_code] = marshal.loads(marshalled_code)
     names = vars(import_module(module))
     return FunctionType(code, names, None, None, tuple(CellType() for _ in range(cells)))
 

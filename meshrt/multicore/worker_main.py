@@ -46,7 +46,7 @@ class _NoDispatcher:
     resume.
     """
 
-    def switch(self, _why: object) -> NoReturn:
+    def switch(self, _reason: object) -> NoReturn:
         raise NeedsScheduler
 
 

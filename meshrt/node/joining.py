@@ -15,7 +15,7 @@ from meshrt.node.driver import Node
 from meshrt.system.settings import JOIN_TIMEOUT_MS
 
 # The number of missing peers that the log line names.
-_SHOWN = 3
+_MAX_LOGGED_PEERS = 3
 
 
 async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
@@ -43,7 +43,9 @@ async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
     finally:
         cluster.on_ready = None
     if timeout and (missing_nodes := missing()):
-        names = ", ".join(missing_nodes[:_SHOWN]) + (", …" if len(missing_nodes) > _SHOWN else "")
+        names = ", ".join(missing_nodes[:_MAX_LOGGED_PEERS]) + (
+            ", …" if len(missing_nodes) > _MAX_LOGGED_PEERS else ""
+        )
         node.report(
             f"start: continuing without {names} after {timeout:g} s ({JOIN_TIMEOUT_MS}). "
             "Global names may conflict when they connect"

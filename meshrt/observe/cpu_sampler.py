@@ -28,7 +28,7 @@ _IDLE_TIMEOUT: Final = 10.0
 
 # Each sample is (time, running process, CPU time since the previous sample).
 _samples: Final[deque[tuple[float, Process, float]]] = deque()
-_asked = _begun = _spent = 0.0
+_queried_at = _started_at = _cpu_time = 0.0
 
 
 def shares() -> dict[Process, float] | None:
@@ -37,17 +37,17 @@ def shares() -> dict[Process, float] | None:
     The first call starts sampling. Returns None until there are enough samples, or if sampling is
     not available.
     """
-    global _asked, _begun, _spent
+    global _queried_at, _started_at, _cpu_time
     now = monotonic()
-    if not _begun:
+    if not _started_at:
         if not _is_timer_available():
             return None
         signal.signal(signal.SIGPROF, _on_tick)
         atexit.register(_stop)
-        _begun, _spent = now, process_time()
+        _started_at, _cpu_time = now, process_time()
         signal.setitimer(signal.ITIMER_PROF, _TICK, _TICK)
-    _asked = now
-    if now - _begun < WINDOW / 2:
+    _queried_at = now
+    if now - _started_at < WINDOW / 2:
         return None
     cpu_shares: dict[Process, float] = {}
     for at, process, spent in list(_samples):
@@ -66,15 +66,15 @@ def _is_timer_available() -> bool:
 
 
 def _on_tick(_number: int, _frame: FrameType | None) -> None:
-    global _spent
-    now, before = monotonic(), _spent
-    _spent = process_time()
+    global _cpu_time
+    now, before = monotonic(), _cpu_time
+    _cpu_time = process_time()
     process = scheduler.running
     if process.__class__ is Process:
-        _samples.append((now, process, _spent - before))
+        _samples.append((now, process, _cpu_time - before))
     while _samples and _samples[0][0] < now - WINDOW:
         _samples.popleft()
-    if now - _asked > _IDLE_TIMEOUT:
+    if now - _queried_at > _IDLE_TIMEOUT:
         _stop()
 
 
@@ -83,9 +83,9 @@ def _stop() -> None:
 
     The handler stays installed, because an unhandled pending signal would terminate the program.
     """
-    global _begun
-    if _begun:
-        _begun = 0.0
+    global _started_at
+    if _started_at:
+        _started_at = 0.0
         signal.setitimer(signal.ITIMER_PROF, 0)
         _samples.clear()
         atexit.unregister(_stop)

@@ -79,8 +79,8 @@ def position(process: Process) -> tuple[str, str, int]:
         return ("", "", 0) if code is None else (title(code), code.co_filename, code.co_firstlineno)
     if process is scheduler.running:
         frame = _innermost(sys._getframe())
-    elif process.left_at is not None:
-        frame = _innermost(process.left_at)
+    elif process.parked_frame is not None:
+        frame = _innermost(process.parked_frame)
     else:
         frame = next(reversed([*_waiting(process)]), None)
     if frame is None:
@@ -100,7 +100,7 @@ def frames(process: Process) -> list[FrameType]:
     """Return the Mesh frames of a process that is not running, innermost first."""
     if process.start is not None or not process.alive:
         return []
-    frame = process.left_at
+    frame = process.parked_frame
     if frame is None:
         return [*_waiting(process)][::-1]
     mesh_frames = []

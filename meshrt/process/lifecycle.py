@@ -383,7 +383,7 @@ def _signals(handler: Callable[[int, FrameType | None], None]) -> Iterator[None]
     if threading.current_thread() is not threading.main_thread():
         yield
         return
-    before = [(number, signal.signal(number, handler)) for number in _ENDING]
+    before = [(number, signal.signal(number, handler)) for number in _STOP_SIGNALS]
     try:
         yield
     finally:
@@ -392,4 +392,4 @@ def _signals(handler: Callable[[int, FrameType | None], None]) -> Iterator[None]
                 signal.signal(number, previous)
 
 
-_ENDING: Final = (signal.SIGINT, signal.SIGTERM)
+_STOP_SIGNALS: Final = (signal.SIGINT, signal.SIGTERM)

@@ -28,7 +28,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 
 R = TypeVar("R")
 
-_ENDED: Final = "the Mesh runtime has stopped"
+_STOPPED_MESSAGE: Final = "the Mesh runtime has stopped"
 
 
 def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
@@ -52,7 +52,7 @@ def _begin(future: Future[Any], *task: Any) -> None:
     if future.cancelled():
         return
     if scheduler.exiting:
-        _finish(future, MeshPanic(_ENDED))
+        _finish(future, MeshPanic(_STOPPED_MESSAGE))
         return
     process = spawn(_work, future, *task)
     token = scheduler.token

@@ -189,9 +189,11 @@ def _case_property(name: str) -> CharSet:
     """Return the property Lowercase or Uppercase, which Python knows and RE2 does not."""
     # RE2 may know a later version of Unicode, and so more letters.
     has, letters = (str.islower, r"\p{Ll}") if name == "lowercase" else (str.isupper, r"\p{Lu}")
-    ranges = _found.get((name, False))
+    ranges = _range_cache.get((name, False))
     if ranges is None:
-        ranges = _found[name, False] = [(code, code) for code in range(_LAST + 1) if has(chr(code))]
+        ranges = _range_cache[name, False] = [
+            (code, code) for code in range(_LAST + 1) if has(chr(code))
+        ]
     return CharSet(letters + _format_ranges(ranges))
 
 
@@ -215,14 +217,14 @@ def _is_valid_property(name: str) -> bool:
 # ---------------------------------------------------------------- Code point ranges
 
 _everything = b""
-_found: dict[tuple[str, bool], Ranges] = {}
+_range_cache: dict[tuple[str, bool], Ranges] = {}
 # Bound the cache, because a program may compile any number of untrusted patterns.
 _MAX_CACHED = 256
 
 
 def _ranges(inside: str, fold: bool) -> Ranges:
     """Return the sorted code point ranges that RE2 matches for a class."""
-    cached_ranges = _found.get((inside, fold))
+    cached_ranges = _range_cache.get((inside, fold))
     if cached_ranges is not None:
         return cached_ranges
     ranges: Ranges = []
@@ -241,9 +243,9 @@ def _ranges(inside: str, fold: bool) -> Ranges:
             first, last = ord(text[0]), ord(text[-1])
             # The input has no surrogates, so a range may span the gap from U+D7FF to U+E000.
             ranges.append((first, last))
-    if len(_found) >= _MAX_CACHED:
-        _found.clear()
-    _found[inside, fold] = ranges
+    if len(_range_cache) >= _MAX_CACHED:
+        _range_cache.clear()
+    _range_cache[inside, fold] = ranges
     return ranges
 
 

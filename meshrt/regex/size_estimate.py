@@ -13,9 +13,9 @@ __mesh_preemptible__ = True
 # An upper bound on the instructions for a class that uses Unicode properties.
 _PROPERTIES = 1400
 # Parsing one property takes as long as compiling this many instructions.
-_EACH_PROPERTY = 100
+_PER_PROPERTY = 100
 # The instructions for each character of a class's RE2 syntax, and the base cost of a class.
-_WRITTEN = 1
+_PER_CHARACTER = 1
 _CLASS = 8
 
 
@@ -65,5 +65,5 @@ def _weigh(node: Node, unicode: bool) -> tuple[int, int]:
 
 def _of_class(class_text: str) -> int:
     if properties := class_text.count(r"\p"):
-        return _PROPERTIES + _EACH_PROPERTY * properties + _WRITTEN * len(class_text)
-    return _CLASS + _WRITTEN * len(class_text)
+        return _PROPERTIES + _PER_PROPERTY * properties + _PER_CHARACTER * len(class_text)
+    return _CLASS + _PER_CHARACTER * len(class_text)

@@ -28,7 +28,7 @@ from meshrt.values.printer import format_value
 _RECORDING_SECONDS: Final = 10.0  # Recording stops this many seconds after the last request.
 _MAX_TEXT_LENGTH: Final = 1000
 
-_asked: dict[Process, float] = per_run({})
+_queried_at: dict[Process, float] = per_run({})
 
 
 async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
@@ -44,7 +44,7 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
             raise ValueError("invalid meshc observe request")
     if process is None or not process.alive:
         raise ValueError(f"no such process {name_or_pid}")
-    if process not in _asked:
+    if process not in _queried_at:
         log.report(
             "warning",
             "mesh.node",
@@ -52,7 +52,7 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
         )
         keep(process)
         scheduler.nursery.start_soon(_forget_later, process)
-    _asked[process] = trio.current_time()
+    _queried_at[process] = trio.current_time()
     texts: list[str] = []
     # Formatting a value can run user code, so do it in a separate process.
     writer = spawn(_write, list(RECORDS[process]), texts)
@@ -66,10 +66,10 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
 
 async def _forget_later(process: Process) -> None:
     try:
-        while process.alive and trio.current_time() < _asked[process] + _RECORDING_SECONDS:
-            await trio.sleep_until(_asked[process] + _RECORDING_SECONDS)
+        while process.alive and trio.current_time() < _queried_at[process] + _RECORDING_SECONDS:
+            await trio.sleep_until(_queried_at[process] + _RECORDING_SECONDS)
     finally:
-        del _asked[process]
+        del _queried_at[process]
         forget(process)
 
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 # Floats of this magnitude and above have no fractional part.
-_WHOLE = 2.0**52
+_INTEGRAL_THRESHOLD = 2.0**52
 
 
 pi = math.pi
@@ -142,7 +142,7 @@ def round_number(number: float) -> int:
 
     Example: Math.round(2.5) == 3
     """
-    if not -_WHOLE < number < _WHOLE:
+    if not -_INTEGRAL_THRESHOLD < number < _INTEGRAL_THRESHOLD:
         return truncate(number)
     integer_part = int(number)
     # The fraction is exact: below 2^53, subtracting the integer part loses no precision.

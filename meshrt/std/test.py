@@ -43,9 +43,9 @@ class Settings:
         silent: Do not print results.
         started: Start time for measuring the duration of the file.
         begun: Whether any test has been reached.
-        begins: Called with the name and line of each test that is run or listed.
-        tested: Called after each test with its name, duration in seconds, failure messages, number,
-            line and summary.
+        on_test_start: Called with the name and line of each test that is run or listed.
+        on_test_result: Called after each test with its name, duration in seconds, failure messages,
+            number, line and summary.
         on_finished: Called after all tests with the numbers of passed and failed tests.
         simulate: The implementation of `Sim.run`, which takes the calling process, the test's
             record, the number of seeds and the function.
@@ -68,8 +68,10 @@ class Settings:
     begun = False
 
     def __init__(self) -> None:
-        self.begins: Callable[[str, int], object] = lambda _name, _line: None
-        self.tested: Callable[[str, float, list[str], int, int, str], object] = lambda *_: None
+        self.on_test_start: Callable[[str, int], object] = lambda _name, _line: None
+        self.on_test_result: Callable[[str, float, list[str], int, int, str], object] = lambda *_: (
+            None
+        )
         self.simulate: Callable[..., Generator[Any, Any, None]] | None = None
         self.on_finished: Callable[[int, int], object] = lambda _passed, _failed: None
         self.started = monotonic()

@@ -81,7 +81,7 @@ def _run(
 
     code = code_of(function, ())
     line = 0 if code is None else code.co_firstlineno
-    SETTINGS.begins(name, line)
+    SETTINGS.on_test_start(name, line)
     display_name = escape_controls(name)
     if SETTINGS.listing:
         _print(f"  {display_name}\n")
@@ -127,7 +127,7 @@ def _run(
     test.begin(None)
     record.failures[:] = [hide_passwords(text, keep_length=True) for text in record.failures]
     summary = "; ".join(record.summaries)
-    SETTINGS.tested(name, monotonic() - begun, record.failures, number, line, summary)
+    SETTINGS.on_test_result(name, monotonic() - begun, record.failures, number, line, summary)
     start = "\r  " if SETTINGS.terminal else "  "
     if not record.failures:
         _passed += 1

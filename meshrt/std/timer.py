@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from meshrt.process.core.timers import Timer
 
 # The start time of the program, which imports this module at startup if it uses it.
-_BEGAN = monotonic_ns()
+_STARTED_AT = monotonic_ns()
 
 # The source of timer IDs.
 _numbers = count(1)
@@ -170,7 +170,7 @@ def now_ms() -> int:
 
     Example: Timer.now_ms() <= Timer.now_ms()
     """
-    return (monotonic_ns() - _BEGAN) // 1_000_000
+    return (monotonic_ns() - _STARTED_AT) // 1_000_000
 
 
 @mesh("Timer.now_us", "() -> Int")
@@ -179,4 +179,4 @@ def now_us() -> int:
 
     Example: Timer.now_us() <= Timer.now_us()
     """
-    return (monotonic_ns() - _BEGAN) // 1_000
+    return (monotonic_ns() - _STARTED_AT) // 1_000

@@ -137,6 +137,6 @@ def test_parsing_in_windows_agrees_with_the_strict_parser(
     valid = json.dumps(tree, ensure_ascii=data.draw(st.booleans()))
     at = data.draw(st.integers(0, len(valid)))
     damaged = valid[:at] + data.draw(st.text('[]{}",:\\ 1', max_size=2)) + valid[at + 1 :]
-    with patch.multiple("meshrt.json.parse", WHOLE=0, WINDOW=window):
+    with patch.multiple("meshrt.json.parse", MAX_SINGLE_SCAN=0, WINDOW=window):
         for text in (valid, damaged):
             assert outcome(parse, text) == outcome(lambda text: Reader(text).document(), text)

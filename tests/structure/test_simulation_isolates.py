@@ -21,7 +21,7 @@ ROOT = Path(__file__).parents[2]
 SIMULATOR = {"diagram", "protocol", "report", "run", "search", "simulator", "workers"}
 
 STATE = {
-    "meshrt.calendar.format_codes._known": "a cache of parsed formats",
+    "meshrt.calendar.format_codes._token_cache": "a cache of parsed formats",
     "meshrt.json.parse._scanners": "a cache of parsers",
     "meshrt.json.pointer._last": "a cache of the last parsed document",
     "meshrt.node.wire.messages.MESSAGES": "filled at import",

@@ -34,8 +34,8 @@ def doc(name: str | None, *, no_color: bool = False) -> int:
         similar = [function for function in functions if part in function.name.rpartition(".")[2]]
         if similar:
             return print_page("\n".join(_entries(similar)) + "\n")
-    near = " or ".join(f"`{other}`" for other in _suggestions(name, modules))
-    hint = f"did you mean {near}?" if near else "`meshc doc` lists the modules"
+    alternatives = " or ".join(f"`{other}`" for other in _suggestions(name, modules))
+    hint = f"did you mean {alternatives}?" if alternatives else "`meshc doc` lists the modules"
     return Reporter(no_color=no_color).failure(f"the standard library has no `{name}`; {hint}")
 
 
@@ -87,8 +87,8 @@ def _suggestions(name: str, modules: dict[str, list[LibraryFunction]]) -> list[s
         return _closest(name, [*modules, *map(_full_name, modules[PRELUDE])])
     owners = _closest(owner, modules)
     names = [_full_name(function) for module in owners for function in modules[module]]
-    near = _closest(short, [full.rpartition(".")[2] for full in names])
-    return [full for full in dict.fromkeys(names) if full.rpartition(".")[2] in near] or owners
+    similar = _closest(short, [full.rpartition(".")[2] for full in names])
+    return [full for full in dict.fromkeys(names) if full.rpartition(".")[2] in similar] or owners
 
 
 def _closest(name: str, names: Iterable[str]) -> list[str]:

@@ -18,8 +18,8 @@ def explain(code: str | None, *, no_color: bool = False) -> int:
         return print_page(catalogue.listing())
     normalized_code = catalogue.find(code)
     if normalized_code is None:
-        near = catalogue.nearest(code)
-        advice = f"did you mean `{near}`? " if near else ""
+        closest = catalogue.nearest(code)
+        advice = f"did you mean `{closest}`? " if closest else ""
         return Reporter(no_color=no_color).failure(
             f"unknown code '{code}'; {advice}`meshc explain` lists all codes"
         )

@@ -100,34 +100,34 @@ class _Run:
 
     def up(self) -> None:
         """Apply the pending migrations in order, and stop at the first failure."""
-        say = self.reporter.status
+        report_status = self.reporter.status
         if not os.path.isdir(os.path.join(self.directory, FOLDER)):
-            say(
+            report_status(
                 f"No {FOLDER}/ directory: create the first migration with `meshc migrate generate "
                 "NAME`"
             )
             return
         files = self.files()
         if not files:
-            say(f"No migration files found in {FOLDER}/")
+            report_status(f"No migration files found in {FOLDER}/")
             return
         seen = {migration.version for migration in self.applied_migrations()}
         pending = [migration for migration in files if migration.version not in seen]
         if not pending:
-            say("No pending migrations")
+            report_status("No pending migrations")
             return
-        say(f"Running {len(pending)} pending migration(s):")
+        report_status(f"Running {len(pending)} pending migration(s):")
         from meshrt.sql.migrations import apply
 
         count = 0
         for migration in pending:
-            say(f"  Applying: {migration}")
+            report_status(f"  Applying: {migration}")
             if self.step(apply, migration, files[migration], 0):
-                say(f"  Applied:  {migration}")
+                report_status(f"  Applied:  {migration}")
                 count += 1
             else:
-                say(f"  Skipped:  {migration}: already applied by another process")
-        say(f"Applied {count} migration(s)")
+                report_status(f"  Skipped:  {migration}: already applied by another process")
+        report_status(f"Applied {count} migration(s)")
 
     def down(self) -> None:
         """Roll back the last applied migration."""

@@ -12,7 +12,7 @@ from meshc.cli.commands.run import AROUND
 from meshc.cli.report import Reporter
 from meshrt.system import settings
 
-_SHOWN = 10
+_PROFILE_ROWS = 10
 
 
 def instrument(options: argparse.Namespace) -> bool:
@@ -79,6 +79,6 @@ def _slowest(profile: Any) -> list[str]:
     mesh_stats = [(key, value) for key, value in stats.items() if key[0].endswith(".mpl")]
     mesh_stats.sort(key=lambda item: -item[1][2])
     lines = ["  self s total s    calls"]
-    for (path, line, name), (_, calls, inside, total, _) in mesh_stats[:_SHOWN]:
+    for (path, line, name), (_, calls, inside, total, _) in mesh_stats[:_PROFILE_ROWS]:
         lines.append(f"{inside:8.3f}{total:8.3f}{calls:9}  {name} {path}:{line}")
     return lines

@@ -9,7 +9,7 @@ from time import monotonic
 
 from meshc.cli.report import Reporter
 from meshc.cli.testing.console import write_stdout
-from meshc.cli.testing.last_failed import WHOLE, load_failed, save_failed
+from meshc.cli.testing.last_failed import ENTIRE_FILE, load_failed, save_failed
 from meshc.cli.testing.pool import in_parallel
 from meshc.cli.testing.results import FileResult
 from meshc.cli.testing.runner import Options, Runner
@@ -73,7 +73,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
         from meshc.cli.testing.watch import depending
 
         depends = depending(project, changed)
-        files = [f for f in files if WHOLE in run.failed_in(f) or depends(f)]
+        files = [f for f in files if ENTIRE_FILE in run.failed_in(f) or depends(f)]
     # Run previously failed files first. The sort is stable.
     files.sort(key=lambda file: not run.failed_in(file))
     if not files:

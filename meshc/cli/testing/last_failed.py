@@ -13,11 +13,11 @@ from meshc.cli.testing.results import FileResult
 from meshrt.system.atomic_files import write_atomically
 
 Failed = dict[str, list[str]]
-"""The names of failed tests, keyed by absolute file path. The name `WHOLE` marks a file that did
-not finish.
+"""The names of failed tests, keyed by absolute file path. The name `ENTIRE_FILE` marks a file that
+did not finish.
 """
 
-WHOLE = ""
+ENTIRE_FILE = ""
 
 
 def load_failed(root: str) -> Failed:
@@ -35,11 +35,11 @@ def save_failed(root: str, results: Sequence[FileResult]) -> None:
     failed_tests = load_failed(root)
     for result in results:
         path = os.path.abspath(result.file)
-        ran = {test.name for test in result.tests} | {WHOLE}
+        ran = {test.name for test in result.tests} | {ENTIRE_FILE}
         names = [name for name in failed_tests.pop(path, []) if name not in ran]
         names += dict.fromkeys(test.name for test in result.tests if test.failures)
         if result.error:
-            names.append(WHOLE)
+            names.append(ENTIRE_FILE)
         if names:
             failed_tests[path] = names
     # The cache is optional, so ignore errors.

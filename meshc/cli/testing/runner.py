@@ -25,7 +25,7 @@ from meshc.build.program import ENTRY_MODULE, Program
 from meshc.cli.report import Reporter, wants_colour
 from meshc.cli.testing.console import write_stdout
 from meshc.cli.testing.events import Events
-from meshc.cli.testing.last_failed import WHOLE, Failed
+from meshc.cli.testing.last_failed import ENTIRE_FILE, Failed
 from meshc.cli.testing.results import FileResult, TestResult
 from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
@@ -244,15 +244,15 @@ class Runner:
             SETTINGS.update = options.update
             failed = self.failed_in(file)
             SETTINGS.first = frozenset(failed)
-            SETTINGS.only_first = options.failed and WHOLE not in failed
+            SETTINGS.only_first = options.failed and ENTIRE_FILE not in failed
             SETTINGS.fail_fast = options.fail_fast
             SETTINGS.timeout = options.timeout
             SETTINGS.seed = None if options.seed is None else f"{options.seed} {file}"
             SETTINGS.color = self.color
             SETTINGS.terminal = self.terminal
             SETTINGS.silent = options.silent or events is not None
-            SETTINGS.begins = partial(send_event, "begins")
-            SETTINGS.tested = on_test_result
+            SETTINGS.on_test_start = partial(send_event, "begins")
+            SETTINGS.on_test_result = on_test_result
             SETTINGS.on_finished = partial(send_event, "ended")
             sys.argv = [file]
             show_values_by_default()

@@ -111,7 +111,7 @@ def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr
 def _with_dictionaries(
     f: Lowerer, node: tree.Expr, function: ast.expr, dictionaries: list[ast.expr], colour: bool
 ) -> ast.expr:
-    """Wrap a generic function in a lambda that supplies the dictionary arguments `dictionaries`."""
+    """Wrap a generic function in a lambda that supplies `dictionaries` as arguments."""
     type_ = f.type_of(node)
     assert isinstance(type_, TFun)
     count = len(type_.params) + colour

@@ -8,9 +8,9 @@ from collections.abc import Sequence
 
 from meshc.lower.checks.bounds import item_at
 from meshc.lower.core import (
-    PROCESS_ENDING,
+    END_PROCESS,
+    END_TEST,
     RETURN,
-    TEST_ENDING,
     Destination,
     Lowerer,
     Statements,
@@ -239,7 +239,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
         f.module.server_callbacks.update(args)
     if isinstance(ref, LibraryRef) and ref.function.name in _TEST_RUNNERS:
         f.module.discarded_results |= {
-            arg: TEST_ENDING for arg in args if isinstance(arg, tree.Closure)
+            arg: END_TEST for arg in args if isinstance(arg, tree.Closure)
         }
     values = _arguments(f, args, keywords, out)
     if isinstance(ref, GlobalRef):
@@ -447,8 +447,8 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
         message = checked
     kind = f.module.typed.near_sends.get(node)
     if kind is not None:
-        near = f.runtime("meshrt.process.core.sendable", "require_local")
-        pid = f.py.call(near, [pid, f.py.constant(kind)])
+        require_local = f.runtime("meshrt.process.core.sendable", "require_local")
+        pid = f.py.call(require_local, [pid, f.py.constant(kind)])
     return f.py.call(Sending(pid, "send", LOAD, **f.py.place), [message])
 
 
@@ -475,7 +475,7 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
         values += dictionaries_of(f, node.target)
         return f.py.call(f.runtime("meshrt.process", "spawn" + suffix), [target(f, ref), *values])
     if isinstance(node.target, tree.Closure):
-        f.module.discarded_results[node.target] = PROCESS_ENDING
+        f.module.discarded_results[node.target] = END_PROCESS
     values = f.values([node.target, *node.args], out)
     return f.py.call(f.runtime("meshrt.process", f"spawn_value{suffix}"), values)
 

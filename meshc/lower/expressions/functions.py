@@ -14,7 +14,7 @@ from functools import partial
 from meshc.effects import Unit
 from meshc.lower.core import (
     DISCARD,
-    PROCESS_ENDING,
+    END_PROCESS,
     RETURN,
     Local,
     Lowerer,
@@ -118,7 +118,7 @@ def process_function(
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
     f.has_me = True
     if void:
-        f.void, f.try_failure_handler = True, PROCESS_ENDING
+        f.void, f.try_failure_handler = True, END_PROCESS
     return _define(f, name, clauses, None, title or name)
 
 
@@ -129,7 +129,7 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     suspends = unit in module.effects.suspending
     f = Lowerer(module, Locals(module.names, None), unit, suspends)
     f.has_me = f.void = True
-    f.try_failure_handler = PROCESS_ENDING
+    f.try_failure_handler = END_PROCESS
     name = module.own_exports.names[("actor", node.name)]
     ref = ActorRef(module.typed.name, node.name, len(node.params))
     f.rebinds = module.in_cycle(ref)

@@ -197,9 +197,9 @@ class _Call:
 class _Names(ast.NodeTransformer):
     """A transformer that substitutes arguments and packages in a declaration's expression."""
 
-    def __init__(self, f: Lowerer, substitutions: dict[str, str]) -> None:
+    def __init__(self, f: Lowerer, arguments: dict[str, str]) -> None:
         self.f = f
-        self.arguments = substitutions
+        self.arguments = arguments
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return parse_expression(

@@ -70,7 +70,7 @@ class _Builder:
     def __init__(self, function: ast.FunctionDef, calls: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
         stored, plain = variables(function)
-        self._module_facts = calls
+        self._calls = calls
         self._locals = {*parameters, *stored}
         self._tracked = self._locals - plain
         self.flow = Flow(parameters, frozenset(self._tracked - stored), [], set())
@@ -226,9 +226,7 @@ class _Builder:
             case ast.Call(ast.Name("enumerate"), [numbered]):
                 items = numbered
         path = self._path(items)
-        if path is not None and (
-            not self._module_facts.loops_only_read or path[0] in stored_names(loop)
-        ):
+        if path is not None and (not self._calls.loops_only_read or path[0] in stored_names(loop)):
             self._move(None, path)
             path = None
         head = self._add(Step(None) if path is None else Read(None, path))
@@ -291,7 +289,7 @@ class _Builder:
         unboundedly long paths.
         """
         value = self._value(node)
-        return self._result(Construct(None, {}))[0] if self._module_facts.is_scalar(node) else value
+        return self._result(Construct(None, {}))[0] if self._calls.is_scalar(node) else value
 
     def _into(self, target: str, node: ast.expr) -> None:
         path = self._path(node)
@@ -362,11 +360,11 @@ class _Builder:
         return None
 
     def _name(self, name: str) -> Path | None:
-        if name in self._module_facts.functions:
+        if name in self._calls.functions:
             self.flow.escaping.add(name)
         if name in self._locals:
             return (name,) if name in self._tracked else None
-        return self._result(Construct(None, {})) if name in self._module_facts.unchanging else None
+        return self._result(Construct(None, {})) if name in self._calls.unchanging else None
 
     def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
         if isinstance(node, Entry):
@@ -378,8 +376,8 @@ class _Builder:
             return path and (*path, str(index.value))
         if index is not None:
             self._escape(index)
-        if isinstance(node, Field) and node.owner in self._module_facts.labels:
-            label = self._module_facts.labels[node.owner][node.attr]
+        if isinstance(node, Field) and node.owner in self._calls.labels:
+            label = self._calls.labels[node.owner][node.attr]
             if label is not None:
                 return path and (*path, label)
             self._borrow(path)
@@ -390,7 +388,7 @@ class _Builder:
         return None
 
     def _call(self, node: ast.Call) -> Path | None:
-        calls, args = self._module_facts, node.args
+        calls, args = self._calls, node.args
         match None if node.keywords else node.func:
             case ast.Name(name) if name in self._locals:
                 pass

@@ -19,19 +19,21 @@ from meshc.syntax.walk import children, descendants
 def without_cascading_errors(
     module: tree.Module, syntax_errors: Sequence[Diagnostic], diagnostics: Sequence[Diagnostic]
 ) -> list[Diagnostic]:
-    """Return the diagnostics in `diagnostics` that cannot be caused by the given syntax errors.
+    """Return the `diagnostics` that cannot be caused by `syntax_errors`.
 
     `module` is the AST of the file that has the syntax errors.
     """
     if not syntax_errors:
         return list(diagnostics)
     source = syntax_errors[0].source
-    near = _AffectedCode(source, module, [diagnostic.span.start for diagnostic in syntax_errors])
+    affected_code = _AffectedCode(
+        source, module, [diagnostic.span.start for diagnostic in syntax_errors]
+    )
     return [
         diagnostic
         for diagnostic in diagnostics
         if diagnostic.source is not source
-        or (diagnostic.severity == "error" and not near.has(diagnostic.span.start))
+        or (diagnostic.severity == "error" and not affected_code.has(diagnostic.span.start))
     ]
 
 

@@ -124,12 +124,15 @@ def format_bracketed(
 
 def _is_commented(cx: Formatter, opening: Node, elements: list[Element], closing: Node) -> bool:
     """Return whether a comment between the elements or brackets forces a line break."""
-    near = cx.comments.has_breaking_comment
+    has_breaking_comment = cx.comments.has_breaking_comment
     return (
-        near(opening.start)
+        has_breaking_comment(opening.start)
         or closing.start in cx.comments.above
-        or any(near(nodes[0].start) or near(nodes[-1].end - 1) for nodes, _ in elements)
-        or any(comma is not None and near(comma) for _, comma in elements)
+        or any(
+            has_breaking_comment(nodes[0].start) or has_breaking_comment(nodes[-1].end - 1)
+            for nodes, _ in elements
+        )
+        or any(comma is not None and has_breaking_comment(comma) for _, comma in elements)
     )
 
 

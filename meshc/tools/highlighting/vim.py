@@ -79,7 +79,7 @@ def syntax() -> str:
         'syntax region meshString start=+"+ end=+"+ contains=meshEscape,meshHole',
         'syntax region meshText start=+"""+ end=+"""+ contains=meshEscape,meshHole',
         "syntax sync fromstart",
-        *(f"highlight default link mesh{group} {look}" for group, look in LINKS.items()),
+        *(f"highlight default link mesh{group} {style}" for group, style in LINKS.items()),
         'let b:current_syntax = "mesh"',
     ]
     return "\n".join(lines) + "\n"

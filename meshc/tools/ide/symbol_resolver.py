@@ -7,7 +7,7 @@ from typing import Any
 
 from meshc.modules.scope import ModuleScope
 from meshc.tools.ide.symbols import Symbol
-from meshc.types.environment.builtin_traits import KNOWN
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
     BUILT_IN_SUMS,
@@ -103,7 +103,7 @@ class SymbolResolver:
             symbol = _type_or_trait_symbol(self.modules[module], name)
             if symbol is not None and (module in modules or symbol.kind == "interface"):
                 return symbol
-        if name in KNOWN:
+        if name in BUILT_IN_TRAITS:
             return Symbol("interface", "", name)
         if name in BUILT_IN_SUMS:
             return Symbol("sum", "", name)
@@ -200,7 +200,7 @@ _SYMBOLS: dict[type, Callable[[SymbolResolver, Any], Symbol]] = {
     VariantRef: lambda _, ref: Symbol("variant", ref.module or "", ref.name, ref.type_name),
     ClientRef: lambda _, ref: Symbol("client", ref.module, ref.name, ref.service),
     StructRef: lambda _, ref: Symbol("struct", ref.module or "", ref.name),
-    TraitRef: lambda own, ref: own._of_trait(ref.trait, ref.method),
+    TraitRef: lambda resolver, ref: resolver._of_trait(ref.trait, ref.method),
     StaticRef: lambda _, ref: Symbol("derived", "", ref.name, ref.type_name),
     ActorRef: lambda _, ref: Symbol("actor", ref.module, ref.name),
     GlobalRef: lambda _, ref: Symbol("global", ref.module, ref.name),

@@ -49,8 +49,8 @@ def find(dotted: str) -> Any:
             try:
                 target = import_module(f"{path}.{part}")
             except ImportError:
-                near = suggest(part, dir(target))
-                advice = f"; did you mean `{near}`?" if near else ""
+                closest = suggest(part, dir(target))
+                advice = f"; did you mean `{closest}`?" if closest else ""
                 raise Missing(f"`{path}` has no `{part}`{advice}") from None
         path = f"{path}.{part}"
     return target

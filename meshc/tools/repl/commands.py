@@ -15,7 +15,7 @@ from meshc.build.pipeline import CompilationFailed
 from meshc.discovery import ProjectError
 from meshc.source import Source, SourceError, decode_source
 from meshc.tools.repl.documentation import documentation
-from meshc.tools.repl.input_parsing import SHOWN, as_expression
+from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
 from meshc.tools.repl.shell import Quit, Shell, seconds_of
 from meshrt.system import settings
 from meshrt.system.stdio import write_error, write_out
@@ -78,7 +78,7 @@ async def _type(shell: Shell, argument: str) -> None:
     if not argument:
         shell.error("usage: :type EXPRESSION")
         return
-    source = as_expression(Source(SHOWN, argument))
+    source = as_expression(Source(DISPLAY_PATH, argument))
     try:
         parts = shell.session.parts(source)
         prepared = shell.session.prepare(source, parts[-1])

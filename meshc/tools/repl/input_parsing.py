@@ -12,7 +12,7 @@ from meshc.syntax.layout import NO_NL_BEFORE
 from meshc.syntax.lexer import scan
 from meshc.types.declarations.declarations import continues
 
-SHOWN = "<repl>"
+DISPLAY_PATH = "<repl>"
 """The file name that diagnostics show for all inputs."""
 
 NAMED = (
@@ -29,7 +29,7 @@ def is_complete(text: str) -> bool:
     """Return whether an input is valid, or has an error that further lines cannot fix."""
     if text.lstrip().startswith(":"):
         return True
-    _, errors = parse(as_expression(Source(SHOWN, text)))
+    _, errors = parse(as_expression(Source(DISPLAY_PATH, text)))
     if not errors:
         return True
     first = errors[0]
@@ -45,14 +45,14 @@ def is_continuation(text: str, line: str) -> bool:
     """
     if text.lstrip().startswith(":") or line.lstrip().startswith(":"):
         return False
-    before, errors = parse(Source(SHOWN, text))
+    before, errors = parse(Source(DISPLAY_PATH, text))
     if errors or not before.items:
         return False
-    if scan(line, SyntaxErrors(Source(SHOWN, line))).kinds[0] in NO_NL_BEFORE:
+    if scan(line, SyntaxErrors(Source(DISPLAY_PATH, line))).kinds[0] in NO_NL_BEFORE:
         return True
     if text.endswith("\n\n"):
         return False
-    after = parse(Source(SHOWN, text + line))[0].items[len(before.items) :]
+    after = parse(Source(DISPLAY_PATH, text + line))[0].items[len(before.items) :]
     return bool(after) and is_next_clause(before.items[-1], after[0])
 
 

@@ -32,7 +32,13 @@ from meshc.modules.project import ProjectModule
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.unknown_escapes import unknown_escapes
-from meshc.tools.repl.input_parsing import DEFINITIONS, NAMED, SHOWN, is_next_clause, parts_of
+from meshc.tools.repl.input_parsing import (
+    DEFINITIONS,
+    DISPLAY_PATH,
+    NAMED,
+    is_next_clause,
+    parts_of,
+)
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import Scheme, TFun, TTuple, Type, prune
 from meshc.types.typed import TypedModule
@@ -46,7 +52,7 @@ _NO_SPAN = tree.Span(0, 0)
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class SessionName:
     """A name defined in the session: either an export of `module` or a value bound by an input.
 
     Attributes:
@@ -83,7 +89,7 @@ class Prepared:
     """
 
     job: Job
-    defines: dict[str, Known]
+    defines: dict[str, SessionName]
     warnings: list[Diagnostic]
     file: InputFile
     type: str = ""
@@ -102,7 +108,7 @@ class Session:
     """
 
     def __init__(self, files: Sequence[InputFile] = (), first: int = 0) -> None:
-        self.names: dict[str, Known] = {}
+        self.names: dict[str, SessionName] = {}
         self._count = first
         self._files: list[InputFile] = []
         self._everywhere: list[str] = []
@@ -173,7 +179,7 @@ class Session:
 
     def _importing(self, names: Iterable[str]) -> _CheckedInput:
         imports = [_import(tuple(name.split("."))) for name in names]
-        return self._analyse(Source(SHOWN, ""), imports, ())
+        return self._analyse(Source(DISPLAY_PATH, ""), imports, ())
 
     def accept(self, prepared: Prepared) -> None:
         """Add the definitions of a successfully evaluated input to the session."""
@@ -213,10 +219,10 @@ class Session:
             # Loading a file evaluates its `let`s, which would also re-evaluate session values.
             used = {name: binding for name, binding in used.items() if not binding.size}
         checked = self._analyse(source, self._imports(source.text, used), public)
-        defines: dict[str, Known] = {}
+        defines: dict[str, SessionName] = {}
         for item in first:
             if isinstance(item, NAMED):
-                defines[item.name] = Known(
+                defines[item.name] = SessionName(
                     checked.name,
                     item.name,
                     _type_of(checked.typed, item),
@@ -226,7 +232,7 @@ class Session:
                 )
             if isinstance(item, tree.SumDef):
                 for variant in item.variants:
-                    binding = Known(checked.name, item.name, is_defined=False)
+                    binding = SessionName(checked.name, item.name, is_defined=False)
                     defines.setdefault(variant.name, binding)
         prepared = self._compile_input(checked, defines, used)
         prepared.everywhere = any(
@@ -236,9 +242,9 @@ class Session:
 
     def _import(self, source: Source, item: tree.Import) -> Prepared:
         module = ".".join(item.path)
-        names = {name: Known(module, name) for name, _ in item.names or ()}
+        names = {name: SessionName(module, name) for name, _ in item.names or ()}
         return self._compile_input(
-            self._analyse(source, [item], ()), names or {item.qualifier: Known(module, "")}
+            self._analyse(source, [item], ()), names or {item.qualifier: SessionName(module, "")}
         )
 
     def _evaluation(self, source: Source, statement: tree.Statement) -> Prepared:
@@ -259,10 +265,10 @@ class Session:
         result = prune(function_type.result)
         types = result.items if isinstance(result, TTuple) and len(bound) > 1 else (result,)
         is_unit = _shown_type(result) == "()"
-        defines: dict[str, Known] = {}
+        defines: dict[str, SessionName] = {}
         if isinstance(statement, tree.Let) or not is_unit:
             for at, (bound_name, type_) in enumerate(zip(bound, types, strict=False)):
-                defines[bound_name] = Known(
+                defines[bound_name] = SessionName(
                     checked.name,
                     INPUT,
                     _shown_type(type_),
@@ -280,12 +286,12 @@ class Session:
 
     # ------------------------------------------------------------------- modules
 
-    def _used_names(self, text: str, defined_names: set[str]) -> dict[str, Known]:
+    def _used_names(self, text: str, defined_names: set[str]) -> dict[str, SessionName]:
         """Return the session's names that occur in `text`, except those in `defined_names`."""
         words = set(re.findall(r"\w+", text)) - defined_names
         return {name: binding for name, binding in sorted(self.names.items()) if name in words}
 
-    def _imports(self, text: str, used: dict[str, Known]) -> list[tree.Statement]:
+    def _imports(self, text: str, used: dict[str, SessionName]) -> list[tree.Statement]:
         """Return the imports that an input needs, and a `let` for each session value it uses."""
         words = set(re.findall(r"\w+", text))
         imports = [
@@ -378,8 +384,8 @@ class Session:
     def _compile_input(
         self,
         checked: _CheckedInput,
-        defines: dict[str, Known],
-        used: dict[str, Known] | None = None,
+        defines: dict[str, SessionName],
+        used: dict[str, SessionName] | None = None,
     ) -> Prepared:
         codes = program_of(checked.analysis, shared=self._shared).codes
         self._uses_project |= any(
@@ -470,12 +476,12 @@ def _import(path: tuple[str, ...], name: str | None = None) -> tree.Import:
     return tree.Import(_NO_SPAN, path, _NO_SPAN, None if name is None else ((name, _NO_SPAN),))
 
 
-def _is_module(binding: Known | None) -> bool:
+def _is_module(binding: SessionName | None) -> bool:
     """Return whether a name of the session was bound by `import`."""
     return binding is not None and not binding.name
 
 
-def _let(name: str, binding: Known) -> tree.Let:
+def _let(name: str, binding: SessionName) -> tree.Let:
     """Build `let name = Repl1.repl_input()`, with a pattern like `(_, name, _)` for a tuple."""
     pattern: tree.Pattern = tree.PName(_NO_SPAN, name)
     if binding.size > 1:

@@ -64,14 +64,14 @@ def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> 
     """Check the settings and the children of a supervisor."""
     strategy = definition.strategy
     if strategy is not None and strategy.name not in STRATEGIES:
-        near = suggest(strategy.name, STRATEGIES)
+        closest = suggest(strategy.name, STRATEGIES)
         cx.error(
             "E0019",
             f"unknown supervision strategy `{strategy.name}`",
             strategy.span,
             label="not a strategy",
             helps=[
-                *([f"did you mean `{near}`?"] if near else []),
+                *([f"did you mean `{closest}`?"] if closest else []),
                 f"valid strategies are {', '.join(STRATEGIES)}",
             ],
         )
@@ -94,14 +94,14 @@ def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> 
 def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: bool) -> None:
     restart, shutdown = child.restart, child.shutdown
     if restart is not None and restart.name not in RESTARTS:
-        near = suggest(restart.name, RESTARTS)
+        closest = suggest(restart.name, RESTARTS)
         cx.error(
             "E0020",
             f"invalid restart type `{restart.name}`",
             restart.span,
             label="not a restart type",
             helps=[
-                *([f"did you mean `{near}`?"] if near else []),
+                *([f"did you mean `{closest}`?"] if closest else []),
                 f"valid restart types are {', '.join(RESTARTS)}",
             ],
         )

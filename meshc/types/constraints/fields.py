@@ -182,9 +182,9 @@ def report_no_field(
     type_ = prune(type_)
     info = cx.world.struct(type_) if isinstance(type_, TCon) else None
     if not helps and info is not None:
-        near = suggest(name, info.fields)
-        if near:
-            helps = [suggestion_for(near)]
+        closest = suggest(name, info.fields)
+        if closest:
+            helps = [suggestion_for(closest)]
         elif info.fields:
             helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
     elif not helps:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RESERVED_KEYS
 from meshc.types.environment.traits import OMITTED_ARGUMENT, ImplInfo, TraitInfo, head_of
 from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.subtypes import are_related
@@ -55,7 +55,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         trait = interface.traits.get(name) if interface is not None else None
         if trait is not None:
             return trait
-    return KNOWN.get(name) or world.traits.by_key.get(name)
+    return BUILT_IN_TRAITS.get(name) or world.traits.by_key.get(name)
 
 
 def trait_name(key: str) -> str:

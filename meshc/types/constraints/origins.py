@@ -212,9 +212,9 @@ def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
     """Return the declaration of the project function that `ref` refers to, or None."""
     if not isinstance(ref, FunctionRef):
         return None
-    own_interface = world.current
+    current_interface = world.current
     interface: Interface | None = (
-        own_interface if ref.module == own_interface.name else world.others.get(ref.module)
+        current_interface if ref.module == current_interface.name else world.others.get(ref.module)
     )
     functions = interface.functions.get(ref.name) if interface is not None else None
     return functions.overloads.get(ref.arity) if functions is not None else None

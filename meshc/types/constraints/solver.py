@@ -575,7 +575,7 @@ class Pin(Constraint):
 def _to_string_help(world: GlobalEnv, expected: Type, actual: Type, source: str) -> list[str]:
     """Return help on converting a value to a String if its type lacks Display and Debug.
 
-    `source` is the source text of the value.
+    `source` is the expression that produces the value, as the program spells it.
     """
     if prune(expected) != STRING:
         return []

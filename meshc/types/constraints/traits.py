@@ -618,12 +618,12 @@ def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
     type_ = prune(type_)
     undeclared_by_name = {info.name: info.undeclared for info in cx.world.traits.by_key.values()}
     if undeclared_by_name.get(trait, True) and trait not in BUILT_IN:
-        near = suggest(
+        closest = suggest(
             trait,
             [*(n for n, undeclared in undeclared_by_name.items() if not undeclared), *BUILT_IN],
         )
-        if near is not None:
-            return [suggestion_for(near)]
+        if closest is not None:
+            return [suggestion_for(closest)]
     name = show(type_)
     if isinstance(type_, TFun):
         return ["functions cannot be compared, ordered or printed"] if trait in _BASIC else []

@@ -168,8 +168,8 @@ def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type])
         label, helps = "`Self` is valid only inside `interface` and `impl`", []
     else:
         label = "no such associated type here"
-        near = suggest(name, associated_names)
-        helps = [suggestion_for(near) if near else f"add `type {expr.path[-1]} = …`"]
+        closest = suggest(name, associated_names)
+        helps = [suggestion_for(closest) if closest else f"add `type {expr.path[-1]} = …`"]
     cx.error("E0042", f"cannot resolve {name}", expr.span, label=label, helps=helps)
     return ERROR
 
@@ -322,7 +322,7 @@ def _report_unknown(
     ]
     for module in cx.scope.visible:
         candidates += [known_name for known_name, _ in cx.world.others[module].public_types()]
-    near = suggest(name, (other for other in candidates if other != "Never"))
+    closest = suggest(name, (other for other in candidates if other != "Never"))
     private = private_owner(cx, expr.path[-1])
     if private is None and may_be_unresolved(cx, name):
         return
@@ -346,8 +346,8 @@ def _report_unknown(
             if same
             else "`::` introduces a type here; put a list pattern in parentheses: `(x :: xs)`"
         ]
-    elif near is not None:
-        helps = [suggestion_for(near)]
+    elif closest is not None:
+        helps = [suggestion_for(closest)]
     elif len(name) == 1 and name.isupper():
         helps = [f"declare it as a type parameter: add `<{name}>` after the function or type name"]
     else:

@@ -158,16 +158,16 @@ def _derived_traits(
         elif trait == "Row" and not is_struct:
             continue
         elif trait not in DERIVABLE:
-            near = suggest(trait, DERIVABLE)
-            if near is not None:
-                derives.add(near)
+            closest = suggest(trait, DERIVABLE)
+            if closest is not None:
+                derives.add(closest)
             cx.error(
                 "E0028",
                 f"cannot derive `{trait}` for `{item.name}`",
                 _derived_span(cx, item, trait),
                 label=f"`{trait}` is not a derivable trait",
                 helps=[
-                    *([suggestion_for(near)] if near is not None else []),
+                    *([suggestion_for(closest)] if closest is not None else []),
                     f"derivable traits are {', '.join(DERIVABLE)}",
                 ],
             )

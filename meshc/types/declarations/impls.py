@@ -169,13 +169,13 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
         return TCon(name, tuple(params.values()))
     # A name that is not an identifier comes from a syntax error, which is already reported.
     if name.isidentifier() and name not in cx.scope.unresolved:
-        near = suggest(name, [*cx.world.current.types, *LIBRARY_TYPES])
+        closest = suggest(name, [*cx.world.current.types, *LIBRARY_TYPES])
         cx.error(
             "E0045",
             f"undefined type: {'.'.join(item.target)}",
             span,
             label="not a valid impl target",
-            helps=[suggestion_for(near) if near else f"define or import `{name}` first"],
+            helps=[suggestion_for(closest) if closest else f"define or import `{name}` first"],
         )
     return None
 
@@ -387,7 +387,7 @@ def _check_methods(cx: Context, impl: ImplInfo) -> None:
         labels = []
         if method.span is not None and trait.source is not None:
             labels = [Label(method.span, "required by the interface here", trait.source)]
-        near = suggest(method.name, [n for n in impl.methods if n not in trait.methods])
+        closest = suggest(method.name, [n for n in impl.methods if n not in trait.methods])
         stub = f"add `fn {method.name}({', '.join(params)}) do … end`"
         cx.error(
             "E0007",
@@ -396,7 +396,7 @@ def _check_methods(cx: Context, impl: ImplInfo) -> None:
             impl.header,
             label=f"`{method.name}` is not implemented",
             labels=labels,
-            helps=[f"did you mean `{method.name}` instead of `{near}`?" if near else stub],
+            helps=[f"did you mean `{method.name}` instead of `{closest}`?" if closest else stub],
         )
 
 
@@ -417,7 +417,7 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
             )
     for name in impl.associated:
         if name not in trait.associated:
-            near = suggest(name, trait.associated)
+            closest = suggest(name, trait.associated)
             listing = ", ".join(f"`{other}`" for other in trait.associated)
             cx.error(
                 "E0041",
@@ -425,8 +425,8 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
                 _associated_span(cx, impl, name),
                 label="the trait has no such type",
                 helps=[
-                    suggestion_for(near)
-                    if near
+                    suggestion_for(closest)
+                    if closest
                     else f"the trait has {listing}"
                     if listing
                     else "remove it"

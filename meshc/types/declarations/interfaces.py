@@ -14,7 +14,7 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
-from meshc.types.environment.builtin_traits import KNOWN, RESERVED_KEYS
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RESERVED_KEYS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import OMITTED_ARGUMENT, TraitInfo, TraitMethod
@@ -81,7 +81,7 @@ def _merge_with_built_in(cx: Context, trait: TraitInfo) -> None:
     It may add methods, unless an earlier module has done so. An omitted annotation represents the
     type in the built-in trait.
     """
-    built_in = KNOWN.get(trait.name)
+    built_in = BUILT_IN_TRAITS.get(trait.name)
     if built_in is None or len(built_in.params) != len(trait.params):
         return
     extensions = (trait, cx.world.traits.by_key[built_in.key])

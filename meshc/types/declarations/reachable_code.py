@@ -78,8 +78,8 @@ class Modules:
     interface of that module.
     """
 
-    def __init__(self, own_module: TypedModule, others: Mapping[str, TypedModule]) -> None:
-        self.current = own_module
+    def __init__(self, current: TypedModule, others: Mapping[str, TypedModule]) -> None:
+        self.current = current
         self.inspected: set[str] = set()
         self._others = others
 

@@ -94,7 +94,7 @@ _TRAITS = (
     _trait("Iterator", _method("next", returns=option_of(_ITEM)), associated={"Item": _ITEM}),
     _trait("Iterable", _method("iter", returns=_ITER), associated={"Item": _ITEM, "Iter": _ITER}),
 )
-KNOWN: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
+BUILT_IN_TRAITS: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
 
 RUNTIME_TRAITS = frozenset(
     {
@@ -104,7 +104,7 @@ RUNTIME_TRAITS = frozenset(
 )
 """The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
 
-RESERVED_KEYS = frozenset({*KNOWN, CONCRETE, "Json", "Row", "Schema"}).union(
+RESERVED_KEYS = frozenset({*BUILT_IN_TRAITS, CONCRETE, "Json", "Row", "Schema"}).union(
     *(type_.traits for type_ in LIBRARY_TYPES.values())
 )
 """The keys of all traits that the compiler knows, including those without an interface."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cached_property
 
-from meshc.types.environment.builtin_traits import KNOWN
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
     BUILT_IN_SUMS,
@@ -27,12 +27,12 @@ class GlobalEnv:
     `modules` maps names to the interfaces of both the module itself and the `others`.
     """
 
-    def __init__(self, own_interface: Interface, others: Mapping[str, Interface]) -> None:
-        self.current = own_interface
+    def __init__(self, current: Interface, others: Mapping[str, Interface]) -> None:
+        self.current = current
         self.others = others
-        self.modules = {own_interface.name: own_interface, **others}
+        self.modules = {current.name: current, **others}
         self.traits = Traits()
-        for trait in KNOWN.values():
+        for trait in BUILT_IN_TRAITS.values():
             self.traits.add_trait(trait)
         for interface in others.values():
             for trait in interface.traits.values():

@@ -54,10 +54,10 @@ class _Join:
     wraps `()`, each branch is checked as a separate exit point.
     """
 
-    def __init__(self, cx: Context, frame: Frame, branch_kind: str, hint: Type | None) -> None:
+    def __init__(self, cx: Context, frame: Frame, branch_noun: str, hint: Type | None) -> None:
         self._cx = cx
         self._frame = frame
-        self._branch_noun = branch_kind
+        self._branch_noun = branch_noun
         self._hint = hint
         self._branches: list[ExitPoint] = []
         self.type: Type | None = None

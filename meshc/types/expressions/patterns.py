@@ -168,13 +168,13 @@ def _report_unknown_variant(
     qualifier, _, name = spelling.rpartition(".")
     if of is None and may_be_unresolved(cx, qualifier or name):
         return
-    near = suggest(name, of.variants if of else _variants_in_scope(cx))
+    closest = suggest(name, of.variants if of else _variants_in_scope(cx))
     if of is None and qualifier in cx.scope.qualifiers:
         helps = [f"no public type of `{cx.scope.qualifiers[qualifier]}` has this variant"]
     elif of is None and qualifier:
         helps = [f"no sum type `{qualifier}` is in scope"]
-    elif near is not None:
-        helps = [f"did you mean `{near}`?"]
+    elif closest is not None:
+        helps = [f"did you mean `{closest}`?"]
     else:
         helps = [f"`{of.name}` has the variants {', '.join(of.variants)}"] if of else []
     cx.error(

@@ -222,8 +222,10 @@ def _finish(
 
 
 def _type_of(cx: Context, ref: ActorRef | SupervisorRef | FunctionRef) -> Scheme | Type:
-    own_interface = cx.world.current
-    interface = own_interface if ref.module == own_interface.name else cx.world.others[ref.module]
+    current_interface = cx.world.current
+    interface = (
+        current_interface if ref.module == current_interface.name else cx.world.others[ref.module]
+    )
     if isinstance(ref, SupervisorRef):
         return interface.supervisors[ref.name].type
     if isinstance(ref, ActorRef):

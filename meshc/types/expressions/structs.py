@@ -108,9 +108,9 @@ def _check_field(
 
 
 def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None:
-    near = suggest(field.name, info.fields)
-    helps = [suggestion_for(near)] if near else []
-    if not near and info.fields:
+    closest = suggest(field.name, info.fields)
+    helps = [suggestion_for(closest)] if closest else []
+    if not closest and info.fields:
         helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
     cx.error(
         "E0009",

@@ -147,10 +147,10 @@ def _check_text(cx: Context, node: tree.PythonCode, params: dict[str, Type]) -> 
             name = part.value.id
             cls = _class_of(params.get(name))
             if cls is not None and not hasattr(cls, part.attr):
-                near = suggest(part.attr, dir(cls))
-                if near is not None:
+                closest = suggest(part.attr, dir(cls))
+                if closest is not None:
                     message = f"Python type `{cls.__name__}` has no attribute `{part.attr}`"
-                    cx.error("E0052", message, node.span, helps=[f"did you mean `{near}`?"])
+                    cx.error("E0052", message, node.span, helps=[f"did you mean `{closest}`?"])
                     return
                 cx.error(
                     "E0052",

@@ -12,9 +12,9 @@ from meshc.types.matching.normalized_patterns import Head, Shapes, Step, element
 _MAX_ROWS = 6
 _MAX_EXAMINED = 100
 
-_Found = tuple[tuple[int, ...], str]
+_Example = tuple[tuple[int, ...], str]
 """A sort key that follows constructor declaration order, and the pattern's text."""
-_ANY: _Found = ((-1,), "_")
+_ANY: _Example = ((-1,), "_")
 
 
 def missing_patterns(shapes: Shapes, decision: Decision, width: int) -> list[list[str]]:
@@ -35,7 +35,7 @@ class _Reader:
         self._shapes = shapes
         self._known_heads = decision.known_heads
 
-    def product(self, facts: Facts, places: list[Place]) -> Iterator[list[_Found]]:
+    def product(self, facts: Facts, places: list[Place]) -> Iterator[list[_Example]]:
         """Yield the Cartesian product of the patterns at `places`."""
         if not places:
             yield []
@@ -44,7 +44,7 @@ class _Reader:
             for rest in self.product(facts, places[1:]):
                 yield [first, *rest]
 
-    def _patterns(self, facts: Facts, place: Place) -> Iterator[_Found]:
+    def _patterns(self, facts: Facts, place: Place) -> Iterator[_Example]:
         """Yield patterns that together cover the possible values at `place`."""
         fact = facts.get(place)
         if fact is None:
@@ -63,7 +63,7 @@ class _Reader:
         else:
             yield from self._others(facts, place, fact)
 
-    def _others(self, facts: Facts, place: Place, fact: Fact) -> Iterator[_Found]:
+    def _others(self, facts: Facts, place: Place, fact: Fact) -> Iterator[_Example]:
         """Yield a pattern for each constructor that `fact` does not exclude."""
         family = self._shapes.family(fact.not_[0])
         if not family:
@@ -74,12 +74,12 @@ class _Reader:
 
     def _constructor_examples(
         self, facts: Facts, place: Place, head: Head, at: int
-    ) -> Iterator[_Found]:
+    ) -> Iterator[_Example]:
         for parts in self.product(facts, [(*place, step) for step in head.steps]):
             order = (at, *(n for part, _ in parts for n in part))
             yield order, _show(head, [text for _, text in parts])
 
-    def _lists(self, facts: Facts, place: Place, lengths: Lengths) -> Iterator[_Found]:
+    def _lists(self, facts: Facts, place: Place, lengths: Lengths) -> Iterator[_Example]:
         last = lengths.high
         if last is None:
             last = max(lengths.never, default=lengths.low - 1)
@@ -89,7 +89,7 @@ class _Reader:
         if lengths.high is None:
             yield from self._list(facts, place, max(last + 1, lengths.low), "_")
 
-    def _list(self, facts: Facts, place: Place, size: int, end: str) -> Iterator[_Found]:
+    def _list(self, facts: Facts, place: Place, size: int, end: str) -> Iterator[_Example]:
         steps: list[Step] = [element(i) for i in range(size)]
         for parts in self.product(facts, [(*place, step) for step in steps]):
             order = (size, *(n for part, _ in parts for n in part))

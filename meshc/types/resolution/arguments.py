@@ -290,13 +290,13 @@ def _check_choices(
     node = argument.node
     if isinstance(node, tree.Atom) and node.name not in choices:
         listing = ", ".join(f"`:{name}`" for name in choices)
-        near = suggest(node.name, choices)
+        closest = suggest(node.name, choices)
         cx.error(
             "E0001",
             f"expected one of {listing}, found `:{node.name}`",
             argument.span,
             label=f"not a valid value for `{target.function.name}`",
-            helps=[f"did you mean `:{near}`?"] if near else [],
+            helps=[f"did you mean `:{closest}`?"] if closest else [],
         )
 
 

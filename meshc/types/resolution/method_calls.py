@@ -264,8 +264,8 @@ class _Undecided:
             methods = (
                 method_name for owner in LIBRARY_TYPES for method_name in library_module(owner)
             )
-            near = suggest(name, methods)
-            helps = [suggestion_for(near)] if near else []
+            closest = suggest(name, methods)
+            helps = [suggestion_for(closest)] if closest else []
         self.cx.error(
             "E0030",
             f"no method `{name}` on a value of unknown type",

@@ -31,7 +31,7 @@ from meshc.types.dictionaries.passing import (
     needs_type,
     use_generic,
 )
-from meshc.types.environment.builtin_traits import KNOWN
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, MethodRef, TraitRef
@@ -150,7 +150,7 @@ def resolve_bound_method(
 ) -> tuple[TraitRef, TFun]:
     """Return the reference and instantiated type of a trait method on a bounded type variable."""
     bound = trait_bound(cx, variable, trait.key, span)
-    if trait.extension is not None and method.name not in KNOWN[trait.key].methods:
+    if trait.extension is not None and method.name not in BUILT_IN_TRAITS[trait.key].methods:
         trait_bound(cx, variable, trait.extension, span)
     mapping: dict[TVar, Type] = {trait.self_type: variable}
     used = free_variables([method.type])

@@ -180,12 +180,12 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
             member_names += cx.services[qualifier].clients
         if trait_info is not None:
             member_names += trait_info.methods
-        near = suggest(name, member_names)
+        closest = suggest(name, member_names)
         helps = help_for_member(
             qualifier, name, member_names, f"{qualifier}.", in_library
         ) or _twin(qualifier, name)
-        if not helps and near:
-            helps = [change(f"did you mean `{qualifier}.{near}`?", near)]
+        if not helps and closest:
+            helps = [change(f"did you mean `{qualifier}.{closest}`?", closest)]
         elif not helps and member_names:
             helps = [listing(qualifier, member_names)]
     if module is None and sum_ is not None and (is_variant or not library_module(qualifier)):
@@ -220,8 +220,8 @@ def report_undefined_type(cx: Context, path: tuple[str, ...], span: Span) -> Non
         structs += [key for key, _ in cx.world.others[module].public_types()]
     if may_be_unresolved(cx, name):
         return
-    near = suggest(name, structs)
-    helps = [suggestion_for(near)] if near else [f"define or import a struct `{name}`"]
+    closest = suggest(name, structs)
+    helps = [suggestion_for(closest)] if closest else [f"define or import a struct `{name}`"]
     helps = exported_elsewhere(cx, name) or helps
     if declared_sum(cx, name) is not None:
         helps = [f"`{name}` is a sum type: use one of its variants"]
@@ -240,8 +240,8 @@ def report_qualified_struct(cx: Context, code: str, path: tuple[str, ...], span:
     if module is None:
         advice = f"`{qualifier}` is not an imported module"
     elif name not in types:
-        near = suggest(name, [key for key, info in types.items() if info.public])
-        advice = suggestion_for(near) if near else f"`{module}` has no type `{name}`"
+        closest = suggest(name, [key for key, info in types.items() if info.public])
+        advice = suggestion_for(closest) if closest else f"`{module}` has no type `{name}`"
     elif not types[name].public:
         advice = f"`{name}` is private in `{module}`; add `pub` to its definition"
     else:

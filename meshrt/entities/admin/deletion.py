@@ -80,7 +80,7 @@ class Entity(NamedTuple):
 
 
 class Selection:
-    """The entities that matched the filter `criteria` when they were read.
+    """The entities that matched `criteria` when they were read.
 
     Attributes:
         checksums: The checksum of each entity's row, by key.

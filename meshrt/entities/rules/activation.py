@@ -16,7 +16,7 @@ from meshrt.entities.rules.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
-from meshrt.entities.rules.replies import MAX_KEPT, Replies
+from meshrt.entities.rules.replies import MAX_RETAINED_BYTES, Replies
 from meshrt.entities.rules.request_digest import mismatch, request_digest
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
@@ -145,7 +145,10 @@ class Activation:
             turn.fail(self.state.problem, REFUSED)
             return False
         if turn.origin is not None and self.replies.is_full(request):
-            turn.fail(f"{MAX_KEPT >> 20} MiB of its replies to this node are in flight", OVERLOADED)
+            turn.fail(
+                f"{MAX_RETAINED_BYTES >> 20} MiB of its replies to this node are in flight",
+                OVERLOADED,
+            )
             return False
         try:
             turn.handler = self._resolve(turn)

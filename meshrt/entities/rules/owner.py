@@ -42,7 +42,7 @@ _EXPIRY_INTERVAL: Final = 0.25
 
 
 class Owner:
-    """The entities of one member. `answer(turn)` is called once with the outcome of each request.
+    """The entities of one member. `on_reply(turn)` reports each request's outcome once.
 
     Attributes:
         epochs: The epoch of each shard that accepts requests.

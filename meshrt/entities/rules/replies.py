@@ -18,7 +18,7 @@ from meshrt.entities.rules.serialization import UnreadableState
 # `msgpack.packb` would allocate a large buffer for each row.
 _pack: Final = msgpack.Packer().pack
 
-MAX_KEPT: Final = 16 << 20
+MAX_RETAINED_BYTES: Final = 16 << 20
 """The bytes of kept replies at which an entity is overloaded for the member that awaits them."""
 
 
@@ -50,10 +50,10 @@ class Replies:
 
     def is_full(self, request: Request) -> bool:
         """Return whether the caller must receive some replies before more are kept for it."""
-        if self._size < MAX_KEPT or request.member not in self._callers:
+        if self._size < MAX_RETAINED_BYTES or request.member not in self._callers:
             return False
         floor, replies = self._callers[request.member]
-        return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_KEPT
+        return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_RETAINED_BYTES
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""

@@ -42,7 +42,7 @@ _MAX_TEXT: Final = 4096
 _OVERHEAD: Final = 64
 
 # The bytes of a stored state and of arguments above which only a process may decode them.
-_BRIEF_BYTES: Final = 1024
+_MAX_INLINE_BYTES: Final = 1024
 
 _NEEDS_ID: Final = (
     "it changes the entity, and was sent by a handler or one of its jobs without an `id:`. A "
@@ -227,7 +227,7 @@ class Turn:
         """Whether `run_inline` can run the turn. `init`, `upgrade` and decoding may take long."""
         state = self.before
         size = len(self.request.data) if self.arguments is None else 0
-        if size + len(state.stored or b"") > _BRIEF_BYTES:
+        if size + len(state.stored or b"") > _MAX_INLINE_BYTES:
             return False
         return self.handler.inline and state is not ABSENT and state.upgrade is None
 

@@ -216,7 +216,7 @@ class Membership:
         self._announced.add(name)
 
     def _reconsider_dropped(self, departed_node: str, now: float) -> None:
-        """Reconsider the nodes that were dropped because of the departed member `departed_node`."""
+        """Reconsider the nodes that were dropped because of `departed_node`, a former member."""
         for name in list(self._dropped):
             self._reconsider(name, departed_node, now)
 

@@ -9,7 +9,7 @@ from heapq import heappop, heappush
 
 from meshrt.node.wire.messages import Entry
 
-Answer = Callable[[int], None]
+ResultCallback = Callable[[int], None]
 
 
 class Phase(Enum):
@@ -33,7 +33,7 @@ class Ballot:
 
     number: int
     entry: Entry
-    on_result: Answer
+    on_result: ResultCallback
     since: float
     phase: Phase = Phase.WAITING
     deadline: float = 0.0

@@ -31,7 +31,7 @@ from collections.abc import Callable
 from itertools import count
 
 from meshrt.node.state.effects import Emit, Notify, Report, Resolve, Transmit
-from meshrt.node.state.name_ballots import Answer, Ballot, Ballots, Phase
+from meshrt.node.state.name_ballots import Ballot, Ballots, Phase, ResultCallback
 from meshrt.node.state.name_forwarding import ForwardedRequests
 from meshrt.node.state.name_locks import NameLocks
 from meshrt.node.state.name_table import NameTable, conflict_order, is_global_name
@@ -279,13 +279,15 @@ class GlobalNames:
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
-        look_at = self._next_check_at if self._ballots else None
-        times = (self._ballots.next_deadline(), self._forwarded.next_deadline(), look_at)
+        check_at = self._next_check_at if self._ballots else None
+        times = (self._ballots.next_deadline(), self._forwarded.next_deadline(), check_at)
         return min((time for time in times if time is not None), default=None)
 
     # ------------------------------------------------------------- the registering side
 
-    def _begin(self, name: str, number: int, registrar: str, on_reply: Answer, now: float) -> None:
+    def _begin(
+        self, name: str, number: int, registrar: str, on_reply: ResultCallback, now: float
+    ) -> None:
         if not self._alive(number):
             on_reply(DENIED)
             return
@@ -455,7 +457,7 @@ class GlobalNames:
         if self.table.home in voters:
             self._unlock(ballot.entry.name, (self.table.home, ballot.number), now)
 
-    def _take_back(self, entry: Entry, on_reply: Answer, now: float) -> None:
+    def _take_back(self, entry: Entry, on_reply: ResultCallback, now: float) -> None:
         """Remove a local entry, and call `on_reply` once all peers have confirmed."""
         ballot = Ballot(next(self._numbers), entry, on_reply, now, Phase.CONFIRMING)
         self._run(ballot, now)
@@ -522,8 +524,8 @@ class GlobalNames:
         self._forwarded.begin(request, session, key, now)
         return request
 
-    def _resolver(self, key: int) -> Answer:
+    def _resolver(self, key: int) -> ResultCallback:
         return lambda code: self._emit(Resolve(key, code))
 
-    def _replier(self, session: Session, request: int) -> Answer:
+    def _replier(self, session: Session, request: int) -> ResultCallback:
         return lambda code: self._emit(Transmit(session.connection, HomeReply(request, code)))

@@ -30,8 +30,8 @@ from meshrt.node.wire.messages import Exit, PidTriple, Spawn, SpawnReply, WireRe
 class Request:
     """A pending spawn.
 
-    `key` is None if the requester is no longer waiting. A linked process is then sent the exit
-    reason `reason`.
+    `key` is None if the requester is no longer waiting. A linked process is then sent an exit
+    signal with `reason`.
     """
 
     key: int | None

@@ -13,7 +13,7 @@ The reader polls briefly, once per iteration of Trio's loop, if that has recentl
 (`meshrt.sockets.busy_polling`). Then it sleeps.
 
 For backpressure, a connection is `full` above `HIGH_WATER` queued bytes, and senders that can block
-should wait for `drained`. OTP similarly suspends a sender whose distribution buffer is busy.
+should call `wait_drained`. OTP similarly suspends a sender whose distribution buffer is busy.
 Messages from other senders are queued without limit, so a peer is never disconnected just for being
 slow. It is disconnected if it accepts no data for `write_timeout`, or for a shorter time while the
 connection is closing. If the deadline passes because this program or its machine was suspended, the

@@ -26,8 +26,8 @@ def definition(process: Process) -> tuple[str, str]:
         return module, name
     if process.start is not None:
         return entry_definition(*process.start)
-    if process is scheduler.running or process.left_at is not None:
-        return _outermost(process.left_at or sys._getframe())
+    if process is scheduler.running or process.parked_frame is not None:
+        return _outermost(process.parked_frame or sys._getframe())
     steps = getattr(process.carrier.step, "__self__", None)
     while isinstance(steps, GeneratorType):
         name_entry = _NAMES.get(id(steps.gi_code)) or _name_of(steps.gi_frame)

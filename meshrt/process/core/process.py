@@ -535,7 +535,7 @@ class Process(Pid):
         return [pid for pid, _ in self._monitors.watchers] if self._monitors is not None else []
 
     @property
-    def left_at(self) -> FrameType | None:
+    def parked_frame(self) -> FrameType | None:
         """The innermost frame of the greenlet in which the process is parked, or None."""
         return None if self._greenlet is None else self._greenlet.gr_frame
 

@@ -280,7 +280,7 @@ class Scheduler:
         )
 
 
-def _no_program(*_what: object) -> None:
+def _no_program(*_arguments: object) -> None:
     raise RuntimeError("no Mesh program is running")
 
 

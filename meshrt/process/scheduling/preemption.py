@@ -97,7 +97,7 @@ class _State:
         available: Whether the signal handler is installed.
         armed: Whether the timer runs.
         armed_at: The time at which the timer was last started.
-        left_at: The CPU time at which a process was last preempted.
+        preempted_at: The CPU time at which a process was last preempted.
         seen: The process that the last signal found, in a program with sockets.
         seen_count: The number of signals that have found `seen` since it was last preempted.
         spared: The number of processes that were not preempted because their turn had just begun.
@@ -111,7 +111,7 @@ class _State:
         "available",
         "grace_ends",
         "last_unsafe",
-        "left_at",
+        "preempted_at",
         "seen",
         "seen_count",
         "spared",
@@ -127,7 +127,7 @@ class _State:
         self.available = False
         self.armed = False
         self.armed_at = 0.0
-        self.left_at = 0.0
+        self.preempted_at = 0.0
         self.seen: Process | None = None
         self.seen_count = 0
         self.spared = 0
@@ -202,7 +202,7 @@ def record_preemption() -> None:
     A switch of greenlets copies the C stack, which may be deep. The cost is CPU time, because a
     stall of the OS process would otherwise disable preemption for five times as long.
     """
-    cost = thread_time() - _state.left_at
+    cost = thread_time() - _state.preempted_at
     if _state.available and cost > TICK / 10:
         signal.setitimer(signal.ITIMER_REAL, TICK + _REST * cost, _interval())
 
@@ -316,7 +316,7 @@ def preempt(process: Process) -> None:
     """Suspend the running `process` until its next turn. Raises its pending exit signal then."""
     _state.seen_count = 0
     scheduler.background[process] = None
-    _state.left_at = thread_time()
+    _state.preempted_at = thread_time()
     process.switch_out(PREEMPTED)
     if process.pending_exit is not None:
         raise ExitSignal(process.pending_exit)

@@ -31,7 +31,7 @@ _NUMBER: Final = re.compile(
 _LINKS: Final = frozenset(("=", "<", ">", "!", "is", "not", "in", "between"))
 
 # A parameter that is a whole item of a list.
-_ALONE: Final = [[before, "?", after] for before in "(," for after in ",)"]
+_BARE_PARAMETER: Final = [[before, "?", after] for before in "(," for after in ",)"]
 
 
 class InexactNumber(Exception):
@@ -174,7 +174,7 @@ class _Uses:
                 position = 0
             elif depth == 1 and word == ",":
                 position += 1
-            elif depth == 1 and position < len(names) and words[at - 1 : at + 2] in _ALONE:
+            elif depth == 1 and position < len(names) and words[at - 1 : at + 2] in _BARE_PARAMETER:
                 targets[at] = names[position], columns.get(names[position], "TEXT")
         return targets
 

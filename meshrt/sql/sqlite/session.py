@@ -70,7 +70,7 @@ class _Worker:
     """The worker thread of a connection, and its database. None in the queue stops the thread.
 
     `waiting` is the number of unfinished requests. The lock protects the state that the thread and
-    the scheduler share: `_running`, and the `wanted` flag of each request.
+    the scheduler share: `_running`, and the `should_run` flag of each request.
     """
 
     def __init__(self, token: TrioToken) -> None:

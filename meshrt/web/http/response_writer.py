@@ -38,7 +38,7 @@ SWITCHING: Final = 101
 """The status `101 Switching Protocols`."""
 
 # The server derives these fields from the body and the connection, and ignores a handler's values.
-_OWN: Final = frozenset({"content-length", "connection", "transfer-encoding"})
+_SERVER_FIELDS: Final = frozenset({"content-length", "connection", "transfer-encoding"})
 
 
 def plain(status: int, fields: Fields = ()) -> Response:
@@ -124,7 +124,7 @@ def field_lines(fields: Fields, secure: bool) -> bytes:
         lower = name.lower()
         if secure and lower == "set-cookie" and not _SECURE.search(value):
             value += "; Secure"
-        if lower not in _OWN:
+        if lower not in _SERVER_FIELDS:
             lines.append(f"{name}: {value}\r\n")
     return encode_text("".join(lines))
 

@@ -53,7 +53,7 @@ _PLAIN: Final = "/:@!$&'()*+,;="
 
 # Media types that browsers need and that some systems do not define.
 _TYPES: Final = mimetypes.MimeTypes()
-for _type, _ending in (
+for _type, _extension in (
     ("text/javascript", ".js"),
     ("text/javascript", ".mjs"),
     ("application/wasm", ".wasm"),
@@ -63,7 +63,7 @@ for _type, _ending in (
     ("text/markdown", ".md"),
     ("application/manifest+json", ".webmanifest"),
 ):
-    _TYPES.add_type(_type, _ending)
+    _TYPES.add_type(_type, _extension)
 
 
 def content_type(path: str) -> str:

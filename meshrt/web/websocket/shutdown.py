@@ -31,7 +31,7 @@ AWAY: Final = 1001
 
 _connections: Final[dict[Any, None]] = per_run({})
 # Exists once the shutdown has begun, and is set when the last connection has closed.
-_ended: Final[RunLocal[trio.Event]] = RunLocal()
+_all_closed: Final[RunLocal[trio.Event]] = RunLocal()
 
 
 def begin(connection: ActiveConnection) -> None:
@@ -40,7 +40,7 @@ def begin(connection: ActiveConnection) -> None:
         # This is the first connection of this program run.
         scheduler.before_shutdown(_finish)
     _connections[connection] = None
-    if _ended.value is not None:
+    if _all_closed.value is not None:
         # The shutdown began during this connection's handshake.
         connection.depart()
 
@@ -48,8 +48,8 @@ def begin(connection: ActiveConnection) -> None:
 def over(connection: ActiveConnection) -> None:
     """Unregister a connection whose callbacks have finished."""
     _connections.pop(connection, None)
-    if _ended.value is not None and not _connections:
-        _ended.value.set()
+    if _all_closed.value is not None and not _connections:
+        _all_closed.value.set()
 
 
 @collector
@@ -64,8 +64,8 @@ def last(inbox: Inbox) -> Inbox:
 
 
 async def _finish() -> None:
-    _ended.value = trio.Event()
+    _all_closed.value = trio.Event()
     for connection in list(_connections):
         connection.depart()
     if _connections:
-        await _ended.value.wait()
+        await _all_closed.value.wait()

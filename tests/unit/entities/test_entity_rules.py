@@ -232,7 +232,7 @@ def test_kept_replies_do_not_accumulate(cluster: Cluster, pair: tuple[Node, Node
 def test_burst_of_large_replies_does_not_inflate_the_row(
     cluster: Cluster, pair: tuple[Node, Node], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(replies, "MAX_KEPT", 5000)
+    monkeypatch.setattr(replies, "MAX_RETAINED_BYTES", 5000)
     monkeypatch.setattr(owner, "MAX_UNCOMMITTED", 6000)
     calls = [pair[1].call(BOX, "fill") for _ in range(40)]
     statuses = [cluster.outcome(call)[0] for call in calls]

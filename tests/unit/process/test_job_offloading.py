@@ -58,7 +58,7 @@ def started_locally(program: Program, monkeypatch: pytest.MonkeyPatch) -> Progra
     monkeypatch.setenv("MESH_CORES", "2")
     monkeypatch.setattr(cost_model, "_estimates", {})
     monkeypatch.setattr(jobs, "is_portable", lambda _function: True)
-    # A test program replaces `_ask`. This restores it afterwards.
+    # A test program replaces `_run_in_worker`. This restores it afterwards.
     monkeypatch.setattr(jobs, "_run_in_worker", jobs._run_in_worker)
     for module in (cost_model, jobs, parallel_map):
         monkeypatch.setattr(module, "thread_time", clock)
@@ -99,7 +99,7 @@ def main(me):
 def test_async_jobs_wait_until_the_cost_of_the_first_is_known(started_locally: Program) -> None:
     assert (
         started_locally("""
-def ask(me, *_arguments):
+def run_in_worker(me, *_arguments):
     log.append(len(started))
     yield me.yield_turn()
     return (None,)
@@ -109,7 +109,7 @@ def work(me):
     yield from long(me, 4)
 
 def main(me):
-    jobs._run_in_worker = ask
+    jobs._run_in_worker = run_in_worker
     clock.step = 0
     for pid in [jobs.start(me, Suspending(work)) for _ in range(4)]:
         yield from job.wait(me, pid)

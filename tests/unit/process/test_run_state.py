@@ -26,8 +26,8 @@ PACKAGES = (
 PROCESS_WIDE = {
     # Caches, and tables that are filled on import.
     "multicore.cost_model": {"_estimates"},
-    "multicore.portable_functions": {"_known"},
-    "multicore.serialization": {"_read", "_written"},
+    "multicore.portable_functions": {"_portability_cache"},
+    "multicore.serialization": {"_decoded_code", "_encoded_code"},
     "node.admin_server": {"SESSION_HANDLERS"},
     "node.wire.messages": {"MESSAGES"},
     "observe.health": {"BUILT_IN"},
@@ -43,7 +43,7 @@ PROCESS_WIDE = {
     # Python code may create a client before the run that uses it.
     "web.client.pool": {"POOLS", "_contexts"},
     # The state of threads, signal handlers, standard streams and debuggers.
-    "observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
+    "observe.cpu_sampler": {"_cpu_time", "_queried_at", "_samples", "_started_at"},
     "observe.interception": {"_debugging", "_observer"},
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
