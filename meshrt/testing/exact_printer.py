@@ -18,7 +18,9 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 
-class _ExactPrinter(Printer):
+class ExactPrinter(Printer):
+    """The printer that hides no part of a value."""
+
     def format_opaque(self, value: Any) -> str:
         cls = value.__class__
         if hasattr(cls, "mesh_contents"):
@@ -30,10 +32,14 @@ class _ExactPrinter(Printer):
             if cls is Range or text.startswith(("#", "<")):
                 return text
         else:
-            text = object_text(value, repr)
+            text = self.format_python(value)
         # Without the class and the quotes, a Decimal or a regex could look like other values.
         return f"#{cls.__name__}({format_scalar(text)})"
 
+    def format_python(self, value: Any) -> str:
+        """Return the text of a Python object, which may omit parts of it."""
+        return object_text(value, repr)
 
-format_exactly: Final = _ExactPrinter().format
+
+format_exactly: Final = ExactPrinter().format
 """Format values with `Printer.format`, on one line and without hiding any part."""

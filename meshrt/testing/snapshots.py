@@ -17,14 +17,16 @@ import os
 import re
 from typing import NamedTuple
 
-from meshrt.testing.exact_printer import format_exactly
-from meshrt.values import Map, Set, Struct
+from meshrt.testing.exact_printer import ExactPrinter
+from meshrt.values import Map, Panic, Set, Struct
 from meshrt.values.containers import brackets_of, container_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
     from typing import Any
+
+    from meshrt.values.containers import Container
 
 __mesh_preemptible__ = True
 
@@ -120,8 +122,31 @@ def name_of(test: str, occurrence: int, number: int) -> str:
     return test if place == "1" and not _SUFFIX.search(test) else f"{test} ({place})"
 
 
+class _SnapshotPrinter(ExactPrinter):
+    def parts(self, value: Any, container: Container) -> Iterable[Any]:
+        # Maps and sets are equal regardless of the order of insertion.
+        if isinstance(value, Map):
+            pairs = sorted(value.pairs(), key=lambda pair: self.format(pair[0]))
+            return [part for pair in pairs for part in pair]
+        parts = container.parts(value)
+        return sorted(parts, key=self.format) if isinstance(value, Set) else parts
+
+    def format_python(self, value: Any) -> str:
+        # A `repr` can omit items, round numbers or contain an address.
+        raise Panic(
+            f"assert_snapshot cannot record the Python object {value.__class__.__name__}, because "
+            "its text may hide a change. Convert it to a Mesh value or to a String first"
+        )
+
+
+_PRINTER = _SnapshotPrinter()
+
+
 def take_snapshot(value: Any) -> Snapshot:
-    """Return the snapshot of a value, on several lines if it is long. A String is unchanged."""
+    """Return the snapshot of a value, on several lines if it is long. A String is unchanged.
+
+    Panics if the value contains a Python object.
+    """
     if isinstance(value, str) and not _SURROGATE.search(value):
         return Snapshot(value, is_verbatim=True)
     return Snapshot("\n".join(_lines("", value, 0)), is_verbatim=False)
@@ -133,9 +158,9 @@ def _lines(label: str, value: Any, depth: int) -> Iterator[str]:
     if (
         brackets is None
         or depth >= _DEPTH
-        or len(indent + label + format_exactly(value, limit=_WIDTH)) <= _WIDTH
+        or len(indent + label + _PRINTER.format(value, limit=_WIDTH)) <= _WIDTH
     ):
-        yield indent + label + format_exactly(value)
+        yield indent + label + _PRINTER.format(value)
         return
     yield indent + label + brackets[0]
     for part_label, part in _labelled_parts(value):
@@ -144,14 +169,11 @@ def _lines(label: str, value: Any, depth: int) -> Iterator[str]:
 
 
 def _labelled_parts(value: Any) -> list[tuple[str, Any]]:
-    if isinstance(value, Map):
-        pairs = [(f"{format_exactly(key)} => ", part) for key, part in value.pairs()]
-        return sorted(pairs, key=lambda pair: pair[0])
     container = container_of(value.__class__)
     assert container is not None
-    parts = container.parts(value)
+    parts = iter(_PRINTER.parts(value, container))
+    if isinstance(value, Map):
+        return [(f"{_PRINTER.format(key)} => ", next(parts)) for key in parts]
     if isinstance(value, Struct):
         return [(f"{name}: ", part) for name, part in zip(value.mesh_fields, parts, strict=True)]
-    if isinstance(value, Set):
-        parts = sorted(parts, key=format_exactly)
     return [("", part) for part in parts]

@@ -36,7 +36,7 @@ _ESCAPES: Final = {
 
 
 class Printer:
-    """A printer. Subclasses change the treatment of opaque values and of secrets.
+    """A printer. Subclasses change the order of parts, and the text of opaque values and secrets.
 
     Attributes:
         impls: The class attributes that replace the structure of a struct or variant, in order of
@@ -64,6 +64,10 @@ class Printer:
         """Format a value that is neither a scalar nor a container, such as a pid."""
         return display(value)
 
+    def parts(self, value: Any, container: Container) -> Iterable[Any]:
+        """Return the parts of `value` in the order in which they are printed."""
+        return container.parts(value)
+
     def redact(self, text: str) -> str:
         """Return a string, or the text of an impl or an opaque value, without its secrets.
 
@@ -82,7 +86,9 @@ class Printer:
                 if container is not None and text is None:
                     opening, prefixes, closing = _punctuation(value, container)
                     yield opening
-                    stack.append((zip(prefixes, container.parts(value), strict=False), closing))
+                    stack.append(
+                        (zip(prefixes, self.parts(value, container), strict=False), closing)
+                    )
                     break
                 yield self._leaf_text(value, limit) if text is None else self.redact(text)
             else:

@@ -19,6 +19,7 @@ from meshrt.sql.fragment import BoundParameters
 from meshrt.testing.snapshots import Snapshots, take_snapshot
 from meshrt.values import NONE, Atom, List, Map, Queue, Range, Set, Some, Struct, equal, implement
 from meshrt.values.decimal import decimal_of
+from meshrt.values.panic import Panic
 from meshrt.values.printer import format_value
 from meshrt.values.sql_strings import NULL
 from meshrt.values.structs.typed_names import Name
@@ -100,7 +101,7 @@ LOOKALIKES = [
     *(List.of("a", "b"), List.of("a, b"), List.of('a", "b'), Queue(List.of("a", "b"))),
     *(List.of(Atom("a"), Atom("b")), List.of(Atom("a, :b")), Range(1, 3), Range(1, 4), "1..3"),
     *(List.of(Regex("a"), Regex("b")), List.of(Regex("a/, ~r/b")), Name("a", "B"), Name("a", "C")),
-    *(WithDebug(1), WithDebug(2), WithDisplay(1), WithDisplay(2), [1], ["1"], List.of(1)),
+    *(WithDebug(1), WithDebug(2), WithDisplay(1), WithDisplay(2), List.of(1)),
     *(Map.from_pairs([(WithDebug(1), n), (WithDebug(2), "a" * 90)]) for n in (1, 2)),
     *(List.from_iterable([*range(500), n]) for n in (1, 2)),
     *(Response(200, "a"), Response(200, b"a"), Response(200, "a", (("b", "c"),))),
@@ -124,6 +125,22 @@ def test_lookalikes_have_different_stored_snapshots(hold: Any, tmp_path: Path) -
     snapshots.write()
     loaded = Snapshots(snapshots.path)
     assert [loaded.get(str(number)) for number in range(len(expected))] == expected
+
+
+@pytest.mark.parametrize("size", [2, 100])
+def test_snapshot_does_not_depend_on_the_order_of_insertion(size: int) -> None:
+    def collections(keys: range) -> Any:
+        return Some((Map.from_pairs([(key, "a") for key in keys]), Set.from_iterable(keys)))
+
+    assert take_snapshot(collections(range(size))) == take_snapshot(collections(range(size)[::-1]))
+
+
+@pytest.mark.parametrize(
+    "value", [object(), Some({"a", "b"}), List.of(*range(100), [1])], ids=range(3)
+)
+def test_snapshot_of_a_python_object_is_rejected(value: Any) -> None:
+    with pytest.raises(Panic, match="cannot record the Python object"):
+        take_snapshot(value)
 
 
 def test_library_types_have_different_snapshots() -> None:
