@@ -222,7 +222,7 @@ def _source(body: Body) -> ast.expr | None:
     match body.expression:
         case ast.Call(
             Operation(_, "adopt"),
-            [ast.Call(ast.Name("list" | "build_list"), [source, *_])],
+            [ast.Call(ast.Name("list" | "list_in_chunks"), [source, *_])],
         ):
             return source
     return None

@@ -7,7 +7,7 @@ from binascii import Error, a2b_base64, b2a_base64, unhexlify
 from meshrt.library.functions import mesh
 from meshrt.system.offload import OFFLOAD
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
-from meshrt.values.collections.chunked import build_list
+from meshrt.values.collections.chunked import list_in_chunks
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -100,7 +100,7 @@ def to_list(data: bytes) -> List:
 
     Example: String.to_bytes("ab").to_list() == [97, 98]
     """
-    return List.adopt(build_list(data, len(data)))
+    return List.adopt(list_in_chunks(data, len(data)))
 
 
 @mesh("Bytes.from_list", "(List<Int>) -> Bytes")

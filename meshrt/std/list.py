@@ -14,7 +14,7 @@ from _functools import cmp_to_key  # type: ignore[import-not-found]
 
 from meshrt.library.functions import mesh
 from meshrt.values import EMPTY_LIST, NONE, List, Panic, Some, Variant
-from meshrt.values.collections.chunked import build_list
+from meshrt.values.collections.chunked import list_in_chunks
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.collections.sorting import ascending, by_keys
 
@@ -295,7 +295,7 @@ def zip_items(items: List, others: List) -> List:
 
     Example: List.zip([1, 2, 3], ["a", "b"]) == [(1, "a"), (2, "b")]
     """
-    return List.adopt(build_list(zip(items, others), len(items)))  # noqa: B905 - stops at the shorter
+    return List.adopt(list_in_chunks(zip(items, others), len(items)))  # noqa: B905 - stops at the shorter
 
 
 @mesh("List.enumerate", "(List<T>) -> List<(Int, T)>")
@@ -306,7 +306,7 @@ def enumerate_items(items: List) -> List:
 
     Example: List.enumerate(["a", "b"]) == [(0, "a"), (1, "b")]
     """
-    return List.adopt(build_list(enumerate(items), len(items)))
+    return List.adopt(list_in_chunks(enumerate(items), len(items)))
 
 
 @mesh("List.flat_map", "(List<T>, (T) -> List<U>) -> List<U>")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.values import INT_MAX, List, Panic, Range
-from meshrt.values.collections.chunked import build_list
+from meshrt.values.collections.chunked import list_in_chunks
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -90,7 +90,7 @@ def step(numbers: Range, by: int) -> List:
 
     Example: Range.step(0..10, 3) == [0, 3, 6, 9]
     """
-    return List.adopt(build_list(lazy_step(numbers, by), numbers.size() // abs(by)))
+    return List.adopt(list_in_chunks(lazy_step(numbers, by), numbers.size() // abs(by)))
 
 
 def lazy_step(numbers: Range, by: int) -> range:

@@ -18,9 +18,9 @@ from meshrt.std.string_lazy_split import (
 from meshrt.values import NONE, List, Panic, Some, Variant, display
 from meshrt.values.collections.chunked import (
     CHUNK_SIZE,
-    build_list,
     convert_text,
     join_values,
+    list_in_chunks,
     strip_text,
     stripped_end,
     stripped_start,
@@ -265,7 +265,7 @@ def chars(text: str) -> List:
 
     Example: String.chars("añ👍") == ["a", "ñ", "👍"]
     """
-    return List.adopt(build_list(text, len(text)))
+    return List.adopt(list_in_chunks(text, len(text)))
 
 
 @mesh("String.pad_start", "(String, Int, String) -> String")
@@ -412,7 +412,7 @@ def codes(text: str) -> List:
 
     Example: String.codes("Añ") == [65, 241]
     """
-    return List.adopt(build_list(map(ord, text), len(text)))
+    return List.adopt(list_in_chunks(map(ord, text), len(text)))
 
 
 @mesh("String.from_codes", "(List<Int>) -> String")

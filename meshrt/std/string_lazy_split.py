@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from itertools import chain, islice
 
-from meshrt.values.collections.chunked import build_list, convert_text, translate_text
+from meshrt.values.collections.chunked import convert_text, list_in_chunks, translate_text
 from meshrt.values.collections.unboxed import without_head
 from meshrt.values.to_string import WHITE_SPACE
 
@@ -31,7 +31,7 @@ _TO_SPACES = dict.fromkeys(map(ord, WHITE_SPACE), " ")
 def split_at(text: str, separator: str) -> list[str]:
     """Return `String.split` as a Python list."""
     if not separator:
-        return build_list(chain([""], text, [""]), len(text))
+        return list_in_chunks(chain([""], text, [""]), len(text))
     return text.split(separator) if len(text) <= LONG else _flatten(_pieces(text, separator))
 
 

@@ -65,7 +65,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     ),
     "meshrt.values.to_string": ("WHITE_SPACE",),
     "meshrt.std.prelude": ("panic",),
-    "meshrt.values.collections.chunked": ("build_list",),
+    "meshrt.values.collections.chunked": ("list_in_chunks",),
     "meshrt.values.collections.sorting": (
         "ascending", "by_keys", "by_plain_keys", "index_of_extreme",
     ),

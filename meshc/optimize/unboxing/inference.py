@@ -426,7 +426,7 @@ class _Inference:
             case "panic", [text]:
                 escape(self.value(text))
                 return None
-            case (("list" | "build_list" | "reversed"), [items, *length]):
+            case (("list" | "list_in_chunks" | "reversed"), [items, *length]):
                 escape(*map(self.value, length))
                 return sequence(self.items(items))
             case "enumerate", [items]:

@@ -21,7 +21,7 @@ CHUNK_SIZE = 1 << 15
 _STEP = 1 << 8
 
 
-def build_list(items: Iterable[Any], length: int) -> list[Any]:
+def list_in_chunks(items: Iterable[Any], length: int) -> list[Any]:
     """Return `list(items)`. `length` is the approximate number of items."""
     if length <= 2 * CHUNK_SIZE:
         return list(items)

@@ -10,8 +10,8 @@ import pytest
 from meshrt.values.collections.chunked import (
     CHUNK_SIZE,
     build_dict,
-    build_list,
     join_values,
+    list_in_chunks,
     sorted_in_chunks,
 )
 
@@ -39,6 +39,6 @@ def test_chunked_sort_handles_sorted_and_reversed_input() -> None:
 @pytest.mark.parametrize("length", LENGTHS)
 def test_chunked_list_dict_and_join_match_the_builtins(length: int) -> None:
     values = range(length)
-    assert build_list(iter(values), length) == list(values)
+    assert list_in_chunks(iter(values), length) == list(values)
     assert list(build_dict(enumerate(values), length).items()) == list(enumerate(values))
     assert join_values(str, values) == ", ".join(map(str, values))
