@@ -29,9 +29,14 @@ MAX_LINE = 16_384
 # The number of characters after a limit that are searched for the rest of a URL.
 _MARGIN = 1024
 
+# The names include those that OpenTelemetry's semantic conventions hide in `url.full`.
+_SECRET_NAME = (
+    r"sig|[\w.-]{0,40}"
+    r"(?:password|passwd|pwd|secret|token|api[_-]?key|signature|credential|access(?:key)?id)"
+)
 # An `&` belongs to the value unless another parameter follows. A closing quote does not.
 _SECRET_PARAMETER = (
-    r"""(?i)([?&;][\w.-]{0,40}(?:password|passwd|pwd|secret|token|api[_-]?key)=)"""
+    rf"(?i)([?&;](?:{_SECRET_NAME})=)"
     r"""(?:[^\s&"'`]|&(?![\w.-]{1,40}=)|["'`](?![,.:;)\]]{0,3}(?:\s|$)))+"""
 )
 # A word. If it ends in `//user:text`, where the text is not a port, the password may contain
@@ -47,8 +52,13 @@ _TOKEN_SCHEMES = ("http:", "https:", "ws:", "wss:")
 
 
 def hide_passwords(text: str, *, keep_length: bool = False) -> str:
-    """Apply `redact_url` to arbitrary text, if it contains a URL with `//`."""
-    return redact_url(text, keep_length=keep_length) if "//" in text else text
+    """Apply `redact_url` to arbitrary text, if it contains a URL with `//`.
+
+    Secret parameters are also hidden after a bare path, which is how urllib3 quotes a request.
+    """
+    if "//" in text:
+        return redact_url(text, keep_length=keep_length)
+    return _hide_parameters(text, keep_length) if "?" in text and "/" in text else text
 
 
 def redact_data(value: Any) -> Any:
@@ -100,28 +110,37 @@ def redact_url(text: str, *, keep_length: bool = False) -> str:
     """Return `text` with the credentials of every URL in it replaced by `***`.
 
     Credentials are `user:password@` (RFC 3986, section 3.2.1), a lone `token@` in an HTTP or
-    WebSocket URL, and the values of query parameters such as `password` and `access_token`. The
-    user name is hidden with the password, because some services put a token there. The URL may be
-    malformed, and the password may contain unescaped `@`, `/`, `?`, `#` and spaces.
+    WebSocket URL, and the values of query parameters such as `password`, `access_token` and
+    `X-Amz-Signature`. The user name is hidden with the password, because some services put a token
+    there. The URL may be malformed, and the password may contain unescaped `@`, `/`, `?`, `#` and
+    spaces.
 
     With `keep_length`, each hidden character becomes one `*`, so that columns stay aligned.
     The time is linear in the length of `text`.
     """
     import re
 
-    def hide(matched_text: str, start: int, end: int) -> str:
-        return matched_text[:start] + "*" * (end - start if keep_length else 3) + matched_text[end:]
-
     def redact_word(match: Match[str]) -> str:
         word = match[0]
         end = word.rfind("@")
         start = _find_credentials(word[:end]) if end > 0 else None
-        return word if start is None else hide(word, start, end)
+        return word if start is None else _hide(word, start, end, keep_length)
 
-    text = re.sub(
-        _SECRET_PARAMETER, lambda match: hide(match[0], len(match[1]), len(match[0])), text
-    )
+    text = _hide_parameters(text, keep_length)
     return re.sub(_WORD, redact_word, text) if "@" in text else text
+
+
+def _hide_parameters(text: str, keep_length: bool) -> str:
+    import re
+
+    def hide_value(match: Match[str]) -> str:
+        return _hide(match[0], len(match[1]), len(match[0]), keep_length)
+
+    return re.sub(_SECRET_PARAMETER, hide_value, text)
+
+
+def _hide(text: str, start: int, end: int, keep_length: bool) -> str:
+    return text[:start] + "*" * (end - start if keep_length else 3) + text[end:]
 
 
 def _find_credentials(text: str) -> int | None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from meshrt.system.redaction import redact_url
+from meshrt.system.redaction import hide_passwords, redact_url
 
 
 @pytest.mark.parametrize(
@@ -67,6 +67,7 @@ def test_credentials_are_hidden(text: str, expected: str) -> None:
         "https://host: refused by a@127.0.0.1",
         "node a@127.0.0.1:9000",
         "let password = read()",
+        "https://host/?xsig=1&signal=2&SignatureVersion=4",
     ],
 )
 def test_text_without_credentials_is_unchanged(text: str) -> None:
@@ -77,3 +78,20 @@ def test_text_without_credentials_is_unchanged(text: str) -> None:
 def test_long_hostile_text_does_not_cause_backtracking(unit: str) -> None:
     # A quadratic search would not finish within the timeout of the test.
     assert redact_url(unit * 50_000 + "\nhttp://a:b@c").endswith("\nhttp://***@c")
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        *("AWSAccessKeyId", "Signature", "X-Amz-Signature", "X-Amz-Credential"),
+        *("GoogleAccessId", "X-Goog-Signature", "X-Goog-Credential", "sig"),
+    ],
+)
+def test_credentials_of_a_signed_url_are_hidden(name: str) -> None:
+    url = "https://host/file?v=1&{}={}&Expires=60"
+    assert redact_url(url.format(name, "a/b%2B=")) == url.format(name, "***")
+
+
+def test_secret_parameter_is_hidden_after_a_path_without_a_host() -> None:
+    text = "Max retries exceeded with url: /file?token={} (refused by a:b@c)"
+    assert hide_passwords(text.format("secret")) == text.format("***")
