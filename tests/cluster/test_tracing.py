@@ -367,3 +367,16 @@ def test_invalid_endpoint_stops_the_start(tmp_path: Path) -> None:
     assert (
         done.stderr == "OTEL_EXPORTER_OTLP_ENDPOINT must be a URL, such as http://localhost:4318\n"
     )
+
+
+def test_export_error_does_not_show_the_query_of_the_endpoint(tmp_path: Path) -> None:
+    [port] = free_ports(1)
+    done = run_spans(
+        tmp_path,
+        1,
+        OTEL_EXPORTER_OTLP_ENDPOINT=f" http://127.0.0.1:{port}?key=SECRET ",
+        OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=" ",
+        OTEL_EXPORTER_OTLP_TIMEOUT="2",
+    )
+    assert "/v1/traces?***" in done.stderr
+    assert "SECRET" not in done.stderr

@@ -1,6 +1,6 @@
 """The export of spans over OTLP/HTTP, with the OpenTelemetry SDK.
 
-The SDK reads the endpoint, headers, resource and sampler from the standard `OTEL_*` variables.
+The SDK reads the certificates, timeout, resource and sampler from the standard `OTEL_*` variables.
 """
 
 from __future__ import annotations
@@ -20,8 +20,10 @@ from opentelemetry.sdk.trace import Event, ReadableSpan, TracerProvider
 from opentelemetry.sdk.trace.export import SpanExportResult
 from opentelemetry.sdk.trace.sampling import Decision
 from opentelemetry.sdk.util.instrumentation import InstrumentationScope
+from opentelemetry.util.re import parse_env_headers
 
 from meshrt.observe.runtime_metrics import SPANS_DROPPED
+from meshrt.observe.tracing.collector import EXPORT_THREAD, redact_export_logs
 from meshrt.observe.tracing.spans import FINISHED, Span, take_finished
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.redaction import redact_data
@@ -55,18 +57,22 @@ _LOG_LIMIT: Final = _LogLimit()
 
 
 class Exporter:
-    """The thread that sends `FINISHED` to the collector, until `flush` is called."""
+    """The thread that sends `FINISHED` to the collector, until `flush` is called.
 
-    def __init__(self) -> None:
+    `url` and `headers` are the validated values from the module `collector`.
+    """
+
+    def __init__(self, url: str, headers: str) -> None:
         self._provider = TracerProvider(shutdown_on_exit=False)
         resource = self._provider.resource
         self._resource = Resource(redact_data(dict(resource.attributes)), resource.schema_url)
-        self._exporter = OTLPSpanExporter()
+        self._exporter = OTLPSpanExporter(url, headers=parse_env_headers(headers, liberal=True))
         self._stopping = threading.Event()
         self._is_over = False
         logging.getLogger(OTLPSpanExporter.__module__).addFilter(_LOG_LIMIT)
+        redact_export_logs(OTLPSpanExporter.__module__)
         # A daemon thread, so that a hanging collector cannot prevent the exit.
-        self._thread = threading.Thread(target=self._run, name="mesh-traces", daemon=True)
+        self._thread = threading.Thread(target=self._run, name=EXPORT_THREAD, daemon=True)
         self._thread.start()
 
     def sample(self, parent: Span, name: str) -> bool:

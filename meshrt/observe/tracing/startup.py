@@ -3,36 +3,29 @@
 from __future__ import annotations
 
 import os
-import re
 from threading import get_ident
 from typing import Any, NoReturn
 
 from meshrt import log
 from meshrt.observe.extra import load_extra
-from meshrt.observe.tracing import services
+from meshrt.observe.tracing import collector, services
 from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, hooks
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system import settings
-from meshrt.system.tracing_switch import ENDPOINT_VARIABLES
 from meshrt.values.panic import StartupFailure
 
 
 def install() -> None:
     """Start the export, and trace services, jobs and Trio calls. Raises `StartupFailure`."""
-    variable = next(setting for setting in ENDPOINT_VARIABLES if setting.is_set())
-    if not re.match(r"https?://[^/:?#\s]", variable.get()):
-        _reject(f"{variable} must be a URL, such as http://localhost:4318")
-    for setting in (
-        settings.OTEL_EXPORTER_OTLP_TRACES_PROTOCOL,
-        settings.OTEL_EXPORTER_OTLP_PROTOCOL,
-    ):
-        if protocol := setting.get():
-            if protocol != "http/protobuf":
-                _reject(f"{setting} must be http/protobuf, which collectors accept on port 4318")
-            break
+    try:
+        url, headers = collector.traces_url(), collector.headers()
+        collector.check_protocol()
+    except settings.InvalidSetting as error:
+        _reject(str(error))
+    variable = collector.endpoint_variable()
     export = load_extra(variable.name, "meshrt.observe.tracing.export")
     try:
-        exporter = export.Exporter()
+        exporter = export.Exporter(url, headers)
     except Exception as error:
         # The SDK raises several types of exceptions for invalid variables.
         _reject(f"an OTEL_* environment variable is invalid: {error}")

@@ -14,7 +14,7 @@ import pytest
 import trio
 
 from meshrt.observe.runtime_metrics import SPANS_DROPPED
-from meshrt.observe.tracing import services, spans, startup
+from meshrt.observe.tracing import services, spans
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, SERVER, Span, parse_context, run_in
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.call_failure import CallFailed
@@ -24,7 +24,6 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.program import run
 from meshrt.sql import spans as sql_spans
 from meshrt.sql.sqlite.session import connect
-from meshrt.values.panic import StartupFailure
 from meshrt.web.client import spans as client_spans
 from meshrt.web.client.pool import Pool
 
@@ -202,16 +201,6 @@ def test_finished_span_does_not_change() -> None:
     span.set("late", 1)
     span.fail("late")
     assert (span.attributes, span.error) == (None, None)
-
-
-@pytest.mark.parametrize("endpoint", ["http://", "http://:4318", "https:///v1/traces"])
-def test_endpoint_without_a_host_stops_the_start(
-    endpoint: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    monkeypatch.setenv("OTEL_EXPORTER_OTLP_ENDPOINT", endpoint)
-    with pytest.raises(StartupFailure):
-        startup.install()
-    assert "OTEL_EXPORTER_OTLP_ENDPOINT must be a URL" in capsys.readouterr().err
 
 
 @pytest.mark.slow
