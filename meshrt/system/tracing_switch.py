@@ -13,11 +13,21 @@ ENDPOINT_VARIABLES = (
 )
 """The variables that name the collector, in order of precedence."""
 
+_was_off = False
+
 
 def is_tracing() -> bool:
     """Return whether a collector is configured, and no OpenTelemetry variable disables traces."""
-    return (
+    global _was_off
+    is_on = (
         any(variable.is_set() for variable in ENDPOINT_VARIABLES)
         and settings.OTEL_SDK_DISABLED.get().lower() != "true"
         and settings.OTEL_TRACES_EXPORTER.get().lower() != "none"
     )
+    _was_off |= not is_on
+    return is_on
+
+
+def was_off() -> bool:
+    """Return whether `is_tracing` has ever returned False, so that some layers may be untraced."""
+    return _was_off

@@ -47,8 +47,8 @@ _INT = struct.Struct("i")
 
 
 def _interpreter_settings(environment: Mapping[str, str]) -> dict[str, str]:
-    """Return the environment variables that Python reads only when it starts."""
-    prefixes = ("PYTHON", "LANG", "LC_", "TZ", "COVERAGE_")
+    """Return the environment variables that Python or a preloaded module reads only at start-up."""
+    prefixes = ("PYTHON", "LANG", "LC_", "TZ", "COVERAGE_", "OTEL_")
     return {name: value for name, value in environment.items() if name.startswith(prefixes)}
 
 

@@ -11,7 +11,7 @@ from meshrt.observe.extra import load_extra
 from meshrt.observe.tracing import collector, services
 from meshrt.observe.tracing.spans import CURRENT, RANDOM, RateLimit, hooks
 from meshrt.process.core.scheduler import scheduler
-from meshrt.system import settings
+from meshrt.system import settings, tracing_switch
 from meshrt.values.panic import StartupFailure
 
 
@@ -29,6 +29,14 @@ def install() -> None:
     except Exception as error:
         # The SDK raises several types of exceptions for invalid variables.
         _reject(f"an OTEL_* environment variable is invalid: {error}")
+    if tracing_switch.was_off():
+        log.report(
+            "warning",
+            settings.LOGGER,
+            "tracing was enabled after Mesh modules were imported, so traces will lack spans. "
+            f"Set {variable} before you import meshc, meshrt or a Mesh package",
+            prefix="Mesh warning: ",
+        )
     scheduler.at_shutdown(exporter.flush)
     RANDOM.seed(os.urandom(16))
     hooks.sample = exporter.sample if settings.OTEL_TRACES_SAMPLER.is_set() else RateLimit()

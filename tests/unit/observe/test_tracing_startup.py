@@ -10,8 +10,10 @@ from unittest.mock import Mock
 import pytest
 
 from meshrt.observe.tracing import collector, startup
+from meshrt.process.behaviours.service import Service
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.program import run
+from meshrt.system import tracing_switch
 from meshrt.values.panic import StartupFailure
 
 ENDPOINT = "OTEL_EXPORTER_OTLP_ENDPOINT"
@@ -107,3 +109,16 @@ def test_only_the_records_of_the_export_lose_their_queries(
         thread.start()
         thread.join()
     assert caplog.messages == ["http://***@host/?*** failed", f"{arguments[1]} failed"]
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+def test_warning_if_the_endpoint_is_set_after_a_service_is_defined(
+    is_late: bool, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(tracing_switch, "_was_off", False)
+    if is_late:
+        monkeypatch.delenv(ENDPOINT)
+    Service("Main.Till").call("get", lambda _me, state: (state, state))
+    monkeypatch.setenv(ENDPOINT, "http://host:4318")
+    run(lambda _me: None)
+    assert (f"Set {ENDPOINT} before you import" in capsys.readouterr().err) == is_late
