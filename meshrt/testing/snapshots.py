@@ -17,6 +17,7 @@ import os
 import re
 from typing import NamedTuple
 
+from meshrt.system.atomic_files import overwrite
 from meshrt.testing.exact_printer import ExactPrinter
 from meshrt.values import Map, Panic, Set, Struct
 from meshrt.values.containers import brackets_of, container_of
@@ -101,8 +102,7 @@ class Snapshots:
             os.remove(self.path)
             return
         content = "\n".join(_entry(*item) for item in sorted(self.entries.items()))
-        with open(self.path, "w", encoding="utf-8", newline="\n") as file:
-            file.write(content)
+        overwrite(self.path, content.encode())
 
 
 def _entry(name: str, snapshot: Snapshot) -> str:

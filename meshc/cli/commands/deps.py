@@ -23,6 +23,7 @@ from meshc.tools.packages.registry import (
     without_credentials,
 )
 from meshrt.system import settings
+from meshrt.system.atomic_files import overwrite
 from meshrt.system.redaction import hide_passwords
 
 
@@ -182,8 +183,7 @@ class _Packages:
         path = os.path.join(self.root, LOCK)
         text = lock_text(self.resolved)
         if not os.path.exists(path) or lock_text(self.locked.values()) != text:
-            with open(writable(self.root, LOCK), "w", encoding="utf-8") as file:
-                file.write(text)
+            overwrite(writable(self.root, LOCK), text.encode())
             self.changed = True
 
 

@@ -14,6 +14,7 @@ from meshc.cli.commands.fmt_cache import FormattedSources
 from meshc.cli.report import Reporter
 from meshc.confinement import find_files
 from meshc.discovery import TEST_SUFFIX, ProjectError, project_root
+from meshrt.system.atomic_files import overwrite
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE, escape_controls, escape_lines
 
 STDIN = "-"
@@ -219,10 +220,7 @@ def _read(path: str) -> bytes:
 
 
 def _write(path: str, data: bytes) -> None:
-    """Overwrite a file in place, preserving its owner, mode and links. It is never left empty."""
     try:
-        with open(path, "r+b") as file:
-            file.write(data)
-            file.truncate()
+        overwrite(path, data)
     except OSError as error:
         raise ProjectError(f"Failed to write '{path}': {error.strerror or error}") from None

@@ -11,6 +11,7 @@ from meshc.cli.report import Reporter
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, discover
 from meshc.importer import package_name
+from meshrt.system.atomic_files import overwrite
 
 
 def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
@@ -37,8 +38,7 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
             else:
                 writable(base, relative)
             os.makedirs(os.path.dirname(file), exist_ok=True)
-            with open(file, "w", encoding="utf-8") as stub:
-                stub.write(text)
+            overwrite(file, text.encode())
         except ProjectError as error:
             return reporter.project_error(error)
         except OSError as error:

@@ -9,9 +9,10 @@ compiler diagnostics.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from xml.etree.ElementTree import Element, ElementTree, SubElement, indent
+from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
 from meshc.cli.testing.results import FileResult
+from meshrt.system.atomic_files import overwrite
 from meshrt.system.terminal import escape_lines
 
 
@@ -39,7 +40,7 @@ def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> Non
             error.text = _text(result.details) or None
     _count(root, tests, failures, errors, seconds)
     indent(root)
-    ElementTree(root).write(path, encoding="utf-8", xml_declaration=True)
+    overwrite(path, tostring(root, encoding="utf-8", xml_declaration=True))
 
 
 def _case(suite: Element, file: str, name: str, seconds: float) -> Element:

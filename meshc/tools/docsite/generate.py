@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 import sys
 from html import escape
 from importlib.resources import files
@@ -17,6 +16,7 @@ from meshc.tools.docsite.markdown import render_markdown
 from meshc.tools.docsite.page import Entry, Page, Section, render_page, search_index
 from meshc.tools.docsite.project import project_section
 from meshc.types.typed import TypedModule
+from meshrt.system.atomic_files import overwrite
 
 NAME: Final = "Mesh"
 
@@ -49,8 +49,10 @@ def write_site(directory: Path, title: str, modules: list[TypedModule]) -> int:
     Raises OSError, or ProjectError if a link inside `directory` is in the way.
     """
 
-    def output(name: str) -> Path:
-        return Path(writable(str(directory), name))
+    def write(name: str, data: bytes) -> None:
+        path = writable(str(directory), name)
+        Path(path).parent.mkdir(parents=True, exist_ok=True)
+        overwrite(path, data)
 
     sections = _document_sections()
     # The library follows the sections for users, and precedes those for contributors.
@@ -62,19 +64,15 @@ def write_site(directory: Path, title: str, modules: list[TypedModule]) -> int:
     home = Page("index.html", NAME, "")
     home.content = _home(home, sections)
     assets = files("meshc.tools.docsite") / "assets"
-    directory.mkdir(parents=True, exist_ok=True)
     for name in ("style.css", "search.js"):
-        output(name).write_bytes((assets / name).read_bytes())
-    output("index.js").write_text(search_index(sections), encoding="utf-8")
+        write(name, (assets / name).read_bytes())
+    write("index.js", search_index(sections).encode())
     pages = [home, *(page for section in sections for page in section.pages)]
     for page in pages:
-        path = output(page.path)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(render_page(page, sections, NAME), encoding="utf-8")
+        write(page.path, render_page(page, sections, NAME).encode())
     source = documents()
     for image in source.glob("images/*") if source is not None else ():
-        output("images").mkdir(exist_ok=True)
-        shutil.copyfile(image, output(f"images/{image.name}"))
+        write(f"images/{image.name}", image.read_bytes())
     return len(pages)
 
 

@@ -18,6 +18,7 @@ from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import DISPLAY_PATH, as_expression
 from meshc.tools.repl.shell import Quit, Shell, seconds_of
 from meshrt.system import settings
+from meshrt.system.atomic_files import overwrite
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import CLEAR_SCREEN, escape_lines
 
@@ -183,9 +184,9 @@ async def _save(shell: Shell, argument: str) -> None:
     if not argument:
         shell.error("usage: :save FILE")
         return
+    source = "\n".join(f"{text.strip()}\n" for text in shell.entered)
     try:
-        with open(os.path.expanduser(argument), "w", encoding="utf-8") as file:
-            file.write("\n".join(f"{text.strip()}\n" for text in shell.entered))
+        overwrite(os.path.expanduser(argument), source.encode())
     except OSError as error:
         shell.error(f"Failed to write '{argument}': {error.strerror or error}")
         return

@@ -6,6 +6,8 @@ import json
 import os
 from contextlib import suppress
 
+from meshrt.system.atomic_files import overwrite
+
 MAX_ENTRIES = 2000
 
 
@@ -31,9 +33,7 @@ class History:
         ]
         with suppress(OSError):
             # Inputs may contain passwords, so only the owner can read the file.
-            descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-            with open(descriptor, "w", encoding="utf-8") as file:
-                file.writelines(lines)
+            overwrite(self._path, "".join(lines).encode(), 0o600)
 
 
 def _entry(line: str) -> str:
