@@ -317,7 +317,8 @@ def download(me: Process, request: int, path: str) -> Generator[Any, Any, Varian
     """Send a request, write the response body to a file, and return its size in bytes.
 
     The size is not limited. The file appears only when the download is complete. A status of 400 or
-    above is an `Err`, as for `HTTP.get`.
+    above is an `Err`, as for `HTTP.get`. An existing file keeps its permissions, and a symbolic
+    link is followed. A path that is not a regular file, such as a FIFO or a device, is an `Err`.
 
     Example: Http.download(7, "page.html") == Err("invalid request handle")
     """

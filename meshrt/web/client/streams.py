@@ -20,7 +20,7 @@ from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import call
-from meshrt.system.atomic_files import replacing
+from meshrt.system.atomic_files import overwriting
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -213,11 +213,8 @@ async def download(request: Request, path: str) -> Variant:
 
 async def _save(response: httpx2.Response, path: str) -> int:
     size = 0
-    with replacing(path) as temporary:
-        async with (
-            aclosing(BodyReader(response)) as reader,
-            await trio.open_file(temporary, "xb") as file,
-        ):
+    with overwriting(path) as temporary:
+        async with aclosing(BodyReader(response)) as reader, trio.wrap_file(temporary) as file:
             while piece := await reader.read():
                 size += await file.write(piece)
     return size

@@ -357,6 +357,26 @@ end
     assert sorted(path.name for path in tmp_path.glob("*.bin*")) == ["whole.bin"]
 
 
+def test_download_keeps_modes_links_and_special_files(run: Run, tmp_path: Path) -> None:
+    program = """
+fn main() do
+  for name in ["private", "link", "fifo", "."] do
+    println("${Http.download(Http.build(:get, "URL/"), name)}")
+  end
+end
+"""
+    (tmp_path / "private").touch(0o600)
+    (tmp_path / "link").symlink_to("target")
+    os.mkfifo(tmp_path / "fifo")
+    with Server(lambda _: answer(200, b"new")) as server:
+        assert run(program, server) == (
+            "Ok(3)\nOk(3)\nErr(not a regular file)\nErr(Is a directory (os error 21))\n"
+        )
+    assert (tmp_path / "private").stat().st_mode & 0o777 == 0o600
+    assert (tmp_path / "private").read_text() == (tmp_path / "target").read_text() == "new"
+    assert (tmp_path / "fifo").is_fifo()
+
+
 def test_sigint_stops_a_program_during_a_request(tmp_path: Path) -> None:
     path = tmp_path / "program.mpl"
     asked = Event()
