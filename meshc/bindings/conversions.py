@@ -55,13 +55,15 @@ class InboundConversions(Conversions):
         arguments = [self.received(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
-        module = (
-            "meshrt.python.inbound_calls"
-            if self.crosses_threads
-            else "meshrt.python.exception_mapping"
-        )
-        caller = self.runtime("in_process" if self.crosses_threads else "in_place", module)
-        called = f"{caller}({', '.join([convert, function, *arguments])})"
+        if self.crosses_threads:
+            # The function's collections stay in the scheduler's thread. `copy_for_thread` does not
+            # look inside this `partial`, so a thread that passes the wrapper on does not read them.
+            caller = self.runtime("in_process", "meshrt.python.inbound_calls")
+            value = f"{self.runtime('partial', 'functools')}({caller}, {convert}, {value})"
+            called = f"{function}({', '.join(arguments)})"
+        else:
+            caller = self.runtime("in_place", "meshrt.python.exception_mapping")
+            called = f"{caller}({', '.join([convert, function, *arguments])})"
         wrapper = bind_early(function, value, f"lambda {', '.join(names)}: {called}")
         assert isinstance(self.f.module, BindingContext)
         hints = [hint(self.f.module, param, "given") for param in type_.params]

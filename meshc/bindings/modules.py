@@ -39,7 +39,8 @@ def compile_package(inputs: Inputs, package: str) -> Program:
     analysis = analyse_program(inputs, needs_main=False)
     program = program_of(analysis)
     for binding in bindings(analysis, inputs, package):
-        text = ast.unparse(binding.source)
+        # The marker lets `meshrt.python.thread_copy` reach a Mesh closure through its wrapper.
+        text = f"{ast.unparse(binding.source)}\n__mesh_bindings__ = True"
         program.codes[binding.name] = compile(text, f"<{binding.name}>", "exec", dont_inherit=True)
     return program
 

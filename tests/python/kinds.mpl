@@ -42,6 +42,35 @@ fn backlog(page :: Map<Int, Int>) -> Backlog = Backlog { pages: Queue.new().push
 
 @python("backlog") fn from_thread(backlog :: Python) -> Backlog
 
+pub struct View do
+  read :: Fun() -> Python
+end deriving()
+
+@python("view.read()") fn read_in_thread(view :: View) -> Python
+
+@python("value", :here) fn as_object<T>(value :: T) -> Python
+
+pub fn view(page :: Map<Int, Int>) -> View = View { read: fn -> as_object(page) end }
+
+pub fn reader(page :: Map<Int, Int>) -> Fun() -> Python = fn -> as_object(page) end
+
+@python("threading.Barrier", :shared) pub type Barrier
+
+@python("barrier.wait(60)", :here) fn wait_at(barrier :: Barrier)
+
+@python("id(value)", :here) fn identity<T>(value :: T) -> Int
+
+pub fn identity_after(barrier :: Barrier, page :: Map<Int, Int>) -> Fun() -> Int do
+  fn ->
+    wait_at(barrier)
+    identity(page)
+  end
+end
+
+pub fn in_two_jobs(f :: Fun() -> Int) -> List<Int> do
+  [Job.async(f), Job.async(f)].map(fn job -> Result.unwrap_or(Job.await(job), 0) end)
+end
+
 # Each call returns its state, a map, to a Python thread in another way.
 service Ledger do
   fn init(page :: Map<Int, Int>) -> Map<Int, Int> = page
@@ -73,6 +102,39 @@ service Ledger do
   cast AsMessage(to :: Pid) do |page|
     send(to, Queue.new().push(page))
     page
+  end
+
+  call InClosure() :: View do |page|
+    (page, view(page))
+  end
+
+  call InLoopClosure() :: List<View> do |page|
+    let views = for version in [page] do
+      View { read: fn -> as_object(version) end }
+    end
+    (page, views)
+  end
+
+  call ClosureAsArgument() :: Python do |page|
+    (page, read_in_thread(view(page)))
+  end
+
+  cast ClosureAsMessage(to :: Pid) do |page|
+    send(to, [fn -> as_object(page) end])
+    page
+  end
+
+  call Reader() :: Fun() -> Python do |page|
+    (page, fn -> as_object(page) end)
+  end
+
+  call ReadView(view :: View) :: Python do |page|
+    let read = view.read
+    (page, read())
+  end
+
+  call ReadWith(read :: Fun() -> Python) :: Python do |page|
+    (page, read())
   end
 
   call Adopt(backlog :: Python) :: Int do |_|

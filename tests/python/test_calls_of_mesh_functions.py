@@ -7,6 +7,7 @@ import functools
 import importlib
 import inspect
 import pickle
+import threading
 from datetime import UTC, datetime
 from pathlib import Path
 from queue import SimpleQueue
@@ -152,6 +153,53 @@ def test_map_from_a_thread_is_not_shared_with_a_process(kinds: Any, mesh: Any) -
     ledger.adopt(backlog)
     ledger.write(-1)
     assert backlog.pages.front().entries == PAGE
+
+
+def closure_as_message(ledger: Any) -> Any:
+    inbox = Inbox()
+    ledger.closure_as_message(inbox.pid)
+    return inbox.get()[0]()
+
+
+CLOSURES_TO_A_THREAD = {
+    "result": lambda ledger: ledger.in_closure().read(),
+    "loop variable": lambda ledger: ledger.in_loop_closure()[0].read(),
+    "argument": lambda ledger: ledger.closure_as_argument(),
+    "message": closure_as_message,
+}
+
+
+@pytest.mark.parametrize("way", CLOSURES_TO_A_THREAD)
+def test_captured_map_is_not_shared_with_a_thread(kinds: Any, mesh: Any, way: str) -> None:
+    ledger = kinds.Ledger.start(PAGE)
+    page = CLOSURES_TO_A_THREAD[way](ledger)
+    ledger.write(-1)
+    assert page.entries == PAGE
+
+
+def test_captured_map_from_a_thread_is_not_shared_with_a_process(kinds: Any, mesh: Any) -> None:
+    ledger = kinds.Ledger.start({})
+    view, read = kinds.view(PAGE), kinds.reader(PAGE)
+    for original, in_process in (
+        (view.read(), ledger.read_view(view)),
+        (view.read(), ledger.read_with(view.read)),
+        (read(), ledger.read_view(kinds.View(read))),
+        (read(), ledger.read_with(read)),
+    ):
+        assert in_process == original
+        assert in_process is not original
+
+
+def test_closure_that_runs_in_a_process_is_not_copied_by_a_thread(kinds: Any, mesh: Any) -> None:
+    """Its map belongs to the scheduler's thread, so the caller must not even read it."""
+    read = kinds.Ledger.start(PAGE).reader()
+    assert kinds.returned_later(read) is read
+
+
+def test_concurrent_calls_of_a_callback_do_not_share_its_map(kinds: Any, mesh: Any) -> None:
+    both_calls = threading.Barrier(2)
+    first, second = kinds.in_two_jobs(kinds.identity_after(both_calls, PAGE))
+    assert first != second
 
 
 def test_generic_values_and_messages_from_a_thread_are_copied(kinds: Any, mesh: Any) -> None:
