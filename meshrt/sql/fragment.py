@@ -175,7 +175,7 @@ class SqlValue:
     def mesh_contents(self) -> dict[str, Any]:
         """Return the parts that a snapshot shows."""
         sql, parameters = render(self.text())
-        return {"sql": sql, "parameters": tuple(None if p is NULL else p for p in parameters)}
+        return {"sql": sql, "parameters": tuple(parameters)}
 
     def mesh_display(self) -> str:
         sql, parameters = render(self.text())

@@ -10,6 +10,7 @@ from __future__ import annotations
 from meshrt.values import Range, display
 from meshrt.values.printer import Printer, format_scalar
 from meshrt.values.python_objects import object_text
+from meshrt.values.sql_strings import NULL, Blob
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -20,6 +21,14 @@ __mesh_preemptible__ = True
 
 class ExactPrinter(Printer):
     """The printer that hides no part of a value."""
+
+    def format_leaf(self, value: Any, limit: int | None) -> str:
+        # These Strings equal ordinary ones, but a database and `Sql` distinguish them.
+        if value is NULL:
+            return "Sql.null()"
+        if isinstance(value, Blob):
+            return f"Sql.from_bytes({super().format_leaf(value.data, limit)})"
+        return super().format_leaf(value, limit)
 
     def format_opaque(self, value: Any) -> str:
         cls = value.__class__

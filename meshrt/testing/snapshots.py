@@ -21,6 +21,7 @@ from meshrt.system.atomic_files import overwrite
 from meshrt.testing.exact_printer import ExactPrinter
 from meshrt.values import Map, Panic, Set, Struct
 from meshrt.values.containers import brackets_of, container_of
+from meshrt.values.sql_strings import NULL, Blob
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -147,7 +148,8 @@ def take_snapshot(value: Any) -> Snapshot:
 
     Panics if the value contains a Python object.
     """
-    if isinstance(value, str) and not _SURROGATE.search(value):
+    is_text = isinstance(value, str) and value is not NULL and not isinstance(value, Blob)
+    if is_text and not _SURROGATE.search(value):
         return Snapshot(value, is_verbatim=True)
     return Snapshot("\n".join(_lines("", value, 0)), is_verbatim=False)
 

@@ -90,7 +90,7 @@ class Printer:
                         (zip(prefixes, self.parts(value, container), strict=False), closing)
                     )
                     break
-                yield self._leaf_text(value, limit) if text is None else self.redact(text)
+                yield self.format_leaf(value, limit) if text is None else self.redact(text)
             else:
                 yield stack.pop()[1]
 
@@ -101,7 +101,8 @@ class Printer:
                 return impl(value)
         return None
 
-    def _leaf_text(self, value: Any, limit: int | None) -> str:
+    def format_leaf(self, value: Any, limit: int | None) -> str:
+        """Format a value that is not a container. Text beyond `limit` characters may be omitted."""
         cls = value.__class__
         if cls is str:
             return format_scalar(self.redact(value)[:limit])

@@ -21,7 +21,7 @@ from meshrt.values import NONE, Atom, List, Map, Queue, Range, Set, Some, Struct
 from meshrt.values.decimal import decimal_of
 from meshrt.values.panic import Panic
 from meshrt.values.printer import format_value
-from meshrt.values.sql_strings import NULL
+from meshrt.values.sql_strings import NULL, Blob
 from meshrt.values.structs.typed_names import Name
 from meshrt.web.http.request_parser import Head, Request
 from meshrt.web.http.response import Response
@@ -93,7 +93,7 @@ def parameters(*values: str) -> Expression:
     return Expression(BoundParameters((0, 1), values))
 
 
-# No two of these values are equal, but many have the same `inspect`.
+# A program can distinguish all of these values, but many have the same `inspect`.
 LOOKALIKES = [
     *(1, 1.0, "1", "1.0", decimal_of(1), decimal_of("1.001"), 1.001, from_microseconds(1001)),
     *(b"abc", b"xyz", "Bytes(616263)", Atom("ok"), "ok", ":ok", '"ok"', True, "true", None, "()"),
@@ -112,6 +112,8 @@ LOOKALIKES = [
     *(Changeset(EMPTY, Map({"a": text}), EMPTY) for text in ("", NULL)),
     *(parameters('a", "b', "c"), parameters("a", 'b", "c')),
     *(parameters("", ""), parameters("", NULL)),
+    *(NULL, "Sql.null()", Blob(b"a"), "\\x61", Blob(b"\\x61", "\\x61")),
+    *(Map({"email": text}) for text in ("", NULL)),
 ]
 
 
