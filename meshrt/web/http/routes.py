@@ -74,11 +74,24 @@ class Router:
 
     def mesh_contents(self) -> dict[str, Any]:
         """Return the parts that a snapshot shows."""
-        return {"routes": self.routes, "middleware": self.middleware}
+        routes = tuple(
+            (method, pattern, _snapshot_part(handler), upload)
+            for method, pattern, handler, upload in self.routes
+        )
+        return {"routes": routes, "middleware": self.middleware}
 
     def mesh_display(self) -> str:
         """Return the display form."""
         return f"#Router<{len(self.routes)} routes>"
+
+
+def _snapshot_part(handler: Handler) -> object:
+    """Return the object behind a handler if it has content, such as a folder, or the handler."""
+    if isinstance(handler, Suspending):
+        owner = getattr(handler.generator, "__self__", None)
+        if hasattr(owner, "mesh_contents"):
+            return owner
+    return handler
 
 
 class _PatternRoute(NamedTuple):

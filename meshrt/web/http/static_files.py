@@ -306,7 +306,13 @@ class Folder:
 
     def __init__(self, prefix: str, folder: str) -> None:
         self._prefix = prefix.rstrip("/")
+        self._folder = folder
         self._root = os.path.realpath(folder)
+
+    def mesh_contents(self) -> dict[str, Any]:
+        """Return the parts that a snapshot shows."""
+        # The resolved path would differ between checkouts.
+        return {"path": self._folder}
 
     def handle_request(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """Return the requested file, a redirect to its canonical path, or 404."""

@@ -16,6 +16,7 @@ from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
 from meshrt.sql.expression import Expression
 from meshrt.sql.fragment import BoundParameters
+from meshrt.std.http_server import static
 from meshrt.testing.snapshots import Snapshots, take_snapshot
 from meshrt.values import NONE, Atom, List, Map, Queue, Range, Set, Some, Struct, equal, implement
 from meshrt.values.decimal import decimal_of
@@ -107,6 +108,7 @@ LOOKALIKES = [
     *(Response(200, "a"), Response(200, b"a"), Response(200, "a", (("b", "c"),))),
     *(FileResponse("a"), FileResponse("b"), Options(), Options().with_protocols(("a",))),
     *(Router().with_route("GET", path, len) for path in ("/a", "/b")),
+    *(static(Router(), "/", folder) for folder in "ab"),
     *(Request(Head("GET", "/", query), None) for query in "ab"),
     *(Changeset(Map({"a": text}), EMPTY, EMPTY) for text in "ab"),
     *(Changeset(EMPTY, Map({"a": text}), EMPTY) for text in ("", NULL)),
