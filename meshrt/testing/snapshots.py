@@ -69,7 +69,13 @@ class Snapshots:
                 content = file.read()
         except FileNotFoundError:
             return
-        for line in [*content.split("\n"), "= "]:
+        line_ending = ""
+        for raw_line in [*content.split("\n"), "= "]:
+            # Git may convert the file to CRLF. Only the line of the name shows whether it did,
+            # because a line of a String can end in a carriage return of its own.
+            if raw_line.startswith("= "):
+                line_ending = "\r" if raw_line.endswith("\r") else ""
+            line = raw_line.removesuffix(line_ending)
             if line.startswith("= "):
                 if name is not None:
                     text = "\n".join(line[2:] for line in lines)

@@ -131,6 +131,17 @@ def test_lookalikes_have_different_stored_snapshots(hold: Any, tmp_path: Path) -
     assert [loaded.get(str(number)) for number in range(len(expected))] == expected
 
 
+@pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
+def test_snapshot_file_is_read_with_either_line_ending(newline: bytes, tmp_path: Path) -> None:
+    path = tmp_path / "x.snap"
+    snapshots = Snapshots(str(path))
+    for value in (1, "", "\r", "a\r\n\r\nb\r", "a\n\nb", List.of("a" * 80, "\r")):
+        snapshots.put(str(len(snapshots.entries)), take_snapshot(value))
+    snapshots.write()
+    path.write_bytes(path.read_bytes().replace(b"\n", newline))
+    assert Snapshots(str(path)).entries == snapshots.entries
+
+
 @pytest.mark.parametrize("size", [2, 100])
 def test_snapshot_does_not_depend_on_the_order_of_insertion(size: int) -> None:
     def collections(keys: range) -> Any:
