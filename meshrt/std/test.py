@@ -341,14 +341,14 @@ def _both(left: object, right: object) -> str:
 
 def format_operand(value: object) -> str:
     """Format a value for a failure message. A String is shown without quotes."""
-    from meshrt.values.printer import format_value
+    from meshrt.testing.failure_printer import format_for_failure
 
-    return value if isinstance(value, str) else format_value(value)
+    return value if isinstance(value, str) else format_for_failure(value)
 
 
 def format_message(message: object) -> str:
     """Format an entry of a mailbox for a failure message."""
     from meshrt.process.core.system_messages import content_of
-    from meshrt.values.printer import format_value
+    from meshrt.testing.failure_printer import format_for_failure
 
-    return format_value(content_of(message))
+    return format_for_failure(content_of(message))

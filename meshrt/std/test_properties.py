@@ -16,8 +16,8 @@ from __future__ import annotations
 
 from meshrt.library.functions import mesh
 from meshrt.std import test
+from meshrt.testing.failure_printer import format_for_failure
 from meshrt.values import List, Panic, Range
-from meshrt.values.printer import format_value
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -95,7 +95,7 @@ def _generate(make: Callable[[Choices], Any]) -> Any:
     finally:
         this.depth -= 1
     if not this.depth:
-        this.values.append(format_value(value))
+        this.values.append(format_for_failure(value))
     return value
 
 

@@ -1,8 +1,9 @@
 """Support for the standard library's `Test` module, and for the tests of the compiler.
 
-assertions     the run-time assertions of the checked build
-diff           structural differences between two values
-exact_printer  a printer that shows every part of a value
-shrinking      choice sequences and shrinking for property tests
-snapshots      snapshot storage
+assertions       the run-time assertions of the checked build
+diff             structural differences between two values
+exact_printer    a printer that shows every part of a value
+failure_printer  a printer that tolerates a panic in an `impl Debug`
+shrinking        choice sequences and shrinking for property tests
+snapshots        snapshot storage
 """

@@ -20,9 +20,9 @@ from __future__ import annotations
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.testing.exact_printer import format_exactly
+from meshrt.testing.failure_printer import format_for_failure
 from meshrt.values import Map, Set, Struct, Variant, equal
 from meshrt.values.containers import brackets_of, container_of
-from meshrt.values.printer import format_value
 from meshrt.values.structural import OWN_EQUALITY
 
 TYPE_CHECKING = False
@@ -61,7 +61,7 @@ def difference(left: Any, right: Any) -> list[str]:
 
 def format_pair(left: Any, right: Any) -> tuple[str, str]:
     """Format two unequal values. If their usual texts hide the difference, show all their parts."""
-    texts = format_value(left), format_value(right)
+    texts = format_for_failure(left), format_for_failure(right)
     return texts if texts[0] != texts[1] else (format_exactly(left), format_exactly(right))
 
 
@@ -249,7 +249,7 @@ def _start(left: str, right: str) -> int:
 
 
 def _text(value: Any) -> str:
-    return _cut(format_value(value, limit=_WIDTH).replace("\n", "\\n"))
+    return _cut(format_for_failure(value, limit=_WIDTH).replace("\n", "\\n"))
 
 
 def _cut(text: str, start: int = 0) -> str:

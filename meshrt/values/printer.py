@@ -82,7 +82,7 @@ class Printer:
             for prefix, value in stack[-1][0]:
                 yield prefix
                 container = container_of(value.__class__)
-                text = self._impl_text(value) if container is COMPOSITE else None
+                text = self.format_with_impl(value) if container is COMPOSITE else None
                 if container is not None and text is None:
                     opening, prefixes, closing = _punctuation(value, container)
                     yield opening
@@ -94,7 +94,8 @@ class Printer:
             else:
                 yield stack.pop()[1]
 
-    def _impl_text(self, value: Any) -> str | None:
+    def format_with_impl(self, value: Any) -> str | None:
+        """Return the text from an impl of a struct or variant, or None to print its fields."""
         for name in self.impls:
             impl: Callable[[Any], str] | None = getattr(value.__class__, name)
             if impl is not None:

@@ -4,7 +4,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.testing.diff import difference
+from meshrt.std.test import format_message, format_operand
+from meshrt.testing.diff import difference, format_pair
 from meshrt.values import List, Map, Set, Some, Struct, implement
 
 
@@ -156,3 +157,24 @@ def test_deeply_nested_values_can_be_diffed() -> None:
     for _ in range(20_000):
         left, right = Some(left), Some(right)
     assert any(line.startswith("- ") for line in difference(left, right))
+
+
+class Fragile(Struct):
+    __slots__ = ("divisor",)
+    mesh_type = "DifferenceTest.Fragile"
+    mesh_name = "Fragile"
+    mesh_derives = frozenset({"Eq"})
+
+    def __init__(self, divisor: int) -> None:
+        self.divisor = divisor
+
+
+implement(Fragile.mesh_type, "Debug", {"inspect": lambda value: f"<{1 // value.divisor}>"})
+
+
+def test_value_whose_debug_impl_panics_is_shown_with_its_fields() -> None:
+    fields = "Fragile { divisor: 0 }"
+    assert format_pair(Fragile(0), Fragile(1)) == (fields, "<1>")
+    assert f"-   {fields}" in difference(List.of(Fragile(0), Fragile(1)), List.of(Fragile(1)))
+    for format_part in (format_operand, format_message):
+        assert format_part((Fragile(0), Fragile(1))) == f"({fields}, <1>)"
