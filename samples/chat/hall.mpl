@@ -29,6 +29,11 @@ service Hall do
     (state, latest(state, guest.room))
   end
 
+  # Reply with the guest that has left, or with None if the process was in no room.
+  call Leave(pid :: Pid) :: Option<Guest> do |state|
+    (remove_guest(state, pid), Map.find(state.guests, pid))
+  end
+
   cast Say(pid :: Pid, text :: String) do |state|
     case Map.find(state.guests, pid) do
       Some(guest) -> broadcast_line(state, guest, text)
@@ -38,14 +43,7 @@ service Hall do
   end
 
   receive do |old|
-    (:exit, pid, _) -> do
-      let state = %{old | guests: Map.delete(old.guests, pid)}
-      case Map.find(old.guests, pid) do
-        Some(guest) -> broadcast_people(state, guest.room)
-        None -> ()
-      end
-      state
-    end
+    (:exit, pid, _) -> remove_guest(old, pid)
     # Two nodes each started a hall before they were connected. This hall lost the global name, so
     # it exits.
     (:global_conflict, _) -> do
@@ -71,6 +69,15 @@ pub fn hall() -> Pid<Hall> do
       hall()
     end
   end
+end
+
+fn remove_guest(old :: State, pid :: Pid) -> State do
+  let state = %{old | guests: Map.delete(old.guests, pid)}
+  case Map.find(old.guests, pid) do
+    Some(guest) -> broadcast_people(state, guest.room)
+    None -> ()
+  end
+  state
 end
 
 fn broadcast_people(state :: State, room :: String) do

@@ -30,6 +30,11 @@ end
 fn fits(text :: String, limit :: Int) = String.trim(text) != "" && String.length(text) <= limit
 
 fn enter(conn :: Int, room :: String, name :: String) do
+  # A connection is in one room at a time.
+  case Hall.leave(hall(), Process.self()) do
+    Some(guest) -> Ws.leave(conn, guest.room)
+    None -> 0
+  end
   Ws.join(conn, room)
   let lines = Hall.enter(hall(), Process.self(), Guest {
     room: room,

@@ -124,6 +124,27 @@ def test_invalid_and_hostile_messages_do_not_disturb_the_room(
         assert ada.next_update("people") == ["Ada"]
 
 
+def test_guest_leaves_the_old_room_when_entering_another(nodes: list[tuple[Program, int]]) -> None:
+    first_port, second_port = (port for _, port in nodes)
+    with Guest(first_port) as ada, Guest(second_port) as eve:
+        ada.send_command("Enter", "garden", "Ada")
+        assert ada.next_update("people") == ["Ada"]
+        eve.send_command("Enter", "garden", "Eve")
+        assert ada.next_update("people") == ["Ada", "Eve"]
+        eve.send_command("Enter", "kitchen", "Eve")
+        while eve.next_update("people") != ["Eve"]:
+            pass
+        ada.send_command("Say", "for the garden")
+        updates = [json.loads(ada.receive_text())]
+        while not updates[-1].get("lines"):
+            updates.append(json.loads(ada.receive_text()))
+        assert {"people": ["Ada"]} in updates
+        eve.send_command("Say", "for the kitchen")
+        (line,) = eve.next_update("lines")
+        assert isinstance(line, dict)
+        assert line["text"] == "for the kitchen"
+
+
 def test_restarted_node_rejoins_the_cluster(nodes: list[tuple[Program, int]]) -> None:
     (first, _), (_, there) = nodes
     first.kill()
