@@ -134,6 +134,8 @@ create_environment() {
     wanted=${MESH_PYTHON:-}
     case $wanted in
         [!/]*/*) wanted=$PWD/$wanted ;;
+        *[![:space:]]*) ;;
+        *) wanted= ;;
     esac
     if command -v uv > /dev/null 2>&1; then
         in_root uv venv --quiet --python "${wanted:->=3.11}" "$root/.venv"

@@ -59,7 +59,7 @@ _SHELL_SCRIPT = """\
 #!/bin/sh
 # A Mesh program for Python {major}.{minor}: this shell script, then a zip archive.
 built={built}
-if [ -n "${{MESH_PYTHON:-}}" ]; then exec "$MESH_PYTHON" "$0" "$@"; fi
+case ${{MESH_PYTHON:-}} in *[![:space:]]*) exec "$MESH_PYTHON" "$0" "$@" ;; esac
 if [ -x "$built" ]{guard}; then exec "$built" "$0" "$@"; fi
 for python in python{major}.{minor} python3 python; do
     if "$python" -Pc 'import sys, meshrt; sys.exit(sys.version_info[:2] != ({major}, {minor}))' \\

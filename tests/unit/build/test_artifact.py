@@ -103,12 +103,13 @@ def __mesh_main__():
     assert (done.stdout, done.stderr) == ("ada old.mpl\n", "")
 
 
+@pytest.mark.parametrize("variables", [{}, {"MESH_PYTHON": " \t"}], ids=["unset", "blank"])
 def test_executable_defaults_to_the_interpreter_that_built_it(
-    program: Program, tmp_path: Path
+    program: Program, tmp_path: Path, variables: dict[str, str]
 ) -> None:
     output = str(tmp_path / "prog")
     artifact.write_runnable(program, output)
-    done = run([output], {"PATH": os.defpath})
+    done = run([output], {"PATH": os.defpath, **variables})
     assert (done.stdout, done.stderr) == ("types ada [] False\n", "")
 
 
