@@ -39,15 +39,19 @@ _SECRET_PARAMETER = (
     rf"(?i)([?&;](?:{_SECRET_NAME})=)"
     r"""(?:[^\s&"'`]|&(?![\w.-]{1,40}=)|["'`](?![,.:;)\]]{0,3}(?:\s|$)))+"""
 )
+# A host at the end of a JSON string. With a port, the text could be the start of a password.
+_CLOSED_HOST = r'[\w.-]++\\*+"[,}\]]'
 # A word. If it ends in `//user:text`, where the text is not a port, the password may contain
 # spaces, so the word extends to a nearby `@` on the same line.
 _WORD = (
-    r"""(?:[^\s/]|/(?!/[^\s/:@\[]*:(?![0-9]+\b)[^\s@]{1,200}[ \t][^\n@]{0,200}@))++"""
+    rf"(?:[^\s/]|/(?!/(?!{_CLOSED_HOST})"
+    r"""[^\s/:@\[]*:(?![0-9]+\b)[^\s@]{1,200}[ \t][^\n@]{0,200}@))++"""
     r"""(?://[^\n@]*@\S*)?"""
 )
 _AUTHORITY = r"//++(?=([^/?#]*))"
 _HOST_AND_PORT = r"(?:localhost|[\w-]+(?:\.[\w-]+)+):[0-9]{1,5}|\[[\w:.%]+\](?::\d+)?"
 _WITHOUT_SCHEME = r"""(?:\w+=)?["'`(<]*+(?=[\w.%+-]+:[^@])"""
+_STRING_WITHOUT_SCHEME = r'"(?=[\w.%+-]++:(?!//)[^"@]*+(?:@|\Z))'
 _TOKEN_SCHEMES = ("http:", "https:", "ws:", "wss:")
 
 
@@ -150,12 +154,23 @@ def _find_credentials(text: str) -> int | None:
     prefix = re.match(_WITHOUT_SCHEME, text.partition("//")[0])
     if prefix:
         return prefix.end()
+    # The first later string that has the form `user:password@`, once a JSON string has ended.
+    bare_start = None
+    is_json = False
     for match in re.finditer(_AUTHORITY, text):
+        if bare_start is not None and bare_start < match.end():
+            break
         authority = match[1]
+        if re.match(_CLOSED_HOST, authority):
+            if not is_json:
+                is_json = True
+                string = re.compile(_STRING_WITHOUT_SCHEME).search(text, match.end())
+                bare_start = string.end() if string else None
+            continue
         is_complete = match.end(1) == len(text)
         if ":" in authority and (is_complete or not re.fullmatch(_HOST_AND_PORT, authority)):
             return match.end()
         scheme = text[max(0, match.start() - 6) : match.start()].lower()
         if (is_complete or "@" in authority) and scheme.endswith(_TOKEN_SCHEMES):
             return match.end()
-    return None
+    return bare_start

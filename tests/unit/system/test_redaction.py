@@ -95,3 +95,33 @@ def test_credentials_of_a_signed_url_are_hidden(name: str) -> None:
 def test_secret_parameter_is_hidden_after_a_path_without_a_host() -> None:
     text = "Max retries exceeded with url: /file?token={} (refused by a:b@c)"
     assert hide_passwords(text.format("secret")) == text.format("***")
+
+
+@pytest.mark.parametrize("quote", ['"', '\\"'], ids=["JSON", "quoted JSON"])
+@pytest.mark.parametrize(
+    ("members", "secret"),
+    [
+        ('"error":"quota exceeded","user":"ann@example.com"', None),
+        ('"at":"12:30","next":"https://b.com","user":"ann@example.com"', None),
+        ('"db":"postgres://u:secret@db"', "u:secret"),
+        ('"error":"a b","user":"ann@b.com","db":"postgres://u:sec ret@db"', "u:sec ret"),
+        ('"db":"u:sec/ret@db"', "u:sec/ret"),
+        ('"db":"u:secret@db","next":"http://a:b@c"', 'u:secret@db","next":"http://a:b'),
+    ],
+)
+def test_host_at_the_end_of_a_json_string_is_not_a_user_name(
+    members: str, secret: str | None, quote: str
+) -> None:
+    text = f'{{"api":"https://api.example.com",{members}}}'
+    expected = text.replace(secret, "***") if secret else text
+    assert redact_url(text.replace('"', quote)) == expected.replace('"', quote)
+
+
+@pytest.mark.parametrize("credentials", ['ann:12","a', 'ann.lee:12","a', 'a"b:c', '"ann":c'])
+def test_quote_in_credentials_does_not_end_them(credentials: str) -> None:
+    assert redact_url(f'"postgres://{credentials}@db"') == '"postgres://***@db"'
+
+
+@pytest.mark.parametrize("unit", ['//a",', '"a:', '"a', "\\", "/\\", "/", "#a_", "?a."])
+def test_long_hostile_json_does_not_cause_backtracking(unit: str) -> None:
+    assert redact_url('//a",' + unit * 50_000 + '"@\nhttp://a:b@c').endswith("\nhttp://***@c")
