@@ -31,12 +31,12 @@ _MARGIN = 1024
 
 # The names include those that OpenTelemetry's semantic conventions hide in `url.full`.
 _SECRET_NAME = (
-    r"sig|[\w.-]{0,40}"
+    r"sig|(?:[\w.-]{0,40}[_.-])?(?:pass|auth|key)|[\w.-]{0,40}"
     r"(?:password|passwd|pwd|secret|token|api[_-]?key|signature|credential|access(?:key)?id)"
 )
 # An `&` belongs to the value unless another parameter follows. A closing quote does not.
 _SECRET_PARAMETER = (
-    rf"(?i)([?&;](?:{_SECRET_NAME})=)"
+    rf"(?i)([?&;#](?:{_SECRET_NAME})=)"
     r"""(?:[^\s&"'`]|&(?![\w.-]{1,40}=)|["'`](?![,.:;)\]]{0,3}(?:\s|$)))+"""
 )
 # A host at the end of a JSON string. With a port, the text could be the start of a password.

@@ -125,3 +125,9 @@ def test_quote_in_credentials_does_not_end_them(credentials: str) -> None:
 @pytest.mark.parametrize("unit", ['//a",', '"a:', '"a', "\\", "/\\", "/", "#a_", "?a."])
 def test_long_hostile_json_does_not_cause_backtracking(unit: str) -> None:
     assert redact_url('//a",' + unit * 50_000 + '"@\nhttp://a:b@c').endswith("\nhttp://***@c")
+
+
+@pytest.mark.parametrize("start", ["#access_token", "?pass", "?a=1&auth", "?key", "?secret_key"])
+def test_secret_parameter_of_a_query_or_fragment_is_hidden(start: str) -> None:
+    url = "https://host/{}={}&bypass=1&monkey=2&author=3"
+    assert redact_url(url.format(start, "secret")) == url.format(start, "***")
