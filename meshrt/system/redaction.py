@@ -39,19 +39,21 @@ _SECRET_PARAMETER = (
     rf"(?i)([?&;#](?:{_SECRET_NAME})=)"
     r"""(?:[^\s&"'`]|&(?![\w.-]{1,40}=)|["'`](?![,.:;)\]]{0,3}(?:\s|$)))+"""
 )
+# The `//` of a URL, which JSON may escape as `\/\/`.
+_SLASHES = r"/\\*+/"
 # A host at the end of a JSON string. With a port, the text could be the start of a password.
 _CLOSED_HOST = r'[\w.-]++\\*+"[,}\]]'
 # A word. If it ends in `//user:text`, where the text is not a port, the password may contain
 # spaces, so the word extends to a nearby `@` on the same line.
 _WORD = (
-    rf"(?:[^\s/]|/(?!/(?!{_CLOSED_HOST})"
+    rf"(?:[^\s/]|/(?!\\*+/(?!{_CLOSED_HOST})"
     r"""[^\s/:@\[]*:(?![0-9]+\b)[^\s@]{1,200}[ \t][^\n@]{0,200}@))++"""
-    r"""(?://[^\n@]*@\S*)?"""
+    rf"(?:{_SLASHES}[^\n@]*@\S*)?"
 )
-_AUTHORITY = r"//++(?=([^/?#]*))"
+_AUTHORITY = rf"{_SLASHES}/*+(?=([^/?#]*))"
 _HOST_AND_PORT = r"(?:localhost|[\w-]+(?:\.[\w-]+)+):[0-9]{1,5}|\[[\w:.%]+\](?::\d+)?"
 _WITHOUT_SCHEME = r"""(?:\w+=)?["'`(<]*+(?=[\w.%+-]+:[^@])"""
-_STRING_WITHOUT_SCHEME = r'"(?=[\w.%+-]++:(?!//)[^"@]*+(?:@|\Z))'
+_STRING_WITHOUT_SCHEME = r'"(?=[\w.%+-]++:(?!\\*+/\\*+/)[^"@]*+(?:@|\Z))'
 _TOKEN_SCHEMES = ("http:", "https:", "ws:", "wss:")
 
 
@@ -60,7 +62,7 @@ def hide_passwords(text: str, *, keep_length: bool = False) -> str:
 
     Secret parameters are also hidden after a bare path, which is how urllib3 quotes a request.
     """
-    if "//" in text:
+    if "//" in text.replace("\\", ""):
         return redact_url(text, keep_length=keep_length)
     return _hide_parameters(text, keep_length) if "?" in text and "/" in text else text
 
@@ -151,7 +153,7 @@ def _find_credentials(text: str) -> int | None:
     """Return the index at which credentials start in `text`, which precedes a word's last `@`."""
     import re
 
-    prefix = re.match(_WITHOUT_SCHEME, text.partition("//")[0])
+    prefix = re.match(_WITHOUT_SCHEME, re.split(_SLASHES, text, maxsplit=1)[0].rstrip("\\"))
     if prefix:
         return prefix.end()
     # The first later string that has the form `user:password@`, once a JSON string has ended.
@@ -160,7 +162,8 @@ def _find_credentials(text: str) -> int | None:
     for match in re.finditer(_AUTHORITY, text):
         if bare_start is not None and bare_start < match.end():
             break
-        authority = match[1]
+        # A final backslash escapes the slash of the path.
+        authority = match[1].rstrip("\\") if "\\" in match[0] else match[1]
         if re.match(_CLOSED_HOST, authority):
             if not is_json:
                 is_json = True
@@ -170,7 +173,7 @@ def _find_credentials(text: str) -> int | None:
         is_complete = match.end(1) == len(text)
         if ":" in authority and (is_complete or not re.fullmatch(_HOST_AND_PORT, authority)):
             return match.end()
-        scheme = text[max(0, match.start() - 6) : match.start()].lower()
+        scheme = text[max(0, match.start() - 16) : match.start()].rstrip("\\").lower()
         if (is_complete or "@" in authority) and scheme.endswith(_TOKEN_SCHEMES):
             return match.end()
     return bare_start

@@ -131,3 +131,20 @@ def test_long_hostile_json_does_not_cause_backtracking(unit: str) -> None:
 def test_secret_parameter_of_a_query_or_fragment_is_hidden(start: str) -> None:
     url = "https://host/{}={}&bypass=1&monkey=2&author=3"
     assert redact_url(url.format(start, "secret")) == url.format(start, "***")
+
+
+@pytest.mark.parametrize("slash", ["\\/", "\\\\/"], ids=["JSON", "quoted JSON"])
+@pytest.mark.parametrize(
+    ("text", "secret"),
+    [
+        ("postgres://u:secret@db/shop", "u:secret"),
+        ('{"db":"postgres://u:se/c ret@db"}', "u:se/c ret"),
+        ("https://secret@host", "secret"),
+        ("https://host/#token=secret", "secret"),
+        ("http://localhost:8080/users/ann@example.org", None),
+        ('["https://a.com","https://b.com/@ann"]', None),
+    ],
+)
+def test_url_with_escaped_slashes_is_redacted(text: str, secret: str | None, slash: str) -> None:
+    expected = text.replace(secret, "***") if secret else text
+    assert hide_passwords(text.replace("/", slash)) == expected.replace("/", slash)
