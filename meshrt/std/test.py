@@ -329,14 +329,15 @@ def caller() -> FrameType | None:
 
 
 def _both(left: object, right: object) -> str:
-    from meshrt.testing.diff import difference, format_pair
+    from meshrt.testing.diff import difference, format_pair, redaction_note
 
     lines = difference(left, right)
     if lines:
         return ": - left, + right" + "".join(f"\n  {line}" for line in lines)
     if not (isinstance(left, str) and isinstance(right, str)):
         left, right = format_pair(left, right)
-    return f"\n  left:  {left}\n  right: {right}"
+    lines = [f"left:  {left}", f"right: {right}", *redaction_note(left, right)]
+    return "".join(f"\n  {line}" for line in lines)
 
 
 def format_operand(value: object) -> str:

@@ -28,7 +28,7 @@ def check_snapshot(value: Any) -> None:
 
     Example: Test.assert_raises(fn -> Test.assert_snapshot("tea") end) == ()
     """
-    from meshrt.testing.diff import difference
+    from meshrt.testing.diff import difference, redaction_note
     from meshrt.testing.snapshots import name_of, take_snapshot
 
     snapshots = _load()
@@ -46,7 +46,11 @@ def check_snapshot(value: Any) -> None:
             test.caller(),
         )
     elif stored != actual:
-        lines = difference(stored.text, actual.text) or [f"- {stored.text}", f"+ {actual.text}"]
+        lines = difference(stored.text, actual.text) or [
+            f"- {stored.text}",
+            f"+ {actual.text}",
+            *redaction_note(stored.text, actual.text),
+        ]
         if stored.is_verbatim and not actual.is_verbatim:
             lines.append("the snapshot is of a String, or was recorded by Mesh 0.2.0 or earlier")
         elif actual.is_verbatim and not stored.is_verbatim:

@@ -65,12 +65,19 @@ def format_pair(left: Any, right: Any) -> tuple[str, str]:
     return texts if texts[0] != texts[1] else (format_exactly(left), format_exactly(right))
 
 
+def redaction_note(left: str, right: str) -> list[str]:
+    """Return a line of explanation if redaction hides the only difference between two texts."""
+    if left == right or hide_passwords(left) != hide_passwords(right):
+        return []
+    return ["(the two sides differ only in text that is hidden as the credentials of a URL)"]
+
+
 def _of_strings(left: str, right: str) -> list[str]:
     if "\n" in left or "\n" in right:
         return list(_lines_of_strings(left, right, ""))
     if max(len(left), len(right)) <= _SHORT:
         return []
-    return [*_pair("", left, right), *_pointer(left, right, "")]
+    return list(_pair("", left, right, has_pointer=True))
 
 
 def _comparable(left: Any, right: Any) -> bool:
@@ -196,16 +203,17 @@ def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
         yield f"  {before}"
         yield from _lines_of_strings(left, right, " " * (len(before) - len(before.lstrip()) + 2))
     else:
-        texts = format_pair(left, right)
-        yield from _pair(before, *texts)
-        if max(len(left), len(right)) > _SHORT:
-            yield from _pointer(*texts, before)
+        is_long = max(len(left), len(right)) > _SHORT
+        yield from _pair(before, *format_pair(left, right), has_pointer=is_long)
 
 
-def _pair(before: str, left: str, right: str) -> Iterator[str]:
+def _pair(before: str, left: str, right: str, *, has_pointer: bool = False) -> Iterator[str]:
     start = _start(left, right)
     yield f"- {before}{_cut(left, start)}"
     yield f"+ {before}{_cut(right, start)}"
+    if has_pointer:
+        yield from _pointer(left, right, before)
+    yield from redaction_note(left, right)
 
 
 def _pointer(left: str, right: str, before: str) -> Iterator[str]:

@@ -4,7 +4,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.std.test import format_message, format_operand
+from meshrt.std import test
+from meshrt.std.test import Record, check_equal, format_message, format_operand
 from meshrt.testing.diff import difference, format_pair
 from meshrt.values import List, Map, Set, Some, Struct, implement
 
@@ -178,3 +179,22 @@ def test_value_whose_debug_impl_panics_is_shown_with_its_fields() -> None:
     assert f"-   {fields}" in difference(List.of(Fragile(0), Fragile(1)), List.of(Fragile(1)))
     for format_part in (format_operand, format_message):
         assert format_part((Fragile(0), Fragile(1))) == f"({fields}, <1>)"
+
+
+@pytest.mark.parametrize("path", ["", "a" * 50, "\nb"], ids=["short", "long", "lines"])
+@pytest.mark.parametrize(
+    "hold", [str, Some, lambda url: Item(url, 1)], ids=["String", "variant", "struct"]
+)
+def test_failure_says_if_only_hidden_credentials_differ(
+    hold: Any, path: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def has_note(other: str) -> bool:
+        left, right = hold(f"http://a:one@h/{path}"), hold(other + path)
+        record = Record("")
+        monkeypatch.setattr(test, "_running", record)
+        check_equal(left, right)
+        (failure,) = record.failures
+        return "differ only in text that is hidden" in failure
+
+    assert has_note("http://a:two@h/")
+    assert not has_note("http://a:one@i/")
