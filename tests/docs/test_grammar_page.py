@@ -122,13 +122,17 @@ def used_rules(kinds: str) -> set[str]:
 def test_grammar_accepts_all_programs_and_has_no_unused_rules() -> None:
     used: set[str] = set()
     refused = []
+    # The grammar sees only the kinds of tokens, in which many items agree.
+    accepted: set[str] = set()
     for path, text in [
         *((str(p), p.read_text("utf-8-sig")) for p in PROGRAMS),
         ("a.test.mpl", TESTS),
     ]:
         for kinds, shown in items(path, text):
             try:
-                used |= used_rules(kinds)
+                if kinds not in accepted:
+                    used |= used_rules(kinds)
+                    accepted.add(kinds)
             except ParseError:
                 refused.append(f"{path}\n{shown}")
     assert refused == []

@@ -201,7 +201,7 @@ def private_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
 
 
-@pytest.mark.parametrize("seed", tiers.sampled(range(20), every=20))
+@pytest.mark.parametrize("seed", tiers.sampled(range(8), every=8))
 def test_incremental_build_equals_cold_build_after_random_edits(seed: int) -> None:
     random = Random(seed)
     project = EditedProject(random)

@@ -9,8 +9,12 @@ from meshc.source import Source, SourceError, decode_source
 
 ROOT = Path(__file__).parents[3]
 FILES = sorted(
-    path for folder in ("samples", "scripts", "tests") for path in (ROOT / folder).rglob("*.mpl")
+    path
+    for folder in ("samples", "scripts", "tests")
+    for path in (ROOT / folder).rglob("*.mpl")
+    if path.parent != ROOT / "tests/programs/everyday"
 )
+"""The everyday programs are left out. They are long, and `scripts/format --check` formats them."""
 
 
 @cache
