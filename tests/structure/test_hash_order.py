@@ -189,7 +189,7 @@ def findings(sources: dict[str, str]) -> Iterator[str]:
                 case (
                     ast.Subscript(slice=key)
                     | ast.Compare(key, [ast.In() | ast.NotIn()])
-                    | ast.Call(ast.Attribute(attr="get"), [key, *_])
+                    | ast.Call(ast.Attribute(attr="get" | "setdefault"), [key, *_])
                 ) if isinstance(key, ast.Call):
                     # A dict keeps the order of insertion, whatever its keys are.
                     harmless.add(key.func)
