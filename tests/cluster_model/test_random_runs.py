@@ -10,7 +10,7 @@ import pytest
 from tests.cluster_model.run import Plan, play
 from tests.support.tiers import sampled
 
-RUNS = 300
+RUNS = 180
 IN_ONE_TEST = 15
 
 

@@ -200,6 +200,7 @@ UNCHECKED_ESCAPES = {
 
 DISTURBED_BY_ASSERTIONS = {
     "actors/cores/failures.mpl": "the stack overflows in an assertion on another line",
+    "actors/cores/results.mpl": "it takes over 10 seconds",
     "actors/services/busy_service.mpl": "a call times out",
     "library/list/large.mpl": "it takes over 10 seconds",
     "recursion/cycles.mpl": "it takes over 10 seconds",

@@ -339,20 +339,23 @@ CHOICES = _choices()
 
 
 def check_engines(text: str) -> int:
+    return sum(map(check_item, token_kinds(text)))
+
+
+@cache
+def check_item(kinds: str) -> bool:
+    """Compare the engines on one item, and return whether it parses. Many items are alike."""
     from parsimonious.exceptions import ParseError
 
     lean, stock = engines()
-    matched = 0
-    for kinds in token_kinds(text):
-        kinds += grammar.CODE["EOF"]
-        with recursion_limit(TREE_LIMIT):
-            found = lean.match_core(kinds, 0, defaultdict(dict), None)  # type: ignore[attr-defined]
-            wanted = stock.match_core(kinds, 0, defaultdict(dict), ParseError(kinds))  # type: ignore[attr-defined]
-        assert (found is None) == (wanted is None)
-        if found is not None:
-            assert shape(found) == shape(wanted)
-            matched += 1
-    return matched
+    kinds += grammar.CODE["EOF"]
+    with recursion_limit(TREE_LIMIT):
+        actual = lean.match_core(kinds, 0, defaultdict(dict), None)  # type: ignore[attr-defined]
+        expected = stock.match_core(kinds, 0, defaultdict(dict), ParseError(kinds))  # type: ignore[attr-defined]
+    assert (actual is None) == (expected is None)
+    if actual is not None:
+        assert shape(actual) == shape(expected)
+    return actual is not None
 
 
 @pytest.mark.parametrize(

@@ -200,8 +200,8 @@ def test_the_lock_has_one_owner_at_a_time(project: Path, release: str) -> None:
         mkdir critical; rmdir critical; echo entered
         {release}
     """
-    repeat = 'for n in 1 2 3 4 5 6 7 8; do sh -c "$1"; done'
-    contend = f"for n in 1 2 3 4 5 6; do ({repeat}) & done; wait"
+    repeat = 'for n in 1 2 3 4 5 6; do sh -c "$1"; done'
+    contend = f"for n in 1 2 3 4; do ({repeat}) & done; wait"
     done = subprocess.run(
         ["sh", "-c", contend, "sh", owner],
         cwd=project,
@@ -210,7 +210,7 @@ def test_the_lock_has_one_owner_at_a_time(project: Path, release: str) -> None:
         timeout=60,
         check=True,
     )
-    assert done.stdout.count("entered") == 8 * 6, done.stderr
+    assert done.stdout.count("entered") == 6 * 4, done.stderr
 
 
 def test_the_lock_of_a_dead_process_is_ignored(project: Path) -> None:

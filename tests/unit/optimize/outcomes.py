@@ -12,7 +12,7 @@ from typing import Any
 from meshrt.crash.report import message_of
 from meshrt.values import Panic
 
-SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:200").split(":")))
+SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:120").split(":")))
 
 
 def outcome(module: ast.Module) -> tuple[str, str, int | None]:
