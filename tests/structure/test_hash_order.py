@@ -22,6 +22,7 @@ RUNTIME = Path(__file__).parents[2] / "meshrt"
 ALLOWED = {
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
+    "python/thread_copy.py: id(value)": "the key of a dict",
     "sockets/sharing.py: self._open[key]": "a pair that contains a set",
     "system/forking.py: _owners": "collected into a set of ints",
     "system/forking.py: descriptors - {null}": "a set of ints",
