@@ -22,7 +22,7 @@ from meshrt.system.ownership import is_planted
 
 _MAX_LINKS = 40  # The limit of Linux for one path.
 
-# These names stand for open descriptors, which would still refer to the old file after a rename.
+# These names represent open descriptors, which would still refer to the old file after a rename.
 _DESCRIPTORS = ("/dev/stdout", "/dev/stderr", "/dev/fd/", "/proc/")
 
 # The errors for a file that is writable but cannot be replaced. EBUSY is for a mount point.

@@ -60,7 +60,7 @@ def difference(left: Any, right: Any) -> list[str]:
 
 
 def format_pair(left: Any, right: Any) -> tuple[str, str]:
-    """Format two unequal values. If their usual texts hide the difference, show all their parts."""
+    """Format two unequal values. If the usual form hides the difference, show all their parts."""
     texts = format_for_failure(left), format_for_failure(right)
     return texts if texts[0] != texts[1] else (format_exactly(left), format_exactly(right))
 

@@ -86,7 +86,7 @@ class Router:
 
 
 def _snapshot_part(handler: Handler) -> object:
-    """Return the object behind a handler if it has content, such as a folder, or the handler."""
+    """Return a handler's bound object if it has content, such as a folder, or the handler."""
     if isinstance(handler, Suspending):
         owner = getattr(handler.generator, "__self__", None)
         if hasattr(owner, "mesh_contents"):
