@@ -26,6 +26,7 @@ from meshrt.log.handler import (
     report_at_startup,
     set_level,
 )
+from meshrt.system.muting import MUTED
 from meshrt.system.redaction import redact, redact_data
 from meshrt.system.settings import LEVELS, is_json
 from meshrt.system.terminal import escape_controls, safe_line
@@ -54,9 +55,11 @@ def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGG
 
     `level` is `debug`, `info`, `warning` or `error`. `fields` is the text of a JSON object. Any
     other JSON value, and text that is not JSON, becomes the field `value`. Only the program's own
-    records, whose logger is `mesh.app`, are not redacted.
+    records, whose logger is `mesh.app`, are not redacted, and only they are muted during a replay.
     """
     if not is_enabled(get_logger(logger), LEVELS[level]):
+        return
+    if MUTED and logger == _PROGRAM_LOGGER and MUTED[0]():
         return
     try:
         tree = {} if fields == "{}" else parse(fields)

@@ -4,6 +4,7 @@ settings           the environment variables that Mesh reads, and their validati
 unknown_variables  warnings about misspelt `MESH_` variables
 run_mode           whether Mesh runs standalone, in a Python host or under the launcher
 crash_mode         the level of detail of crash reports
+muting             silences the output of a workflow during a replay
 stdio              standard output and standard error
 line_reader        buffered line input for `IO` and the debugger
 stalled_output     keeps an unread standard stream from blocking a shutdown

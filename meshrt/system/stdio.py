@@ -16,6 +16,8 @@ from __future__ import annotations
 import os
 import sys
 
+from meshrt.system.muting import MUTED
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -44,6 +46,8 @@ class StdStream:
 
 def write_out(text: str) -> None:
     """Write `text` to standard output, or exit the program if that fails."""
+    if MUTED and MUTED[0]():
+        return
     try:
         OUTPUT.write(sys.stdout, text, False)
     except (OSError, ValueError) as failure:
@@ -67,7 +71,8 @@ def write_error(text: str) -> None:
 
     The runtime's own messages go through `meshrt.log` instead.
     """
-    _write_error(text, False)
+    if not (MUTED and MUTED[0]()):
+        _write_error(text, False)
 
 
 def queue_error_line(line: str) -> None:

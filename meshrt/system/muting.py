@@ -1,0 +1,15 @@
+"""Muting of a program's output while a workflow replays its journal.
+
+A replay executes code that has already printed and logged. Every output that a workflow's body may
+use therefore does nothing `if MUTED and MUTED[0]()`. Without a replay, that costs one test.
+"""
+
+from __future__ import annotations
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Final
+
+MUTED: Final[list[Callable[[], bool]]] = []
+"""Empty, or a function that returns whether the running process is replaying."""
