@@ -4,6 +4,7 @@ Python's `datetime` is not used for them, because it stops at the year 9999 and 
 depends on the locale.
 
     civil          conversion between day numbers and calendar dates
+    cron           cron schedules
     local_time     broken-down local time
     format_codes   the directives of patterns such as `%Y-%m-%d`
     format, parse  formatting and parsing with such patterns

@@ -26,7 +26,7 @@ _MAX_NAME_LENGTH = 64
 class Zone:
     """An IANA time zone, such as `Europe/Berlin`. An unknown name raises LookupError."""
 
-    __slots__ = ("_info", "name")
+    __slots__ = ("info", "name")
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -34,13 +34,13 @@ class Zone:
         if len(name) > _MAX_NAME_LENGTH:
             raise LookupError(name)
         try:
-            self._info = ZoneInfo(name)
+            self.info = ZoneInfo(name)
         except (KeyError, ValueError, OSError) as error:
             raise LookupError(name) from error
 
     def moment(self, instant: Instant) -> Moment:
         """Return the local date and time of an instant in this zone."""
-        local_time = _python(instant // 1).astimezone(self._info)
+        local_time = _python(instant // 1).astimezone(self.info)
         return Moment(instant, _seconds(local_time), local_time.tzname() or "")
 
     def instant(self, local: int, time: str | None = None) -> int | None:
@@ -50,7 +50,7 @@ class Zone:
         abbreviation is `time`. Return None if that abbreviation does not apply. A local time that
         is skipped when the clocks move forward uses the offset from before the transition.
         """
-        naive = _python(local).replace(tzinfo=self._info)
+        naive = _python(local).replace(tzinfo=self.info)
         for fold in (0, 1):
             local_time = naive.replace(fold=fold)
             if time is None or local_time.tzname() == time:
