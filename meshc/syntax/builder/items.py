@@ -7,13 +7,14 @@ from parsimonious.nodes import Node
 from meshc.syntax import literals
 from meshc.syntax.builder.blocks import build_do_block, build_expression_block, build_guard
 from meshc.syntax.builder.context import TreeBuilder, rule
+from meshc.syntax.builder.decorators import build_function_decorator, reject_decorators
 from meshc.syntax.builder.patterns import (
     build_clause_params,
     build_plain_params,
     build_type_args,
     with_as_name,
 )
-from meshc.syntax.builder.processes import doc_comment, report_decorator
+from meshc.syntax.builder.processes import doc_comment
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     AliasDef,
@@ -49,8 +50,6 @@ _SCHEMA_VALUES = {
     "has_one": ("an atom", frozenset({_ATOM})),
 }
 _RELATIONS = frozenset({"belongs_to", "has_many", "has_one"})
-# The count that `@cluster` has when no number is written.
-_DEFAULT_CLUSTER_COUNT = 2
 
 
 # ------------------------------------------------------------ statements
@@ -118,7 +117,8 @@ def _glob_import(cx: TreeBuilder, n: Node, path: tuple[str, ...]) -> None:
 
 @rule("fn_def")
 def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
-    decorator, public, _, name, generics, params, result, where, guard, body = n.children
+    decorators, public, _, name, generics, params, result, where, guard, body = n.children
+    decorator = build_function_decorator(cx, decorators)
     is_expression = body.expr.name == "expr_body"
     block = (
         build_expression_block(cx, body.children[1]) if is_expression else build_do_block(cx, body)
@@ -135,8 +135,9 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
         _bounds(cx, where),
         clause,
         is_expression,
-        _cluster_count(cx, decorator),
+        decorator.cluster,
         doc_comment(cx, n),
+        decorator.durable,
     )
 
 
@@ -149,7 +150,9 @@ def _python_code(cx: TreeBuilder, n: Node, parameters: tuple[str, ...] | None = 
 
 @rule("python_fn")
 def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
-    code, public, _, name, generics, params, result, lone = n.children
+    decorators, code, public, _, name, generics, params, result, lone = n.children
+    help_ = "only `@step` can be combined with `@python`"
+    reject_decorators(cx, decorators, "a `@python` function", "step", help_)
     if lone.children:
         cx.problem(
             lone,
@@ -172,6 +175,7 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
         True,
         None,
         doc_comment(cx, n),
+        build_function_decorator(cx, decorators).durable,
     )
 
 
@@ -189,23 +193,6 @@ def _python_type(cx: TreeBuilder, n: Node) -> SumDef:
         doc_comment(cx, n),
         _python_code(cx, code),
     )
-
-
-def _cluster_count(cx: TreeBuilder, n: Node) -> int | None:
-    """Return the `N` of `@cluster(N)`, or None if the function has no such decorator."""
-    if not n.children:
-        return None
-    _, name, count = n.children[0].children
-    word = cx.word(name.start)
-    if word != "cluster":
-        report_decorator(cx, name, "a function")
-        return None
-    if not count.children:
-        return _DEFAULT_CLUSTER_COUNT
-    if cx.kinds[count.start + 1] != CODE["INT"]:
-        cx.problem_at(count.start + 1, "expected an integer", help="write `@cluster(3)`")
-        return None
-    return cx.int_at(count.start + 1)
 
 
 def _type_params(cx: TreeBuilder, n: Node) -> tuple[str, ...]:
@@ -410,10 +397,8 @@ def _impl(cx: TreeBuilder, n: Node) -> ImplDef:
     methods = []
     for line in lines.children:
         if line.expr.name == "fn_def":
-            method = _fn_def(cx, line)
-            if method.cluster is not None:
-                cx.problem_at(line.start, "`@cluster` is not allowed on a method")
-            methods.append(method)
+            reject_decorators(cx, line.children[0], "a method")
+            methods.append(_fn_def(cx, line))
         elif line.expr.name == "associated_type":
             _, name, _, type_ = line.children
             associated.append((cx.word(name.start), cx.walk(type_)))

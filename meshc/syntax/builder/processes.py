@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from parsimonious.nodes import Node
@@ -14,6 +13,7 @@ from meshc.syntax.builder.blocks import (
     build_statements,
 )
 from meshc.syntax.builder.context import TreeBuilder, rule
+from meshc.syntax.builder.decorators import build_stored_name, reject_decorators
 from meshc.syntax.builder.patterns import build_plain_params, with_as_name
 from meshc.syntax.doc_comments import doc_before
 from meshc.syntax.token_kinds import CODE
@@ -32,8 +32,6 @@ from meshc.syntax.tree import (
 )
 
 _NL = CODE["NL"]
-_DECORATED = {"cluster": "a function", "entity": "a service"}
-_STORED_NAME = re.compile(r"\w+(\.\w+)*")
 _SUPERVISOR_SETTINGS: dict[str, tuple[str, tuple[type[Any], ...]]] = {
     "strategy": ("a name", (Name,)),
     "max_restarts": ("an integer", (Int,)),
@@ -91,46 +89,22 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
     _at_most_one(cx, messages, "a service can have only one `receive`")
     terminates = [line for line in lines.children if line.expr.name == "service_terminate"]
     _at_most_one(cx, terminates, "a service can have only one `terminate`")
+    functions = [line for line in lines.children if line.expr.name == "fn_def"]
+    for function in functions:
+        help_ = "define the function at the top level of the module"
+        reject_decorators(cx, function.children[0], "a function of a service", "cluster", help_)
     return ServiceDef(
         cx.span(n),
         cx.word(name.start),
         cx.token_span(name.start),
-        tuple(cx.walk(line) for line in lines.children if line.expr.name == "fn_def"),
+        tuple(map(cx.walk, functions)),
         tuple(_handler(cx, line) for line in lines.children if line.expr.name == "handler"),
         _messages(cx, messages[0]) if messages else None,
         _terminate(cx, terminates[0]) if terminates else None,
         doc_comment(cx, n),
         bool(decorator.children),
-        _stored_name(cx, decorator.children[0]) if decorator.children else None,
+        build_stored_name(cx, decorator.children[0]) if decorator.children else None,
     )
-
-
-def _stored_name(cx: TreeBuilder, decorator: Node) -> str | None:
-    """Check the decorator of a service, and return the name in `@entity("Old.Name")` or None."""
-    _, name, value = decorator.children
-    if cx.word(name.start) != "entity":
-        report_decorator(cx, name, "a service")
-    elif value.children:
-        at = value.start + 1
-        if cx.kinds[at] == CODE["STR"] and _STORED_NAME.fullmatch(cx.string_at(at)):
-            return cx.string_at(at)
-        cx.problem_at(
-            at,
-            "invalid stored name for an entity",
-            help='write the name as a string of dotted words, such as `@entity("Main.Account")`',
-        )
-    return None
-
-
-def report_decorator(cx: TreeBuilder, name: Node, target: str) -> None:
-    """Report a decorator that is unknown, or that does not apply to `target`."""
-    word = cx.word(name.start)
-    if word in _DECORATED:
-        help_ = f"`@{word}` must be followed by {_DECORATED[word]}"
-        cx.problem(name, f"`@{word}` is not allowed on {target}", help=help_)
-    else:
-        help_ = "the decorators are `@cluster`, `@entity` and `@python`"
-        cx.problem(name, f"unknown decorator `@{word}`", help=help_)
 
 
 @rule("state")

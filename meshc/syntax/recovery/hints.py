@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from meshc.syntax.builder.decorators import OPTION_EXAMPLES
 from meshc.syntax.recovery.expected_tokens import Expected
 from meshc.syntax.token_kinds import CODE, KEYWORDS, NAME, kind_set
 
@@ -25,7 +26,6 @@ _PUB_HELP = {
     "service": "services are always visible to other modules; remove `pub`",
     "impl": "impls are visible everywhere; remove `pub`",
     "let": "a top-level `let` is private to its module; export a function: `pub fn name() = …`",
-    "@": "write `@cluster` before `pub`",
     "FOREIGN": "write `@python` before `pub`",
 }
 
@@ -109,13 +109,21 @@ def _definition_hint(p: _ErrorContext) -> str | None:
     if p.before == _C["pub"]:
         if p.name == "@" and p.word(p.at + 1) == "entity":
             return _PUB_HELP["service"]
+        if p.name == "@":
+            return f"write `@{p.word(p.at + 1)}` before `pub`"
         return _PUB_HELP.get(p.name)
+    if p.name == "@" and p.word(p.at + 1) in OPTION_EXAMPLES and not p.starts_with("FOREIGN"):
+        return f"`@{p.word(p.at + 1)}` is allowed only on a named function, not on a closure"
     if p.name == "pub" and p.expects("type FN") and not p.expects("struct"):
         return "methods have the visibility of their interface; remove `pub`"
     if p.name == "do" and p.before in _ARROWS and p.line_has("FN"):
         return "add a result type after `->`, or remove the `->`"
     if p.starts_with("call") and p.actual_kind in _ARROWS:
         return "the result type of a handler is written `call Name() :: Type do`"
+    if p.starts_with("@") and p.at > p.start + 1 and p.word(p.start + 1) in OPTION_EXAMPLES:
+        hint = _durable_hint(p)
+        if hint is not None:
+            return hint
     if p.expects("call cast"):
         return "a service can contain only `init`, `call`, `cast` and `receive`"
     if p.starts_with("@") and p.expects("FN"):
@@ -157,8 +165,20 @@ def _definition_hint(p: _ErrorContext) -> str | None:
     return None
 
 
+def _durable_hint(p: _ErrorContext) -> str | None:
+    """Return a hint for an error between `@workflow` or `@step` and the function."""
+    word = p.word(p.start + 1)
+    if p.expects("FN"):
+        return f"`@{word}` must be followed by a named function at the top level of a module"
+    if _C["FN"] not in p.kinds[p.start : p.at]:
+        return f"options are written `name: value`, as in `{OPTION_EXAMPLES[word]}`"
+    return None
+
+
 def _python_hint(p: _ErrorContext) -> str | None:
     """Return a hint for an error in a `@python` declaration."""
+    if p.name == "@":
+        return f"write `@{p.word(p.at + 1)}` before `@python`"
     if p.name == "SSTART":
         return "interpolation is not allowed here; the Python code can use the parameters by name"
     if p.name in ("=", "do", "DO_TC", "where", "when"):

@@ -107,9 +107,11 @@ def _python_code(cx: Formatter, n: Node) -> Part:
 @rule("python_fn", "python_type")
 def _python_fn(cx: Formatter, n: Node) -> Part:
     """Lay out a `@python` declaration, and break after the decorator if it is too wide."""
-    code, *function = n.children
+    count = 2 if n.expr.name == "python_fn" else 1
+    decorators, function = n.children[:count], n.children[count:]
+    head = cx.join_with_spacing(decorators, "_" * count)
     spacing = "___.._."[: len(function)]
-    return Group(row(cx.part(code), Line(" "), cx.join_with_spacing(function, spacing)))
+    return Group(row(head, Line(" "), cx.join_with_spacing(function, spacing)))
 
 
 @rule("struct_def", "sum_def")
