@@ -219,6 +219,25 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             for name in ("Name", "Group")
         ),
         LibraryType(
+            "WorkflowError",
+            tuple(
+                f"meshrt.values.workflow_error.{name}"
+                for name in ("TimeoutVariant", "NotFoundVariant", "CancelledVariant", "Blocked")
+            ),
+        ),
+        LibraryType(
+            "RunState",
+            tuple(
+                f"meshrt.values.workflow_state.{name}Variant"
+                for name in ("Queued", "Running", "Waiting", "Blocked", "Completed", "Cancelled")
+            ),
+        ),
+        LibraryType("RunStatus", ("meshrt.values.structs.workflows.RunStatus",)),
+        *(
+            LibraryType(name, (f"meshrt.values.structs.workflows.{name}",), ("T",))
+            for name in ("Run", "Signal")
+        ),
+        LibraryType(
             "Json",
             ("builtins.str",),
             traits=_ORDERED | _JSON | {"Data"},

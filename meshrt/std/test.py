@@ -191,6 +191,20 @@ def missed(pattern: str, ms: int) -> None:
     record_failed(f"assert_receive {pattern} timed out after {ms}ms{waiting}", caller())
 
 
+@mesh("Test.stub", "(F, F) -> ()", process=True)
+def stub(step: Any, fake: Callable[..., Any]) -> None:
+    """Replace a `@step` function with `fake` until the test or simulation finishes.
+
+    `step` is the name of the step, and `fake` is a function of the same type. The step's retries,
+    timeout and limits also apply to `fake`. Panics outside of a test.
+
+    Example: Test.stub(charge, fn cents -> "receipt for ${cents}" end) == ()
+    """
+    from meshrt.workflows import api
+
+    api.stub(step, fake)
+
+
 @mesh("Test.mock_actor", "((T) -> String) -> Pid", process=True)
 def mock_actor(function: Callable[[Any], str]) -> Pid:
     """Spawn a mock actor that calls `function` with each message.

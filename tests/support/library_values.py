@@ -34,6 +34,9 @@ from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.values.structs.typed_names import Group, Name
+from meshrt.values.structs.workflows import Run, RunStatus, Signal
+from meshrt.values.workflow_error import Blocked
+from meshrt.values.workflow_state import Queued
 from meshrt.web.http.request_parser import Head, Request
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router
@@ -63,6 +66,11 @@ VALUES: dict[str, Any] = {
     "NameError": Taken,
     "Name": Name("a", "Int"),
     "Group": Group("a", "Int"),
+    "WorkflowError": Blocked("a"),
+    "RunState": Queued,
+    "RunStatus": RunStatus(Queued, "", "", 0),
+    "Run": Run("Main.a", "a", "Int"),
+    "Signal": Signal("a", "Int"),
     "Json": "{}",
     "Bytes": b"a",
     "DateTime": 1,

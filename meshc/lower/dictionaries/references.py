@@ -12,7 +12,7 @@ from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
 from meshc.lower.pyast.names import mangle
 from meshc.syntax import tree
-from meshc.types.environment.declarations import ServiceInfo
+from meshc.types.environment.declarations import LIBRARY_SUMS, ServiceInfo
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -262,7 +262,7 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
 
 def variant_value(f: Lowerer, ref: VariantRef) -> str:
     """Return the global name of a variant's class, or of its singleton if it has no payload."""
-    if ref.module is None and ref.type_name in ("CallError", "EntityError", "NameError"):
+    if ref.module is None and ref.type_name in LIBRARY_SUMS:
         module = LIBRARY_TYPES[ref.type_name].classes[0].rpartition(".")[0]
         return f.module.names.import_name(module, ref.name)
     if ref.module is None:

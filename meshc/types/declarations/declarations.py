@@ -28,6 +28,7 @@ from meshc.types.declarations.duplicates import check_duplicates
 from meshc.types.declarations.services import declare_services
 from meshc.types.environment.declarations import (
     BUILT_IN_SUMS,
+    LIBRARY_SUMS,
     ActorInfo,
     AliasInfo,
     GlobalInfo,
@@ -261,8 +262,8 @@ def _declare_values(cx: Context) -> None:
     values = cx.values
     for sum_ in BUILT_IN_SUMS.values():
         values.update(sum_.variants)
-    for error in ("CallError", "EntityError", "NameError"):
-        for name in _bound_by_let(cx, BUILT_IN_SUMS[error]):
+    for library_sum in LIBRARY_SUMS:
+        for name in _bound_by_let(cx, BUILT_IN_SUMS[library_sum]):
             values.pop(name, None)
     for module in cx.scope.visible:
         _declare_constructors(cx, cx.world.others[module].constructors())
@@ -327,13 +328,12 @@ def _bound_by_let(cx: Context, sum_: SumInfo) -> set[str]:
 def expected_variant(info: VariantInfo, expected: Type | None) -> VariantInfo:
     """Return the variant that an unqualified name refers to. `info` is the variant in scope.
 
-    The variants of `CallError` and `EntityError` have common names, and both have `Overloaded`. If
-    one of these types is expected, its variant takes precedence.
+    The variants of the `LIBRARY_SUMS` have common names, and some of them share a name such as
+    `Timeout`. If one of these types is expected, its variant takes precedence.
     """
     pruned = None if expected is None else prune(expected)
-    if isinstance(pruned, TCon) and pruned.built_in.endswith("Error"):
-        sum_ = BUILT_IN_SUMS.get(pruned.name)
-        return info if sum_ is None else sum_.variants.get(info.ref.name, info)
+    if isinstance(pruned, TCon) and pruned.built_in in LIBRARY_SUMS:
+        return BUILT_IN_SUMS[pruned.name].variants.get(info.ref.name, info)
     return info
 
 

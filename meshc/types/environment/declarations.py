@@ -391,13 +391,21 @@ def _built_in_sums() -> dict[str, SumInfo]:
         entity_error.add(name, (STRING,))
     for name in ("Overloaded", "Unavailable", "Unknown"):
         entity_error.add(name, ())
+    run_state = SumInfo("RunState", None, (), {}, nothing, True)
+    for name in ("Queued", "Running", "Waiting", "Blocked", "Completed", "Cancelled"):
+        run_state.add(name, ())
+    workflow_error = SumInfo("WorkflowError", None, (), {}, nothing, True)
+    for name in ("Timeout", "NotFound", "Cancelled"):
+        workflow_error.add(name, ())
+    workflow_error.add("Blocked", (STRING,))
     # If two variants have the same name, the later one is the default.
-    return {
-        info.name: info for info in (option, result, ordering, name_error, entity_error, call_error)
-    }
+    library = (name_error, run_state, workflow_error, entity_error, call_error)
+    return {info.name: info for info in (option, result, ordering, *library)}
 
 
 BUILT_IN_SUMS: dict[str, SumInfo] = _built_in_sums()
+LIBRARY_SUMS = frozenset(BUILT_IN_SUMS) - {"Option", "Result", "Ordering"}
+"""The sum types of library modules. Their variants have common names, which programs also use."""
 
 
 def _built_in_struct(name: str, fields: dict[str, Type]) -> StructInfo:
@@ -441,6 +449,10 @@ BUILT_IN_STRUCTS: dict[str, StructInfo] = {
             "content_type": STRING,
             "body": TCon("Bytes"),
         },
+    ),
+    "RunStatus": _built_in_struct(
+        "RunStatus",
+        {"state": TCon("RunState"), "operation": STRING, "error": STRING, "attempts": INT},
     ),
     "ContinuityAuthorityStatus": _built_in_struct(
         "ContinuityAuthorityStatus",

@@ -18,7 +18,7 @@ from meshc.types.constraints.fields import report_no_field
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
 from meshc.types.declarations.declarations import names_variant, qualified_variant
-from meshc.types.environment.declarations import BUILT_IN_SUMS, SumInfo, VariantInfo
+from meshc.types.environment.declarations import BUILT_IN_SUMS, LIBRARY_SUMS, SumInfo, VariantInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.shared_variants import report_ambiguous_variant, variant_for
 from meshc.types.resolution.unknown_names import report_qualified_struct
@@ -153,7 +153,7 @@ def _sum_of(cx: Context, type_: Type) -> SumInfo | None:
 
 def _variants_in_scope(cx: Context) -> list[str]:
     # These variants resemble common names, such as `Available` and `Token`.
-    ignored = BUILT_IN_SUMS["EntityError"], BUILT_IN_SUMS["NameError"]
+    ignored = [BUILT_IN_SUMS[name] for name in LIBRARY_SUMS - {"CallError"}]
     return [
         name
         for name, value in cx.values.items()

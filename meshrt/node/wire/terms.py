@@ -61,6 +61,8 @@ from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values import entity_error as entity_error  # Registers the type for decoding.
 from meshrt.values import name_error as name_error  # Registers the type for decoding.
+from meshrt.values import workflow_error as workflow_error  # Registers the type for decoding.
+from meshrt.values import workflow_state as workflow_state  # Registers the type for decoding.
 from meshrt.values.adt import wire_name
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
@@ -76,6 +78,7 @@ from meshrt.values.structs import (  # noqa: F401 - registers the types for deco
     form_part,
     http_response,
     typed_names,
+    workflows,
 )
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)

@@ -23,7 +23,8 @@ def fill_type(template: str, *arguments: str | None) -> str:
     return template.format(*map(known_type, arguments))
 
 
-def _show(value: Any) -> str:
+def show_typed_name(value: Any) -> str:
+    """Format a struct with a `text` and a printed `type`, as in `Group<Int>("prices")`."""
     return f"{value.mesh_name}<{value.type}>({inspect(value.text)})"
 
 
@@ -34,7 +35,7 @@ class Name(Struct):
 
     mesh_type = mesh_name = "Name"
     mesh_derives = _DERIVES
-    mesh_display = mesh_inspect = _show
+    mesh_display = mesh_inspect = show_typed_name
 
     def __init__(self, text: str, type_: str) -> None:
         self.text = text
@@ -48,7 +49,7 @@ class Group(Struct):
 
     mesh_type = mesh_name = "Group"
     mesh_derives = _DERIVES
-    mesh_display = mesh_inspect = _show
+    mesh_display = mesh_inspect = show_typed_name
 
     def __init__(self, text: str, type_: str) -> None:
         self.text = text

@@ -1,0 +1,224 @@
+"""`Workflow`: the runs of `@workflow` functions, and the operations of their bodies."""
+
+from __future__ import annotations
+
+from meshrt.library.functions import mesh
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any, NoReturn
+
+    from meshrt.process import Process
+    from meshrt.values.structs.workflows import Run, Signal
+
+
+@mesh("Workflow.start", "(String, F) -> Run<T>", suspends=True)
+def start(me: Process, id: str, workflow: Any, *arguments: Any) -> Generator[Any, Any, Any]:
+    """Start the run `id` of a `@workflow` function, and return as soon as the run is stored.
+
+    The workflow's arguments follow its name, as with `spawn`. If the workflow already has a run
+    with this id, the call returns that run, and panics if its arguments differ. In the handler of
+    an entity, the start is committed with the turn. In the body of a workflow, it starts a child
+    run, which is cancelled with its parent.
+
+    Example: Workflow.await(Workflow.start("order-1", checkout, 450), 5000) == Ok("paid 450")
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.start(me, id, workflow, *arguments))
+
+
+@mesh("Workflow.handle", "(String, F) -> Run<T>", process=True)
+def handle(id: str, workflow: Any) -> Any:
+    """Return a reference to the run `id` of a `@workflow` function, without starting it.
+
+    The run does not have to exist. The reference can be sent to other nodes and stored.
+
+    Example: Workflow.start("order-2", checkout, 450) == Workflow.handle("order-2", checkout)
+    """
+    from meshrt.workflows import api
+
+    return api.handle(id, workflow)
+
+
+@mesh("Workflow.await", "(Run<T>, Int) -> Result<T, WorkflowError>", suspends=True)
+def await_run(me: Process, run: Run, ms: int) -> Generator[Any, Any, Any]:
+    """Wait up to `ms` milliseconds for the result of a run, on any node.
+
+    The errors are `Timeout`, `NotFound`, `Cancelled` and `Blocked(reason)`. A timeout does not
+    affect the run. If the workflow returns `Err(e)`, the result is `Ok(Err(e))`.
+
+    Example: Workflow.await(Workflow.handle("no such order", checkout), 5000) == Err(NotFound)
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.await_run(me, run, ms))
+
+
+@mesh("Workflow.status", "(Run<T>) -> Result<RunStatus, WorkflowError>", suspends=True)
+def status(me: Process, run: Run) -> Generator[Any, Any, Any]:
+    """Return the status of a run, or `Err(NotFound)`. The call never waits for a step.
+
+    The field `state` is `Queued`, `Running`, `Waiting`, `Blocked`, `Completed` or `Cancelled`.
+    `operation` names the current operation, `attempts` counts its attempts, and `error` is the last
+    error or `""`.
+
+    Example: Workflow.status(Workflow.handle("no such order", checkout)) == Err(NotFound)
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.status(me, run))
+
+
+@mesh("Workflow.signal", "(Run<T>, Signal<S>, S) -> ()", suspends=True)
+def signal(
+    me: Process, run: Run, signal: Signal, value: Any, id: str | None = None
+) -> Generator[Any, Any, None]:
+    """Send a value to a run, and return when it is stored.
+
+    The run receives the values of a signal in order, each of them once, even if they arrive before
+    it waits for them. With the option `id: "text"`, a repeated call with the same id has no effect.
+    Panics if the run does not exist.
+
+    Example: Workflow.signal(Workflow.start("review-1", review), approval(), true) == ()
+    """
+    from meshrt.workflows import api
+
+    yield from api.signal(me, run, signal, value, id)
+
+
+@mesh("Workflow.cancel", "(Run<T>) -> ()", suspends=True)
+def cancel(me: Process, run: Run) -> Generator[Any, Any, None]:
+    """Cancel a run and the runs that it has started, and run their compensations.
+
+    A wait is interrupted at once. A running step finishes first, unless it is `interruptible`. The
+    call does not wait for this, so use `Workflow.await` to learn the outcome. Cancelling a finished
+    run has no effect. Panics if the run does not exist.
+
+    Example: Workflow.cancel(Workflow.start("review-2", review)) == ()
+    """
+    from meshrt.workflows import api
+
+    yield from api.cancel(me, run)
+
+
+@mesh("Workflow.receive", "(Signal<T>, Int) -> T?", suspends=True)
+def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
+    """Return the next value of a signal, or `None` if none arrives within `ms` milliseconds.
+
+    The wait continues across restarts. Only the body of a workflow can call this function.
+
+    Example: Workflow.receive(approval(), 0) == None
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.receive(me, signal, ms))
+
+
+@mesh("Workflow.sleep", "(Int) -> ()", suspends=True)
+def sleep(me: Process, ms: int) -> Generator[Any, Any, None]:
+    """Pause the run for `ms` milliseconds.
+
+    The deadline is stored, so a restart neither shortens nor extends the pause. Only the body of a
+    workflow can call this function.
+
+    Example: Workflow.sleep(1) == ()
+    """
+    from meshrt.workflows import api
+
+    yield from api.sleep(me, ms)
+
+
+@mesh("Workflow.now", "() -> DateTime", suspends=True)
+def now(me: Process) -> Generator[Any, Any, Any]:
+    """Return the current time, and record it so that a replay returns the same time.
+
+    Only the body of a workflow can call this function.
+
+    Example: DateTime.to_unix_ms(Workflow.now()) > 0
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.now(me))
+
+
+@mesh("Workflow.patched", "(String) -> Bool", suspends=True)
+def patched(me: Process, name: str) -> Generator[Any, Any, Any]:
+    """Return whether the run takes the new path of the code change `name`.
+
+    The result is `false` for a run that had passed this point before the call was deployed, and
+    `true` for every other run. Only the body of a workflow can call this function.
+
+    Example: Workflow.patched("check-for-fraud")
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.patched(me, name))
+
+
+@mesh("Workflow.on_failure", "(() -> T) -> ()", process=True)
+def on_failure(function: Callable[..., Any]) -> None:
+    """Register a compensation, which runs if the body returns `Err` or the run is cancelled.
+
+    Compensations run in reverse order of registration. They follow the rules of the body, so their
+    effects belong in steps. Only the body of a workflow can call this function.
+
+    Example: Workflow.on_failure(fn -> charge(-450) end) == ()
+    """
+    from meshrt.workflows import api
+
+    api.on_failure(function)
+
+
+@mesh("Workflow.attempt", "(() -> T) -> Result<T, String>", suspends=True)
+def attempt(me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """Call a function, and return `Err(reason)` if a step in it has used up its retries.
+
+    Such a step would otherwise block the run. It may or may not have had its effect. Only the body
+    of a workflow can call this function.
+
+    Example: Workflow.attempt(fn -> charge(450) end) == Ok("paid 450")
+    """
+    from meshrt.workflows import api
+
+    return (yield from api.attempt(me, function))
+
+
+@mesh("Workflow.id", "() -> String", process=True)
+def run_id() -> str:
+    """Return the id of the current run. Panics outside of a workflow's body and its steps.
+
+    Example: Workflow.id() == "order-17"
+    """
+    from meshrt.workflows import api
+
+    return api.run_id()
+
+
+@mesh("Workflow.idempotency_key", "() -> String", process=True)
+def idempotency_key() -> str:
+    """Return a key with which another system can recognize a repeated request of this step.
+
+    All attempts of one call of a step have the same key. Every other call and every other run has a
+    different key, even if the run's id is reused. Only a step can call this function.
+
+    Example: Workflow.idempotency_key() == Workflow.idempotency_key()
+    """
+    from meshrt.workflows import api
+
+    return api.idempotency_key()
+
+
+@mesh("Workflow.retry", "(String) -> Never", process=True)
+def retry(reason: str) -> NoReturn:
+    """Fail the current attempt of a step, without a crash report.
+
+    The step is retried after a backoff. If it has no retries left, the run is blocked with
+    `reason`. Only a step can call this function.
+
+    Example: if Workflow.id() == "" do Workflow.retry("the provider is busy") else true end
+    """
+    from meshrt.workflows import api
+
+    api.retry(reason)

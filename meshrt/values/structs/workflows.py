@@ -1,0 +1,60 @@
+"""`Run<T>`, `Signal<T>` and `RunStatus`: the structs of the `Workflow` functions."""
+
+from __future__ import annotations
+
+from meshrt.values.adt import Struct, Variant
+from meshrt.values.structs.typed_names import show_typed_name
+from meshrt.values.to_string import inspect
+
+_DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
+
+
+def _show_run(run: Run) -> str:
+    return f"Run<{run.type}>({run.workflow}, {inspect(run.id)})"
+
+
+class Run(Struct):
+    """A reference to the run `id` of a workflow.
+
+    `workflow` is the stored name, such as `Main.checkout`, and `type` is the printed result type.
+    """
+
+    __slots__ = ("workflow", "id", "type")  # noqa: RUF023 - the order of the fields
+
+    mesh_type = mesh_name = "Run"
+    mesh_derives = _DERIVES
+    mesh_display = mesh_inspect = _show_run
+
+    def __init__(self, workflow: str, id: str, type: str) -> None:
+        self.workflow = workflow
+        self.id = id
+        self.type = type
+
+
+class Signal(Struct):
+    """The name of a signal whose values have the printed `type`."""
+
+    __slots__ = ("text", "type")
+
+    mesh_type = mesh_name = "Signal"
+    mesh_derives = _DERIVES
+    mesh_display = mesh_inspect = show_typed_name
+
+    def __init__(self, text: str, type: str) -> None:
+        self.text = text
+        self.type = type
+
+
+class RunStatus(Struct):
+    """The `RunState` of a run, with its current operation, its last error and its attempts."""
+
+    __slots__ = ("state", "operation", "error", "attempts")  # noqa: RUF023 - the order of the fields
+
+    mesh_type = mesh_name = "RunStatus"
+    mesh_derives = _DERIVES
+
+    def __init__(self, state: Variant, operation: str, error: str, attempts: int) -> None:
+        self.state = state
+        self.operation = operation
+        self.error = error
+        self.attempts = attempts
