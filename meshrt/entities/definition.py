@@ -82,12 +82,19 @@ class EntityType(Behaviour):
         *,
         inline: bool = False,
         suspends: bool = False,
+        guard: Callable[..., bool] | None = None,
     ) -> Callable[..., Generator[Any, Any, Any]]:
         """Register a call handler, and return `client(me, key, *arguments, id, timeout)`.
 
         Other builds identify the handler by `name` and `types`. `timeout` is in milliseconds.
+
+        With a `guard`, each call is a long poll, and the handler must not change anything.
+        `guard(state, *arguments)` must be cheap and pure, and `state` is None if the entity does
+        not exist. While it is false, the request is parked and delays no other request. It is
+        checked again after each change of the state. At its timeout, it fails with `Unavailable`.
         """
-        self.handlers[name] = Handler(function, types, True, inline and not suspends, suspends)
+        is_inline = inline and not suspends
+        self.handlers[name] = Handler(function, types, True, is_inline, suspends, guard)
 
         def client(
             me: Process,
@@ -170,6 +177,7 @@ class EntityType(Behaviour):
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
         call = Call(fields, arguments, deadline, me)
         call.is_repeatable = id_ is not None or self.is_idempotent
+        call.is_long_poll = handler in self.handlers and self.handlers[handler].guard is not None
         yield from driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:

@@ -207,7 +207,7 @@ class Driver:
             if not (is_committed() or (yield from me.trio(self.until, is_committed, timeout))):
                 call.status = protocol.UNAVAILABLE
                 call.value = "the caller's earlier turns were not committed in time"
-                if not self.is_stopped:
+                if not (self.is_stopped or call.is_long_poll):
                     CALL_TIMEOUTS[call.address[0]] += 1
                 return
         if self._expiry is None or call.deadline < self._expiry.due:
@@ -231,7 +231,8 @@ class Driver:
     def _expire(self, _timer: Timer) -> None:
         client, now = self.host.client, time.monotonic()
         for call in client.expire(now, self.writer.error):
-            CALL_TIMEOUTS[call.address[0]] += 1
+            if not call.is_long_poll:
+                CALL_TIMEOUTS[call.address[0]] += 1
         due = min((call.deadline for call in client.calls.values()), default=inf)
         self._expire_at(max(due, now + _EXPIRY_INTERVAL))
         self._drive()
@@ -414,7 +415,7 @@ class Driver:
             await self.drain()
             for hook in self.before_leave:
                 await hook()
-            await self.until(lambda: writer.error or not host.client.calls, _EXIT_TIMEOUT)
+            await self.until(lambda: writer.error or host.client.has_only_long_polls, _EXIT_TIMEOUT)
             host.is_closed = True
             host.rebalance(time.monotonic())
             await self._hand_over(lambda: not host.membership.me.id)

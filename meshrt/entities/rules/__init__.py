@@ -6,6 +6,7 @@ owner           the shards of a member, and the order of the turns of their enti
 activation      the record of an entity in memory
 cache           passivation, and the queue of the rows to load
 turn            one run of a handler, and its effects
+long_polls      the requests that are parked until a guard is true
 batch           the contents of a commit
 bisection       the search for the entities that make a commit fail
 inbox, scanner  delivery of stored casts and timers, and the search for them

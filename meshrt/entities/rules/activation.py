@@ -119,6 +119,14 @@ class Activation:
             state.problem = unreadable(error)
         self.state = state
 
+    @property
+    def stays_active(self) -> bool:
+        """Whether the entity remains in the cache while it has no turns."""
+        predicate, state = self.behaviour.stays_active, self.state
+        if predicate is None:
+            return True
+        return state is not None and state.is_usable and predicate(state.existing_value)
+
     def prepare(self, turn: Turn) -> bool:
         """Return True if `turn` must run. Otherwise set its outcome."""
         assert self.state is not None
@@ -144,7 +152,7 @@ class Activation:
         if self.state.problem:
             turn.fail(self.state.problem, REFUSED)
             return False
-        if turn.origin is not None and self.replies.is_full(request):
+        if turn.origin is not None and self.replies.is_full(request) and not turn.is_long_poll:
             turn.fail(
                 f"{MAX_RETAINED_BYTES >> 20} MiB of its replies to this node are in flight",
                 OVERLOADED,
@@ -163,7 +171,8 @@ class Activation:
 
     def _is_repetition(self, turn: Turn) -> bool:
         request = turn.request
-        if self.replies.is_obsolete(request):
+        # A long poll does not hold down its caller's floor.
+        if self.replies.is_obsolete(request) and not turn.is_long_poll:
             turn.fail("", REDIRECTED)
             return True
         reply = self.replies.find(request)

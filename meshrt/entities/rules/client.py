@@ -6,6 +6,8 @@ Only the reply to the latest attempt counts. The owner's kept replies make a rep
 A call may itself be the reason why its receiver crashed. The calls that a failed member has left
 unanswered are therefore sent again one at a time at first, and a call that a second member has left
 unanswered fails. So one call cannot crash a whole cluster, and seldom makes another call fail.
+
+A long poll is exempt from all of this. It has no effect, and is open whenever its owner fails.
 """
 
 from __future__ import annotations
@@ -51,6 +53,7 @@ class Call:
         fields: The fields of its `Request` up to `delay`.
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
         is_read_only: As in `Request`.
+        is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
         route: The route of the attempt in flight, or None.
         doubt_since: The time of the first attempt that will never be answered, or None.
         silent_owners: The ids of the members that have received such attempts.
@@ -63,7 +66,7 @@ class Call:
     __slots__ = (
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
-        *("is_repeatable", "value", "waiter"),
+        *("is_long_poll", "is_repeatable", "value", "waiter"),
     )
 
     def __init__(
@@ -80,6 +83,7 @@ class Call:
         self.doubt_since: float | None = None
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
+        self.is_long_poll = False
         self.status: int | None = None
         self.data: bytes | None = None
         self.value: Any = None
@@ -103,6 +107,7 @@ class Client:
         self._membership = membership
         self._send = send
         self._count = 0
+        # The numbers of the open calls, without the long polls.
         self._by_address: dict[Address, dict[int, None]] = {}
         self.calls: dict[int, Call] = {}
         self.done: list[Call] = []
@@ -112,11 +117,17 @@ class Client:
         self._resent: set[int] = set()
         self._resending_since: float | None = None
 
+    @property
+    def has_only_long_polls(self) -> bool:
+        """Whether every open call is a long poll. This is also true if no call is open."""
+        return not self._by_address
+
     def start(self, call: Call, now: float) -> None:
         """Open a call, and send it if its owner is known and connected."""
         call.number = self._count = self._count + 1
         self.calls[call.number] = call
-        self._by_address.setdefault(call.address, {})[call.number] = None
+        if not call.is_long_poll:
+            self._by_address.setdefault(call.address, {})[call.number] = None
         if self.is_paused:
             self.is_waiting = True
         else:
@@ -141,7 +152,7 @@ class Client:
             return
         call.attempt += 1
         call.sent_at = now
-        floor = next(iter(self._by_address[call.address]))
+        floor = 0 if call.is_long_poll else next(iter(self._by_address[call.address]))
         rest = call.number, call.attempt, floor, claim.epoch, call.deadline - now, call.is_read_only
         request = tuple.__new__(Request, (*call.fields, self._membership.me.id, *rest))
         self._send(route[0], request, call, now)
@@ -156,6 +167,9 @@ class Client:
                 # A member answers each attempt, even after it has released the shard.
                 node, owner, _ = call.route
                 if node is None or call.route == self._route(owner):
+                    continue
+                if call.is_long_poll:
+                    self._attempt(call, now)
                     continue
                 call.route, self._resending_since = None, None
                 self._resent.discard(call.number)
@@ -226,7 +240,16 @@ class Client:
     @staticmethod
     def is_in_doubt(call: Call) -> bool:
         """Return whether the call may have taken effect."""
-        return call.route is not None or call.doubt_since is not None
+        return not call.is_long_poll and (call.route is not None or call.doubt_since is not None)
+
+    def on_membership_lost(self, text: str) -> None:
+        """Fail the calls in doubt with `text`. The others are sent after the next join."""
+        for call in list(self.calls.values()):
+            # The owners forget this member's replies, so its calls cannot be repeated safely.
+            if self.is_in_doubt(call):
+                self.fail(call, UNKNOWN, text)
+            else:
+                call.route = None
 
     def _complete(self, call: Call, status: int) -> None:
         call.status = status
@@ -235,7 +258,7 @@ class Client:
 
     def close(self, call: Call) -> None:
         """Stop waiting for a call. It may still take effect, at most once."""
-        if self.calls.pop(call.number, None) is not None:
+        if self.calls.pop(call.number, None) is not None and not call.is_long_poll:
             self._resent.discard(call.number)
             numbers = self._by_address[call.address]
             del numbers[call.number]

@@ -423,10 +423,7 @@ class Host:
         self._reset()
         self.owner.abandoned = abandoned
         self.membership.reset()
-        # The owners forget this member's replies, so its calls cannot be repeated safely.
-        for call in list(self.client.calls.values()):
-            if self.client.is_in_doubt(call):
-                self.client.fail(call, protocol.UNKNOWN, text)
+        self.client.on_membership_lost(text)
         for listener in self.on_fenced:
             listener()
 

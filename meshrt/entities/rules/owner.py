@@ -15,16 +15,17 @@ from meshrt.entities.rules.activation import Activation, IdRecord
 from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.bisection import Bisection
 from meshrt.entities.rules.cache import Cache, Load
+from meshrt.entities.rules.long_polls import LongPolls
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import is_pinned, pin_of, shard_of
-from meshrt.entities.rules.protocol import OK, OVERLOADED, REDIRECTED, REFUSED
+from meshrt.entities.rules.protocol import OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import Quarantine
 from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Address, Loaded, Message
 from meshrt.values.panic import Panic
 
 MAX_QUEUE: Final = 1000
-"""The number of waiting requests at which an entity is overloaded."""
+"""The number of waiting requests at which an entity is overloaded. Long polls do not count."""
 
 MAX_UNCOMMITTED: Final = 16 << 20
 """The bytes of uncommitted data at which a member is overloaded.
@@ -48,6 +49,7 @@ class Owner:
         epochs: The epoch of each shard that accepts requests.
         closing: The shards to release.
         entities: The active entities, as in `Cache`.
+        long_polls: The parked requests, which do not count as turns of their entities.
         ready: The turns that the driver must run.
         abandoned: The turns that the driver must stop. Their results are ignored.
         running: The entity of each turn that is ready or running.
@@ -62,6 +64,7 @@ class Owner:
         self.cache = Cache(membership)
         self.quarantine = Quarantine()
         self.bisection = Bisection()
+        self.long_polls = LongPolls()
         self.epochs: dict[str, int] = {}
         self.closing: dict[str, None] = {}
         self.entities = self.cache.entities
@@ -92,7 +95,7 @@ class Owner:
             turn.fail("", REDIRECTED)
         elif self.uncommitted >= MAX_UNCOMMITTED:
             turn.fail(f"its node has {MAX_UNCOMMITTED >> 20} MiB of uncommitted data", OVERLOADED)
-        elif entity is not None and entity.queue and len(entity.queue) >= MAX_QUEUE:
+        elif entity is not None and entity.queue and _is_full(entity.queue, turn):
             turn.fail(f"{MAX_QUEUE} requests are waiting for the entity", OVERLOADED)
         elif self.uncommitted >= (half := MAX_UNCOMMITTED // 2) and _queued_bytes(entity) >= half:
             turn.fail(f"{half >> 20} MiB of requests are waiting for the entity", OVERLOADED)
@@ -115,6 +118,15 @@ class Owner:
         else:
             self.entities.move_to_end(entity.address)
         entity.used_at = now
+        self._add_pending(entity, turn)
+        if entity.queue is None:
+            entity.queue = deque()
+        entity.queue.append(turn)
+        self._advance(entity, now)
+
+    def _add_pending(self, entity: Activation, turn: Turn) -> None:
+        """Take the resources that `_forget` releases."""
+        request = turn.request
         entity.pending += 1
         self.uncommitted += turn.size
         if request.id is not None:
@@ -124,10 +136,13 @@ class Owner:
                 record = entity.ids[request.id] = IdRecord()
                 self.cache.request((entity, request.id, record))
             entity.ids[request.id].users += 1
-        if entity.queue is None:
-            entity.queue = deque()
-        entity.queue.append(turn)
-        self._advance(entity, now)
+
+    def _wake(self, entity: Activation, polls: list[Turn]) -> None:
+        """Put long polls first in the queue, so that they see the present state."""
+        if polls:
+            for turn in polls:
+                self._add_pending(entity, turn)
+            self._requeue(entity, polls)
 
     def _advance(self, entity: Activation, now: float) -> None:
         """Start the entity's next turn, if it can."""
@@ -191,7 +206,14 @@ class Owner:
             # No stored message may overtake one that must run again.
             self._drop(entity, _is_stored)
             self._redirect(entity, turn)
+        elif turn.status == PARKED and entity.shard not in self.epochs:
+            self._redirect(entity, turn)
+        elif turn.status == PARKED:
+            self._forget(entity, turn)
+            self.long_polls.park(turn, now)
         else:
+            if turn.after is not turn.before and self.long_polls:
+                self._wake(entity, self.long_polls.take_ready(entity.address, turn.after))
             if entity.queue and (turn.timers or turn.deletes):
                 self._drop(
                     entity, lambda later: turn.cancels(later.message and later.message.timer)
@@ -225,6 +247,11 @@ class Owner:
         turn.fail("", REDIRECTED)
         self.reply(entity, turn)
 
+    def _redirect_parked(self, polls: list[Turn]) -> None:
+        for turn in polls:
+            turn.fail("", REDIRECTED)
+            self._on_reply(turn)
+
     def _drop(self, entity: Activation, condition: Callable[[Turn], bool]) -> None:
         """Redirect the entity's queued turns that meet `condition`."""
         queued, entity.queue = entity.queue, deque()
@@ -235,7 +262,8 @@ class Owner:
                 entity.queue.append(turn)
 
     def drop_expired(self, now: float) -> None:
-        """If room is short, drop the expired requests, which may wait behind a slow turn."""
+        """Drop the expired long polls, and if room is short, the expired requests in the queues."""
+        self._redirect_parked(self.long_polls.take_expired(now))
         if self.uncommitted >= MAX_UNCOMMITTED // 2 and now >= self._expire_at:
             self._expire_at = now + _EXPIRY_INTERVAL
             for entity in [activation for activation in self.entities.values() if activation.queue]:
@@ -256,8 +284,8 @@ class Owner:
             if not record.users:
                 del entity.ids[id_]
                 self.cache.cancel((entity, id_, record))
-        if entity in self.departing and not entity.pending:
-            del self.departing[entity]
+        if not entity.pending and (entity in self.departing or not entity.stays_active):
+            self.departing.pop(entity, None)
             self.cache.remove(entity)
 
     def _abandon(self, entity: Activation) -> list[Turn]:
@@ -268,6 +296,11 @@ class Owner:
         del self.running[turn]
         self.abandoned.append(turn)
         return [turn]
+
+    def _roll_back(self, entity: Activation, index: int) -> list[Turn]:
+        """Undo and return the finished turns from `index` on, and check the guards again."""
+        self._wake(entity, self.long_polls.take_all(entity.address))
+        return entity.roll_back(index)
 
     def _requeue(self, entity: Activation, turns: list[Turn]) -> None:
         again = [turn.fresh_copy() for turn in turns]
@@ -327,7 +360,7 @@ class Owner:
     def _fail_unstorable(self, entity: Activation, now: float) -> None:
         """Fail the first turn whose state cannot be stored, and run the later turns again."""
         index, reason = entity.first_unstorable()
-        first, *later = entity.roll_back(index)
+        first, *later = self._roll_back(entity, index)
         first.fail(reason)
         entity.finished.append(first)
         entity.checks_each_state = True
@@ -398,7 +431,7 @@ class Owner:
         """Roll back to before the first message that no longer exists, and fetch again."""
         for index, turn in enumerate(entity.finished):
             if turn.message is not None and turn.message.id in missing:
-                self._requeue(entity, entity.roll_back(index) + self._abandon(entity))
+                self._requeue(entity, self._roll_back(entity, index) + self._abandon(entity))
                 self._drop(entity, _is_stored)
                 self._advance(entity, now)
                 return
@@ -408,8 +441,10 @@ class Owner:
 
         If the cause `is_external`, the stored messages do not fail, and run again in their order.
         """
-        turns = entity.roll_back(0) if entity.finished else []
-        self._requeue(entity, self._abandon(entity))
+        turns = self._roll_back(entity, 0) if entity.finished else []
+        polls = [turn for turn in turns if turn.is_long_poll]
+        turns = [turn for turn in turns if not turn.is_long_poll]
+        self._requeue(entity, polls + self._abandon(entity))
         if is_external or entity in self._attempts:
             self._drop(entity, _is_stored)
         for turn in turns:
@@ -438,6 +473,7 @@ class Owner:
         if not closed:
             return
         self.closing |= closed
+        self._redirect_parked(self.long_polls.take_shards(closed))
         for entity in [
             activation for activation in self.entities.values() if activation.shard in closed
         ]:
@@ -461,6 +497,15 @@ class Owner:
 
 def _is_stored(turn: Turn) -> bool:
     return turn.message is not None
+
+
+def _is_full(queue: deque[Turn], turn: Turn) -> bool:
+    """Return whether `MAX_QUEUE` keeps `turn` out of the queue."""
+    if len(queue) < MAX_QUEUE or turn.is_long_poll:
+        return False
+    if not any(handler.guard for handler in turn.behaviour.handlers.values()):
+        return True
+    return sum(not queued.is_long_poll for queued in queue) >= MAX_QUEUE
 
 
 def _queued_bytes(entity: Activation | None) -> int:

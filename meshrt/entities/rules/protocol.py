@@ -22,6 +22,8 @@ MAX_REPLY: Final = 4 << 20
 OK, REDIRECTED, PANICKED, REFUSED, OVERLOADED = range(5)
 # The failures that only the caller's own member reports.
 UNAVAILABLE, UNKNOWN = 5, 6
+# The outcome of a long poll whose guard is false. It never leaves the owner.
+PARKED: Final = 7
 
 # Hints only save the receiver from waiting for its next poll of the store.
 CLAIMS_CHANGED: Final = "claims"

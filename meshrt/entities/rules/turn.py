@@ -15,6 +15,7 @@ from meshrt.entities.rules.protocol import (
     MAX_STATE,
     OK,
     PANICKED,
+    PARKED,
     REFUSED,
     Request,
 )
@@ -49,18 +50,28 @@ _NEEDS_ID: Final = (
     "handler can run more than once, so use a cast in the handler itself, or pass an `id:`"
 )
 
+_CHANGING_POLL: Final = "the handler of a long poll must not change the entity"
+
 # A turn is committed in one statement, whose size a database limits.
 _MAX_CAST_BYTES: Final = 64 << 20
 
 
+class Refusal(Exception):
+    """An exception that fails a handler's turn with `REFUSED` and its text, and is no crash."""
+
+
 class Handler(NamedTuple):
-    """A call or cast handler. `signature` identifies its types across builds."""
+    """A call or cast handler. `signature` identifies its types across builds.
+
+    A handler with a `guard` serves long polls. `definition.EntityType.call` describes them.
+    """
 
     function: Callable[..., Any]
     signature: str
     replies: bool
     inline: bool
     suspends: bool
+    guard: Callable[..., bool] | None = None
 
 
 class Behaviour:
@@ -68,6 +79,8 @@ class Behaviour:
 
     Attributes:
         is_idempotent: Whether a repeated call is harmless, so that a handler needs no `id:` for it.
+        stays_active: None, or a function of the state, which is None for an entity that does not
+            exist. If it returns False, the entity is passivated as soon as it has no turns.
     """
 
     def __init__(
@@ -85,6 +98,7 @@ class Behaviour:
         self.upgrades = upgrades
         self.handlers: dict[str, Handler] = {}
         self.is_idempotent = False
+        self.stays_active: Callable[[Any], bool] | None = None
 
 
 class State:
@@ -113,6 +127,16 @@ class State:
         self.upgrade = upgrade
         self.stored: bytes | None = None
         self.problem = ""
+
+    @property
+    def is_usable(self) -> bool:
+        """Whether `value` needs neither decoding nor an upgrade, and there is no `problem`."""
+        return self.stored is None and self.upgrade is None and not self.problem
+
+    @property
+    def existing_value(self) -> Any:
+        """The value of a usable state, or None if the entity does not exist."""
+        return self.value if self.exists else None
 
     @preemptible_passthrough
     def decode(self) -> None:
@@ -223,6 +247,24 @@ class Turn:
         )
 
     @property
+    def is_long_poll(self) -> bool:
+        """Whether the request is a call of a handler that has a guard."""
+        handler = self.behaviour.handlers.get(self.request.handler)
+        return handler is not None and handler.guard is not None and self.message is None
+
+    def passes_guard(self, state: State) -> bool:
+        """Return whether the handler may run in a usable `state`. Raises the guard's exception."""
+        guard = self.handler.guard
+        return guard is None or guard(state.existing_value, *self.arguments or ())
+
+    def _parks(self, state: State) -> bool:
+        """Make the outcome `PARKED` if the guard is false, and return whether it is."""
+        if self.message is not None or self.passes_guard(state):
+            return False
+        self.fail("", PARKED)
+        return True
+
+    @property
     def is_inline(self) -> bool:
         """Whether `run_inline` can run the turn. `init`, `upgrade` and decoding may take long."""
         state = self.before
@@ -237,7 +279,11 @@ class Turn:
         if (state.stored is not None or self.arguments is None) and not self._decode(state):
             return
         try:
+            if self.handler.guard is not None and self._parks(state):
+                return
             self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
+        except Refusal as refusal:
+            self.fail(str(refusal), REFUSED)
         except Exception as failure:
             self._note_crash(failure, state)
             raise
@@ -283,9 +329,14 @@ class Turn:
                 state = State(behaviour.init(me, *key), False)
             elif state.upgrade is not None:
                 state = State(state.upgrade(me, state.value), True)
+            if self.handler.guard is not None and self._parks(state):
+                return
             result = self.handler.function(me, state.value, *self.arguments or ())
             if self.handler.suspends:
                 result = yield from result
+        except Refusal as refusal:
+            self.fail(str(refusal), REFUSED)
+            return
         except Exception as failure:
             self._note_crash(failure, state)
             raise
@@ -306,9 +357,9 @@ class Turn:
             self.fail(failure.message)
             return
         self.has_value = True
-        if self.request.is_read_only:
+        if self.request.is_read_only or self.handler.guard is not None:
             if self._changes(state, result):
-                self.fail(_NEEDS_ID, REFUSED)
+                self.fail(_NEEDS_ID if self.handler.guard is None else _CHANGING_POLL, REFUSED)
                 return
         elif self.deletes:
             state, self.timers, self.changes_row = ABSENT, None, True

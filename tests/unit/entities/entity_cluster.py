@@ -163,6 +163,9 @@ class Node:
         fields = (target[0], encode_key(target[1]), handler, "", encode_term(arguments), id, None)
         call = Call(fields, arguments, self.now() + timeout, None)
         call.is_read_only = is_read_only
+        definition = self.cluster.types.get(target[0])
+        if definition is not None and handler in definition.handlers:
+            call.is_long_poll = definition.handlers[handler].guard is not None
         self.host.call(call, self.now())
         return call
 
@@ -238,6 +241,7 @@ class Node:
             host: "to_claim to_release",
             host.client: "calls suspects _by_address _resent",
             owner: "closing running uncommitted changed departing _quarantined _attempts",
+            owner.long_polls: "_parked _count _deadlines",
             owner.bisection: "_groups _failures",
             owner.cache: "_state_loads _id_loads _pinned_loads",
             owner.quarantine: "suspects interrupted _admitted _recorded",
