@@ -51,7 +51,7 @@ class Census:
         """Start a count, unless the last one is recent."""
         if not self.is_running and self._clock.now() >= self._rests_until:
             self.is_running, self._partial, self._last_id, self._seconds = True, {}, 0, 0.0
-            self._writer.queries.append(self._count_page)
+            self._writer.queries[self._count_page] = None
 
     async def _count_page(self, store: Store) -> bool:
         clock = self._clock

@@ -14,7 +14,7 @@ place. A failed call raises `EntityCallFailed`.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Generator, Mapping
+from collections.abc import Callable, Generator, Mapping, Sequence
 from typing import Any, Final
 
 from meshrt.entities.errors import EntityCallFailed
@@ -31,7 +31,14 @@ from meshrt.entities.rules.turn import (
     serialize,
 )
 from meshrt.entities.runtime import TYPES, current_driver, register
-from meshrt.entities.store.interface import Key, Message, Store, decode_key, encode_key
+from meshrt.entities.store.interface import (
+    Key,
+    Message,
+    Store,
+    StoreUnavailable,
+    decode_key,
+    encode_key,
+)
 from meshrt.process.core.process import Process
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
@@ -198,24 +205,17 @@ class EntityType(Behaviour):
         # Keys of the other type, which an earlier build may have stored, sort before or after.
         prefix = encode_key("" if self.key_type == "String" else 0)[:1]
         start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
-        pages = []
-
-        async def query(store: Store) -> bool:
-            pages.append(await store.keys(self.name, start, limit, driver.host.membership.me.id))
-            return True
-
         driver = current_driver()
-        driver.writer.queries.append(query)
+
+        async def read_keys(store: Store) -> Sequence[bytes]:
+            return await store.keys(self.name, start, limit, driver.host.membership.me.id)
+
         try:
-            yield from me.trio(driver.until, lambda: pages, CALL_TIMEOUT / 1000)
-        finally:
-            if query in driver.writer.queries:
-                driver.writer.queries.remove(query)
-        if not pages:
-            text = driver.writer.error or "the store did not answer in time"
-            raise self._call_error("keys", protocol.UNAVAILABLE, text)
+            keys = yield from driver.query(me, read_keys, CALL_TIMEOUT / 1000)
+        except StoreUnavailable as error:
+            raise self._call_error("keys", protocol.UNAVAILABLE, str(error)) from None
         try:
-            return List.adopt([decode_key(key) for key in pages[0] if key.startswith(prefix)])
+            return List.adopt([decode_key(key) for key in keys if key.startswith(prefix)])
         except ValueError:
             raise self._call_error(
                 "keys", protocol.REFUSED, "the store has a corrupt key"

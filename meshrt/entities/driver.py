@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Generator, Mapping
 from functools import partial
 from math import inf
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
+import outcome
 import trio
 
 from meshrt import log
@@ -25,7 +26,8 @@ from meshrt.entities.rules.instrument import INSTRUMENTS, Steps
 from meshrt.entities.rules.placement import shards_to_release
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
-from meshrt.entities.store.interface import Store
+from meshrt.entities.store.interface import Store, StoreError, StoreUnavailable
+from meshrt.entities.store.tables import SqlStore
 from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
@@ -40,6 +42,8 @@ from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
+
+_T = TypeVar("_T")
 
 # The number of turns that one event runs before other processes get the CPU.
 _TURNS: Final = 256
@@ -57,6 +61,7 @@ _EXIT_TIMEOUT: Final = 3.0
 # The seconds for which a member that leaves waits for its running turns.
 _TURN_GRACE: Final = 5.0
 
+_STOPPED: Final = "the entity runtime has stopped"
 _STILL_RUNNING: Final = "a Python call, file access or SQL statement of its last attempt still runs"
 
 
@@ -82,12 +87,14 @@ class Driver:
             member still owns its shards. They share a timeout of 3 seconds.
         before_leave: Functions that `leave` awaits without a timeout, after the drain.
         after_step: Functions that are called after each store operation, successful or not.
+        idle_checks: Functions that return whether a user of the entities has no work in progress.
+            `Entity.advance` waits for them. Call `notify` when one of them may have become true.
         is_draining: Whether a shutdown or `Node.stop` has begun.
         is_stopped: Whether the driver has stopped for good.
     """
 
     def __init__(
-        self, types: Mapping[str, Behaviour], settings: Settings, store: Store, clock: Clock
+        self, types: Mapping[str, Behaviour], settings: Settings, store: SqlStore, clock: Clock
     ) -> None:
         self.host = Host(types, settings, self._log)
         self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
@@ -96,6 +103,7 @@ class Driver:
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
         self.before_leave: list[Callable[[], Awaitable[object]]] = []
         self.after_step: list[Callable[[], None]] = []
+        self.idle_checks: list[Callable[[], bool]] = []
         self.is_stopped = self.is_draining = self._is_posted = False
         self._store = store
         # The store of a test outlives its drivers.
@@ -111,6 +119,7 @@ class Driver:
         self._scope = trio.CancelScope()
         self._sleep: trio.CancelScope | None = None
         self._wake_at = inf
+        self._open_queries: dict[trio.Event, None] = {}
         self._stepped = trio.lowlevel.ParkingLot()
         self.synchronize()
         scheduler.nursery.start_soon(self._run, name="entities")
@@ -163,12 +172,17 @@ class Driver:
         for listener in self.after_step:
             listener()
         self.synchronize()
+        self.notify()
+
+    def notify(self) -> None:
+        """Make `until` evaluate its conditions again, as it does after each store operation."""
         self._stepped.unpark_all()
 
     async def until(self, condition: Callable[[], object], timeout: float = inf) -> bool:
-        """Wait until `condition()` holds after a store operation, for at most `timeout` seconds.
+        """Wait until `condition()` holds, for at most `timeout` seconds.
 
-        Returns whether it holds. The wait also ends when the driver stops.
+        It is evaluated after each store operation and each `notify`. Returns whether it holds. The
+        wait also ends when the driver stops.
         """
         self.wake()
         with trio.move_on_after(timeout):
@@ -222,6 +236,46 @@ class Driver:
         if call.has_crashed_owners and turn is not None and turn.message is not None:
             # Each retry of the message would otherwise crash more nodes.
             turn.crashes = turn.message.crashes + MAX_LOST_OWNERS
+
+    def query(
+        self, me: Process, function: Callable[[SqlStore], Awaitable[_T]], timeout: float
+    ) -> Generator[Any, Any, _T]:
+        """Suspend `me` until `run_query` has a result."""
+        return me.trio(self.run_query, function, timeout)
+
+    async def run_query(self, function: Callable[[SqlStore], Awaitable[_T]], timeout: float) -> _T:
+        """Run `await function(store)` between the writer's other operations, and return its result.
+
+        The function must only read, because it is called again after a `StoreError`. Its other
+        exceptions are raised in the caller. Raises `StoreUnavailable` after `timeout` seconds, and
+        when the driver stops.
+        """
+        results: list[outcome.Outcome[_T]] = []
+        is_done = trio.Event()
+
+        async def attempt(_store: Store) -> bool:
+            try:
+                results.append(outcome.Value(await function(self._store)))
+            except StoreError:
+                raise
+            except Exception as failure:
+                results.append(outcome.Error(failure))
+            is_done.set()
+            return True
+
+        # `until` would wake every caller after each of the other callers' queries.
+        self.writer.queries[attempt] = self._open_queries[is_done] = None
+        try:
+            self.wake()
+            with trio.move_on_after(0 if self.is_stopped else max(timeout, 0)):
+                await is_done.wait()
+        finally:
+            self.writer.queries.pop(attempt, None)
+            del self._open_queries[is_done]
+        if results:
+            return results[0].unwrap()
+        text = self.writer.error or "the store did not answer in time"
+        raise StoreUnavailable(_STOPPED if self.is_stopped else text)
 
     def _expire_at(self, due: float) -> None:
         if self._expiry is not None:
@@ -428,12 +482,13 @@ class Driver:
         self.is_stopped = True
         self._scope.cancel()
         self._flush()
-        text = "the entity runtime has stopped"
-        self.writer.discard(text)
-        self.host.fail_calls(protocol.UNAVAILABLE, text)
+        self.writer.discard(_STOPPED)
+        self.host.fail_calls(protocol.UNAVAILABLE, _STOPPED)
+        for is_done in self._open_queries:
+            is_done.set()
         self._expire_at(inf)
         self._drive()
-        self._stepped.unpark_all()
+        self.notify()
 
 
 def _run_inline(turn: Turn) -> None:

@@ -28,7 +28,10 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     if runtime.TYPES:
         driver = runtime.current_driver()
         driver.host.inbox.scanner.restart()
-        yield from me.trio(driver.until, lambda: driver.host.inbox.is_idle)
+        yield from me.trio(
+            driver.until,
+            lambda: driver.host.inbox.is_idle and all(check() for check in driver.idle_checks),
+        )
     errors, sandbox.store.errors = sandbox.store.errors, []
     if errors:
         raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")

@@ -10,7 +10,6 @@ simulation can therefore step it.
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from math import inf
@@ -105,7 +104,7 @@ class Writer:
         error: The reason why the store is unusable since the last operation, or "".
         has_left: Whether the member has deleted its row after the host was closed.
         clock_offset: The seconds by which the wall clock was ahead of the store's at the last view.
-        queries: The queries to run.
+        queries: The queries to run, which take turns.
     """
 
     def __init__(self, host: Host, store: Store, clock: Clock, new_id: Callable[[], int]) -> None:
@@ -118,7 +117,7 @@ class Writer:
         self.error = ""
         self.has_left = False
         self.clock_offset = 0.0
-        self.queries: deque[Query] = deque()
+        self.queries: dict[Query, None] = {}
         self._id = new_id()
         self._row = host.membership.me
         self._pending: _Pending | None = None
@@ -439,10 +438,10 @@ class Writer:
         scanner.on_scanned(queue, scan, clock.now(), wall)
 
     async def _query(self) -> None:
-        query = self.queries[0]
-        self.queries.rotate(-1)
-        if await query(self._store) and query in self.queries:
-            self.queries.remove(query)
+        query = next(iter(self.queries))
+        self.queries[query] = self.queries.pop(query)
+        if await query(self._store):
+            self.queries.pop(query, None)
 
 
 def _duplicate_name(node: str) -> str:
