@@ -426,7 +426,8 @@ class Writer:
         scanner = inbox.scanner
         page = scanner.next_page(inbox.can_scan)
         if page is None or (now >= scanner.poll_at and not self._has_polled):
-            scanner.poll_at, self._has_polled = now + host.settings.heartbeat, True
+            scanner.begin_poll(now, host.settings.heartbeat)
+            self._has_polled = True
             queues = await self._store.due_queues(wall)
             scanner.on_polled([queue for queue in queues if queue.type in host.types], clock.now())
             return

@@ -388,8 +388,7 @@ class Host:
             elif message.due <= wall:
                 timers.append(message)
             else:
-                due = now + (message.due - wall + 1) / 1000
-                inbox.scanner.poll_at = min(inbox.scanner.poll_at, due)
+                inbox.scanner.expect_timer(now + (message.due - wall + 1) / 1000)
         inbox.on_stored(casts, now)
         for message in timers:
             inbox.expect((message.type, message.key), False)

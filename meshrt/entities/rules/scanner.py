@@ -2,7 +2,7 @@
 
 A poll finds the queues with a due message, and a pass over each of them finds the entities. Both
 only back up what a member learns from its own commits and from hints, except for timers, which
-fall due without any event.
+fall due without any event. A member therefore also polls when its own timers fall due.
 
 A pass costs time in proportion to the backlog, so the next complete pass waits for a time in
 proportion to that cost. Meanwhile, passes over timers cover only those that have fallen due since.
@@ -10,7 +10,9 @@ proportion to that cost. Meanwhile, passes over timers cover only those that hav
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Sequence
+from math import ceil
 from typing import Final
 
 from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
@@ -24,6 +26,12 @@ _REST_PER_TIMER: Final = 0.0002
 # the others lead to work.
 _MAX_CAST_REST: Final = 8.0
 _MAX_TIMER_REST: Final = 200.0
+
+# Timers that fall due within this many seconds share a poll.
+_TIMER_RESOLUTION: Final = 0.005
+
+MAX_TIMER_POLLS: Final = 8192
+"""The number of polls that are planned for timers. Later timers wait for a regular poll."""
 
 
 class _Pass:
@@ -50,6 +58,8 @@ class Scanner:
 
     def __init__(self) -> None:
         self.poll_at = 0.0
+        # The monotonic times of the polls for timers, in ascending order.
+        self._timer_polls: list[float] = []
         self._is_stale = False
         self._passes: dict[Queue, _Pass] = {}
         self._rests_until: dict[Queue, float] = {}
@@ -76,6 +86,20 @@ class Scanner:
             self._passes[queue].repeats = True
         else:
             self._passes[queue] = _Pass()
+
+    def expect_timer(self, due: float) -> None:
+        """Plan a poll for a timer that falls due at the monotonic time `due`."""
+        polls, poll_at = self._timer_polls, ceil(due / _TIMER_RESOLUTION) * _TIMER_RESOLUTION
+        index = bisect_left(polls, poll_at)
+        if index == len(polls) or polls[index] != poll_at:
+            polls.insert(index, poll_at)
+            del polls[MAX_TIMER_POLLS:]
+            self.poll_at = min(self.poll_at, poll_at)
+
+    def begin_poll(self, now: float, interval: float) -> None:
+        """Plan the next poll for the next timer, or at the latest after `interval` seconds."""
+        del self._timer_polls[: bisect_right(self._timer_polls, now)]
+        self.poll_at = min([now + interval, *self._timer_polls[:1]])
 
     def on_polled(self, queues: Sequence[Queue], now: float) -> None:
         """Begin a pass over each of the `queues` that have a due message, unless it is resting."""
