@@ -39,7 +39,14 @@ from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
-from meshrt.entities.store.tables import CASTS_OF, LIFE, MESSAGE_COLUMNS, SqlStore, Statement
+from meshrt.entities.store.tables import (
+    CASTS_OF,
+    CLEARED_TABLES,
+    LIFE,
+    MESSAGE_COLUMNS,
+    SqlStore,
+    Statement,
+)
 
 _UNCHANGED_CLAIMS: Final = """
 UPDATE _mesh_store SET claims_version = claims_version
@@ -287,7 +294,7 @@ class Deletion:
         rows = ", ".join(f"({parameters.add(key, self._shard(key))})" for key in keys)
         sql = f"""
             INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
-            SELECT $1, column1, column2, 0, NULL, $2, $3, $4, 0, 0, {self._store.NOW}, 0
+            SELECT $1, column1, column2, 0, NULL, $2, $3, $4, 0, 0, {self._store.NOW}, 0, ''
             FROM (VALUES {rows}) AS requests WHERE {{guard}} RETURNING key, id"""
         self._may_have_requests = True
         self._open.update(await self._store.write(sql, *parameters))
@@ -330,6 +337,7 @@ class Deletion:
         tombstones, skipped = await self._tombstones(keys)
         keys = [key for key in keys if key not in skipped]
         statements = [self._removal("messages", "timer IS NOT NULL", keys)]
+        statements += [self._removal(table, "true", keys) for table in CLEARED_TABLES]
         if rest := [key for key in keys if key not in tombstones]:
             statements.append(self._removal("states", "true", rest))
         if tombstones:

@@ -100,7 +100,7 @@ async def _rewrite(
     try:
         await store.write(
             f"""INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
-            SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0
+            SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0, ''
             FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4 AND state_type = $5
             AND state IS NOT NULL AND {{guard}}""",
             *parameters,

@@ -212,7 +212,7 @@ class Activation:
             turn.changes_row = True
         # A local caller shares this member's fate, so it never repeats a request that has run.
         is_remote_write = turn.origin is not None and (
-            turn.changes_row or turn.casts or turn.timers or turn.effects
+            turn.changes_row or turn.casts or turn.timers or turn.effects or turn.rows
         )
         if is_remote_write and request.id is None:
             turn.changes_row = True

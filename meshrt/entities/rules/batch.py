@@ -9,15 +9,18 @@ from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.protocol import OK
 from meshrt.entities.rules.quarantine import MAX_CRASHES
+from meshrt.entities.rules.row_changes import RowChanges
 from meshrt.entities.rules.turn import Cast, Turn
 from meshrt.entities.store.interface import (
     NEVER,
     Address,
     Commit,
+    JournalRow,
     Member,
     Message,
     RequestRow,
     Retry,
+    RunRow,
     StateRow,
 )
 
@@ -52,6 +55,10 @@ class Batch:
         self.retries: list[Retry] = []
         self.cancelled: list[tuple[str, bytes, bytes]] = []
         self.cleared: list[Address] = []
+        self.journal: list[JournalRow] = []
+        self.trims: list[tuple[str, bytes, str, int]] = []
+        self.runs: list[RunRow] = []
+        self.released_requests: list[tuple[str, bytes, bytes]] = []
         self.claim: list[str] = []
         self.release: list[str] = []
         self.purge: int | None = None
@@ -71,7 +78,7 @@ class Batch:
             self.states.append(row)
         timers: dict[bytes, Cast | None] = {}
         failed: list[tuple[Message, Turn]] = []
-        deletes = False
+        deletes = has_rows = has_ids = False
         for turn in turns:
             if turn.casts:
                 self.messages += map(self._scheduled_message, turn.casts)
@@ -79,13 +86,19 @@ class Batch:
                 timers, deletes = {}, True
             elif turn.timers:
                 timers.update(turn.timers)
-            if turn.keeps_reply and turn.request.id is not None:
-                self.requests.append(entity.request_row(turn.request.id))
+            if turn.rows is not None:
+                has_rows = True
+            if turn.request.id is not None:
+                has_ids = True
             if turn.message is not None:
                 if turn.status == OK:
                     self.consumed.append((turn.message.id, turn.message.checksum))
                 else:
                     failed.append((turn.message, turn))
+        if has_ids:
+            self._add_requests(entity, turns)
+        if has_rows:
+            self._add_rows(entity.address, turns, deletes)
         if deletes:
             self.cleared.append(entity.address)
         for name, cast in timers.items():
@@ -96,6 +109,32 @@ class Batch:
             if message.timer is None or not (deletes or message.timer in timers):
                 self.retries.append(retry := self._retry(message, turn))
                 self.failed.append((message, retry))
+
+    def _add_requests(self, entity: Activation, turns: list[Turn]) -> None:
+        rows: dict[bytes, RequestRow] = {}
+        for turn in turns:
+            if (id_ := turn.request.id) is None or turn.status != OK:
+                continue
+            if turn.request.is_retained:
+                # A repetition writes the whole row again, because a purge may have deleted it.
+                rows[id_] = entity.request_row(id_)._replace(expiry=NEVER)
+            elif turn.keeps_reply:
+                rows[id_] = entity.request_row(id_)
+        self.requests += rows.values()
+
+    def _add_rows(self, address: Address, turns: list[Turn], is_cleared: bool) -> None:
+        changes = RowChanges()
+        for turn in turns:
+            if turn.rows is not None:
+                changes.extend(turn.rows)
+            if turn.deletes:
+                changes.discard_entity_rows()
+        self.journal += map(with_checksum, changes.journal)
+        if not is_cleared:
+            self.trims += [(*address, *trim) for trim in changes.trims.items()]
+        if changes.run is not None:
+            self.runs.append(changes.run)
+        self.released_requests += changes.released
 
     def restore_crashes(self, interrupted: dict[int, Message]) -> None:
         """Undo the records of attempts that were given up, and remove them from `interrupted`."""

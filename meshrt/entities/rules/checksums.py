@@ -12,9 +12,9 @@ from zlib import crc32
 
 import msgpack
 
-from meshrt.entities.store.interface import Message, RequestRow, StateRow
+from meshrt.entities.store.interface import JournalRow, Message, RequestRow, StateRow
 
-Row = TypeVar("Row", StateRow, RequestRow, Message)
+Row = TypeVar("Row", StateRow, RequestRow, Message, JournalRow)
 
 MISMATCH: Final = "its checksum does not match. Restore the store from a backup"
 """The end of the error message for a row that is not intact."""
@@ -31,7 +31,7 @@ def with_checksum(row: Row) -> Row:
     return row._replace(checksum=_checksum(row))
 
 
-def is_intact(row: StateRow | RequestRow | Message) -> bool:
+def is_intact(row: StateRow | RequestRow | Message | JournalRow) -> bool:
     """Return whether a row from the store matches its checksum."""
     if row.checksum == _checksum(row):
         return True
@@ -39,13 +39,16 @@ def is_intact(row: StateRow | RequestRow | Message) -> bool:
     return isinstance(row, RequestRow) and row.checksum == crc32(_pack((*row[:-2], row.expiry)))
 
 
-def _checksum(row: StateRow | RequestRow | Message) -> int:
+def _checksum(row: StateRow | RequestRow | Message | JournalRow) -> int:
     # A checksum leaves out the fields that the store assigns, and those that a retry changes.
     fields: tuple[object, ...]
     if isinstance(row, StateRow):
         fields = row[:-1]
     elif isinstance(row, RequestRow):
         fields = row[:-2]
-    else:
+    elif isinstance(row, Message):
+        # A damaged trace context must not stop a delivery.
         fields = (*row[:3], row.timer, row.handler, row.signature, row.arguments)
+    else:
+        fields = row[:-1]
     return crc32(_pack(fields))

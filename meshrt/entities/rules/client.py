@@ -52,7 +52,7 @@ class Call:
     Attributes:
         fields: The fields of its `Request` up to `delay`.
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
-        is_read_only: As in `Request`.
+        is_read_only, is_retained: As in `Request`.
         is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
         route: The route of the attempt in flight, or None.
         doubt_since: The time of the first attempt that will never be answered, or None.
@@ -66,7 +66,7 @@ class Call:
     __slots__ = (
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
-        *("is_long_poll", "is_repeatable", "value", "waiter"),
+        *("is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
     )
 
     def __init__(
@@ -83,7 +83,7 @@ class Call:
         self.doubt_since: float | None = None
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
-        self.is_long_poll = False
+        self.is_long_poll = self.is_retained = False
         self.status: int | None = None
         self.data: bytes | None = None
         self.value: Any = None
@@ -153,8 +153,9 @@ class Client:
         call.attempt += 1
         call.sent_at = now
         floor = 0 if call.is_long_poll else next(iter(self._by_address[call.address]))
-        rest = call.number, call.attempt, floor, claim.epoch, call.deadline - now, call.is_read_only
-        request = tuple.__new__(Request, (*call.fields, self._membership.me.id, *rest))
+        rest = call.number, call.attempt, floor, claim.epoch, call.deadline - now
+        fields = *call.fields, self._membership.me.id, *rest, call.is_read_only, call.is_retained
+        request = tuple.__new__(Request, fields)
         self._send(route[0], request, call, now)
 
     def reroute(self, now: float) -> None:

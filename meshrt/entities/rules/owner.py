@@ -199,7 +199,7 @@ class Owner:
         if turn.status == OK:
             entity.apply(turn)
         size = len(turn.data) + (entity.size if turn.changes_row and not entity.finished else 0)
-        size += turn.cast_bytes
+        size += turn.write_bytes
         turn.size += size
         self.uncommitted += size
         if turn.status == REDIRECTED:

@@ -48,6 +48,8 @@ class Request(NamedTuple):
         timeout: The remaining time, in seconds.
         is_read_only: Whether the turn fails if it changes anything. The caller is a handler, which
             may run again, and has given no `id:`.
+        is_retained: Whether the row of its `id:` is kept until a turn releases it. This also
+            applies to a row that an earlier request has left.
     """
 
     type: str
@@ -64,6 +66,7 @@ class Request(NamedTuple):
     epoch: int = 0
     timeout: float = float("inf")
     is_read_only: bool = False
+    is_retained: bool = False
 
 
 SITE_SEPARATOR: Final = b"\xff"
@@ -94,7 +97,7 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
     (str, bytes, bool): Notice,
     **{
-        (str, bytes, str, str, bytes, id_, delay, int, int, int, int, int, float, bool): Request
+        (str, bytes, str, str, bytes, id_, delay, *[int] * 5, float, bool, bool): Request
         for id_, delay in product((bytes, NoneType), (int, NoneType))
     },
 }

@@ -9,6 +9,7 @@ from collections.abc import Callable, Generator, Mapping
 from typing import Any, Final, NamedTuple
 
 from meshrt.crash.report import crash_site
+from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import (
     MAX_NAME,
     MAX_REPLY,
@@ -19,6 +20,7 @@ from meshrt.entities.rules.protocol import (
     REFUSED,
     Request,
 )
+from meshrt.entities.rules.row_changes import RowChanges, check_indexed_text
 from meshrt.entities.rules.serialization import (
     UnknownFields,
     UnreadableState,
@@ -27,7 +29,7 @@ from meshrt.entities.rules.serialization import (
     encode_state,
     encode_term,
 )
-from meshrt.entities.store.interface import Key, Message, decode_key
+from meshrt.entities.store.interface import JournalRow, Key, Message, RunRow, decode_key
 from meshrt.node.wire.terms import Unsendable
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
@@ -53,7 +55,7 @@ _NEEDS_ID: Final = (
 _CHANGING_POLL: Final = "the handler of a long poll must not change the entity"
 
 # A turn is committed in one statement, whose size a database limits.
-_MAX_CAST_BYTES: Final = 64 << 20
+_MAX_WRITE_BYTES: Final = 64 << 20
 
 
 class Refusal(Exception):
@@ -198,8 +200,9 @@ class Turn:
         crash_site: The position and node of the handler's panic, or "".
         value: The reply as a value, if `has_value` is set.
         casts: The messages to store, except for named timers.
-        cast_bytes: The size of the casts and timers.
+        write_bytes: The size of the casts, the timers and `rows`.
         timers: The named timers to set, or to cancel if the value is None.
+        rows: The changes to the journal, the run row and retained requests, or None.
         effects: The functions to call after the commit.
         changes_row: Whether the entity's row must be written.
         keeps_reply: Whether the reply is stored for deduplication.
@@ -209,7 +212,8 @@ class Turn:
     __slots__ = (
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
-        *("cast_bytes", "crash_site", "crashes", "request", "size", "status", "timers", "value"),
+        *("write_bytes", "crash_site", "crashes", "request", "size", "status", "timers", "value"),
+        "rows",
     )
 
     handler: Handler
@@ -232,11 +236,12 @@ class Turn:
         # The inbox limits the stored messages.
         self.size = len(request.data) + _OVERHEAD if message is None else 0
         self.before = self.after = ABSENT
-        self.status, self.cast_bytes, self.crashes = OK, 0, 0
+        self.status, self.write_bytes, self.crashes = OK, 0, 0
         self.data, self.crash_site = b"", ""
         self.value: Any = None
         self.casts: tuple[Cast, ...] | list[Cast] = ()
         self.timers: dict[bytes, Cast | None] | None = None
+        self.rows: RowChanges | None = None
         self.effects: list[Callable[[], None]] | None = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
 
@@ -363,12 +368,12 @@ class Turn:
                 return
         elif self.deletes:
             state, self.timers, self.changes_row = ABSENT, None, True
-        elif result is not state.value or (not state.exists and self._sends()):
+        elif result is not state.value or (not state.exists and self._needs_entity()):
             state, self.changes_row = State(result, True, state.unknown_fields), True
         self.after = state
 
     def _changes(self, state: State, result: Any) -> bool:
-        if self.deletes or self.casts or self.timers or self.effects:
+        if self.deletes or self.casts or self.timers or self.effects or self.rows:
             return True
         try:
             # A handler that only reads may still take its state apart and build it again.
@@ -376,14 +381,18 @@ class Turn:
         except Unsendable:
             return True
 
-    def _sends(self) -> bool:
+    def _needs_entity(self) -> bool:
+        """Return whether the turn stores something for which the entity must exist."""
+        if self.rows is not None and (self.rows.journal or self.rows.run):
+            return True
         return bool(self.casts) or (self.timers is not None and any(self.timers.values()))
 
     def fail(self, text: str, status: int = PANICKED) -> None:
         """Discard the turn's effects, and make its outcome a failure."""
         text = abbreviate(text, _MAX_TEXT)
-        self.status, self.data, self.cast_bytes = status, text.encode(errors="replace"), 0
+        self.status, self.data, self.write_bytes = status, text.encode(errors="replace"), 0
         self.after, self.casts, self.timers, self.effects = self.before, (), None, None
+        self.rows = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
 
     def fail_by_exit(self) -> None:
@@ -404,7 +413,7 @@ class Turn:
         return decode_key(self.request.key)
 
     def delete(self) -> None:
-        """Delete the entity's state and named timers when the turn commits."""
+        """Delete the entity's state, named timers, journal and run row when the turn commits."""
         self.deletes = True
 
     def cancel(self, timer: str) -> None:
@@ -416,9 +425,7 @@ class Turn:
 
         Panics if it is a named timer of another entity, or if the turn has cast too much.
         """
-        self.cast_bytes += len(message.key) + len(message.arguments) + _OVERHEAD
-        if self.cast_bytes > _MAX_CAST_BYTES:
-            raise Panic(f"the casts and timers of one turn exceed {_MAX_CAST_BYTES >> 20} MiB")
+        self._count_write(len(message.key) + len(message.arguments), "casts and timers")
         if message.timer is None:
             if not isinstance(self.casts, list):
                 self.casts = []
@@ -432,6 +439,44 @@ class Turn:
         if self.timers is None:
             self.timers = {}
         self.timers[name] = cast
+
+    def append(self, stream: str, position: int, data: bytes) -> None:
+        """Add a row to the entity's journal. See `JournalRow` for the rules of positions.
+
+        Panics if `stream` fails `check_indexed_text`, or if the turn has written too much.
+        """
+        check_indexed_text(stream, "stream name")
+        row = JournalRow(self.request.type, self.request.key, stream, position, data)
+        self._change_rows(len(stream) + len(data)).journal.append(row)
+
+    def trim(self, stream: str, before: int) -> None:
+        """Delete the rows that a stream has below the position `before`. Panics like `append`."""
+        check_indexed_text(stream, "stream name")
+        self._change_rows(len(stream)).trim(stream, before)
+
+    def index(self, state: str, since: int, member: int, parent: str) -> None:
+        """Insert or replace the entity's `RunRow`. Panics like `append`."""
+        check_indexed_text(state, "state of the run")
+        check_indexed_text(parent, "parent of the run")
+        address = self.request.type, self.request.key
+        row = RunRow(*address, shard_of(*address), state, since, member, parent)
+        self._change_rows(len(state) + len(parent)).run = row
+
+    def release_request(self, type: str, key: bytes, id: bytes) -> None:
+        """Let a retained request of any entity expire. `key` and `id` are as in `Request`."""
+        self._change_rows(len(key) + len(id)).released.append((type, key, id))
+
+    def _change_rows(self, size: int) -> RowChanges:
+        """Count a change of `size` bytes, and return `rows`."""
+        self._count_write(len(self.request.key) + size, "journal rows and other writes")
+        if self.rows is None:
+            self.rows = RowChanges()
+        return self.rows
+
+    def _count_write(self, size: int, description: str) -> None:
+        self.write_bytes += size + _OVERHEAD
+        if self.write_bytes > _MAX_WRITE_BYTES:
+            raise Panic(f"the {description} of one turn exceed {_MAX_WRITE_BYTES >> 20} MiB")
 
 
 RUNNING: Final[dict[object, Turn]] = per_run({})

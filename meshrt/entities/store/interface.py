@@ -33,13 +33,13 @@ Its optional argument is the state type that the entity must have.
 """
 
 NEVER: Final = 2**63 - 1
-"""The due time of a message that is set aside."""
+"""The due time of a message that is set aside, and the expiry of a retained request."""
 
 ID_LIFETIME: Final = 24 * 3600 * 1000
 """The milliseconds for which the reply to a request with an `id:` is kept."""
 
 READ_BYTES: Final = 2 << 20
-"""The bytes of states, replies, casts or timers after which a read leaves out further rows."""
+"""The bytes of one kind of rows after which a read leaves out further rows of that kind."""
 
 
 class StoreError(Exception):
@@ -160,6 +160,7 @@ class Message(NamedTuple):
         checksum: As in `StateRow`.
         sent: The time at which the message was committed.
         crashes: The number of recorded attempts in a row that had no outcome. See `quarantine`.
+        trace: The trace context of the sender, or "". See `meshrt.entities.spans`.
         id: The store assigns it on insertion and never reuses it. It is greater than the ids of
             earlier messages in the same commit, and in commits that returned before.
     """
@@ -176,6 +177,7 @@ class Message(NamedTuple):
     checksum: int = 0
     sent: int = 0
     crashes: int = 0
+    trace: str = ""
     id: int = 0
 
 
@@ -195,7 +197,8 @@ class RequestRow(NamedTuple):
     Attributes:
         digest: A hash of the handler and the arguments.
         checksum: As in `StateRow`.
-        expiry: The store sets it to `ID_LIFETIME` after the commit, by its own clock.
+        expiry: `NEVER` for a row that is *retained* until a commit releases it. The store replaces
+            any other value with the time `ID_LIFETIME` after the commit, by its own clock.
     """
 
     type: str
@@ -207,12 +210,52 @@ class RequestRow(NamedTuple):
     expiry: int = 0
 
 
+class JournalRow(NamedTuple):
+    """An entry in an entity's journal. `type`, `key`, `stream` and `position` identify the row.
+
+    Attributes:
+        stream: The name of one of the entity's sequences of rows.
+        position: The row's place in the stream. It is not negative, and is greater than every
+            position that the stream has had since the entity was last deleted.
+        checksum: As in `StateRow`.
+    """
+
+    type: str
+    key: bytes
+    stream: str
+    position: int
+    data: bytes
+    checksum: int = 0
+
+
+class RunRow(NamedTuple):
+    """The searchable summary of a workflow's run. `type` and `key` identify the row and its entity.
+
+    The store indexes the rows by `state`, `type` and `since`, and by `parent`.
+
+    Attributes:
+        shard: The name of the claim that covers the entity.
+        since: The time that orders the runs with the same state.
+        member: The id of the member that executes the run, or 0.
+        parent: The run that started this one, or "".
+    """
+
+    type: str
+    key: bytes
+    shard: str
+    state: str
+    since: int
+    member: int
+    parent: str
+
+
 class Commit(NamedTuple):
     """One transaction of a member.
 
-    `consumed`, `retries`, `crashes`, `cancelled`, `cleared` and `purge` apply only to rows from
-    earlier commits. They never affect a row that this commit writes. No row occurs twice in one
-    field, no message is updated twice or both updated and deleted, and no name is both claimed and
+    `consumed`, `retries`, `crashes`, `cancelled`, `cleared`, `trims`, `released_requests` and
+    `purge` apply only to rows from earlier commits. They never affect a row that this commit
+    writes. No row is written twice, no stream is trimmed twice, no message is updated twice or both
+    updated and deleted, no entity is both cleared and trimmed, and no name is both claimed and
     released.
 
     Attributes:
@@ -225,7 +268,13 @@ class Commit(NamedTuple):
         retries: Messages to postpone.
         crashes: Message ids, each with a new value for `Message.crashes`.
         cancelled: The timers to delete, each as type, key and timer name.
-        cleared: The entities whose named timers are all deleted.
+        cleared: The entities whose named timers, journal and run row are all deleted.
+        journal: Rows to insert. The commit fails if one of them exists.
+        trims: The streams whose rows below a position are deleted, each as type, key, stream and
+            position.
+        runs: Rows to insert or replace.
+        released_requests: The retained requests that now expire after `ID_LIFETIME`, each as type,
+            key and id. They may belong to any member. Other and missing requests are left alone.
         claim: Names to claim. A name without an owner gets this member as its owner and the next
             epoch, which is 1 for a new name. A name with an owner is left alone.
         release: Names to release. A name that this member does not own is left alone.
@@ -244,6 +293,10 @@ class Commit(NamedTuple):
     crashes: Sequence[tuple[int, int]] = ()
     cancelled: Sequence[tuple[str, bytes, bytes]] = ()
     cleared: Sequence[Address] = ()
+    journal: Sequence[JournalRow] = ()
+    trims: Sequence[tuple[str, bytes, str, int]] = ()
+    runs: Sequence[RunRow] = ()
+    released_requests: Sequence[tuple[str, bytes, bytes]] = ()
     claim: Sequence[str] = ()
     release: Sequence[str] = ()
     purge: int | None = None
@@ -383,6 +436,15 @@ class Store(Protocol):
         self, entities: Sequence[Address], requests: Sequence[tuple[str, bytes, bytes]]
     ) -> Loaded:
         """Return the rows that exist and have not expired. A request is a type, a key and an id."""
+
+    async def read_journal(
+        self, type: str, key: bytes, stream: str, start: int, limit: int
+    ) -> Sequence[JournalRow]:
+        """Return the first `limit` rows of a stream from the position `start` on, in order.
+
+        The result stops after the row that reaches `READ_BYTES`, so only an empty result proves
+        that there are no further rows. The caller verifies the checksums.
+        """
 
     async def due_queues(self, now: int) -> Sequence[Queue]:
         """Return the queues that have a due message. The cost is independent of their lengths."""

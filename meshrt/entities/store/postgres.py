@@ -30,9 +30,11 @@ import trio
 
 from meshrt.entities.store import schema, tables
 from meshrt.entities.store.interface import (
+    NEVER,
     READ_BYTES,
     Address,
     Commit,
+    JournalRow,
     Member,
     Receipt,
     Retry,
@@ -70,8 +72,10 @@ WITH evicted AS ({tables.EVICT.format(guard="true")})
 # compression, but not every server has it.
 _STORAGE: Final = """
 ALTER TABLE _mesh_store_states SET (fillfactor = 70);
+ALTER TABLE _mesh_store_trims SET (fillfactor = 70);
 DO $$BEGIN
     EXECUTE 'ALTER TABLE _mesh_store_states ALTER state SET COMPRESSION lz4';
+    EXECUTE 'ALTER TABLE _mesh_store_journal ALTER data SET COMPRESSION lz4';
 EXCEPTION WHEN feature_not_supported OR syntax_error THEN NULL;
 END$$"""
 
@@ -81,6 +85,7 @@ SELECT nspname::text, current_schema()::text FROM pg_namespace
 WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_mesh_store'))"""
 
 _NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
+_EXPIRY: Final = tables.EXPIRY.format(expiry="expiry", now=_NOW)
 
 # The queries below number the keys that they are given as `n`. `LIMIT` forces one index lookup for
 # each key. With outdated statistics, the planner would scan the table.
@@ -124,6 +129,30 @@ _FIND_MESSAGES: Final = _LIMITED.format(
     order="n, due, id",
 )
 
+_READ_JOURNAL: Final = _LIMITED.format(
+    columns=tables.JOURNAL_COLUMNS,
+    rows=tables.READ_JOURNAL.format(columns=tables.JOURNAL_COLUMNS),
+    window="ORDER BY position",
+    order="position",
+)
+
+# The condition for the rows of an entity that match `{match}`, for each row of `{wanted}`.
+# `OFFSET` forces one index lookup for each of those.
+_ROWS_OF: Final = """ctid = ANY(ARRAY(
+    SELECT found.ctid FROM {wanted}, LATERAL (
+        SELECT ctid FROM _mesh_store_{table} WHERE type = wanted.type AND key = wanted.key {match}
+        OFFSET 0
+    ) AS found))"""
+
+_TRIMMED: Final = """AND stream = wanted.stream AND position < wanted.before
+AND position >= coalesce((
+    SELECT start FROM _mesh_store_trims
+    WHERE type = wanted.type AND key = wanted.key AND stream = wanted.stream), 0)"""
+_RECORD_TRIMS: Final = """
+INSERT INTO _mesh_store_trims
+SELECT type, key, stream, max(position) + 1 FROM trimmed GROUP BY type, key, stream
+ON CONFLICT (type, key, stream) DO UPDATE SET start = excluded.start"""
+
 _EXISTING_MESSAGES: Final = """
 SELECT found.id FROM {wanted} AS wanted (id, checksum), LATERAL (
     SELECT id FROM _mesh_store_messages WHERE id = wanted.id AND checksum = wanted.checksum {lock}
@@ -136,8 +165,11 @@ _PASSED: Final = "EXISTS (SELECT FROM fence)"
 _ADDRESS: Final = (str, bytes)
 _NAMED: Final = (str, bytes, bytes)
 _STATE: Final = (str, bytes, str, str, bytes, bytes, int)
-_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int)
-_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int)
+_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int)
+_MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int, str)
+_JOURNAL: Final = (str, bytes, str, int, bytes, int)
+_TRIM: Final = (str, bytes, str, int)
+_RUN: Final = (str, bytes, str, str, int, int, str)
 _RETRY: Final = (int, int, int, str, int)
 _PAIR: Final = (int, int)
 
@@ -258,7 +290,7 @@ class PostgresStore(SqlStore):
         return True
 
     async def _migrate_tables(self) -> None:
-        statements = schema.migration(int(time.time() * 1000))
+        statements = schema.migration(self.version, "bytea", int(time.time() * 1000))
         # Two migrations would deadlock if each took a weaker lock on this table first.
         lock = "LOCK TABLE _mesh_store_members"
         await self._change_schema(f"{lock}; {statements}", tables.MIGRATION_TIMEOUT)
@@ -285,6 +317,10 @@ class PostgresStore(SqlStore):
         parts = _fence(commit, parameters)
         for build in (_insertions, _message_changes, _purge, _claim_changes):
             parts |= build(commit, parameters)
+        if commit.journal or commit.runs or commit.trims or commit.cleared:
+            parts |= _journal_changes(commit, parameters)
+        if commit.released_requests:
+            parts |= _request_releases(commit, parameters)
         result = _new_ids(commit) if commit.wants_ids else "SELECT FROM fence"
         statement = _statement(result, *parts.items())
         rows = await self._run(statement, parameters, tables.allowance(commit))
@@ -303,6 +339,12 @@ class PostgresStore(SqlStore):
             await self.select(_FIND_STATES, *_arrays(_ADDRESS, entities)) if entities else [],
             await self.select(_FIND_REQUESTS, *_arrays(_NAMED, requests)) if requests else [],
         )
+
+    async def read_journal(
+        self, type: str, key: bytes, stream: str, start: int, limit: int
+    ) -> Sequence[JournalRow]:
+        rows = await self.select(_READ_JOURNAL, type, key, stream, start, limit)
+        return self.records(JournalRow, [row[:-1] for row in rows])
 
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int
@@ -358,7 +400,9 @@ def _insertions(commit: Commit, parameters: _Parameters) -> dict[str, str]:
         parts["states"] = _write_states(parameters.table(_STATE, commit.states))
     if commit.requests:
         requests = parameters.table(_REQUEST, commit.requests)
-        rows = f"SELECT *, {tables.EXPIRY.format(now=_NOW)} FROM {requests} WHERE {_PASSED}"
+        rows = f"""
+            SELECT type, key, id, digest, reply, checksum, {_EXPIRY}
+            FROM {requests} AS new ({tables.REQUEST_COLUMNS}) WHERE {_PASSED}"""
         parts["requests"] = tables.WRITE_REQUESTS.format(rows=rows)
     if commit.messages:
         parts["messages"] = tables.WRITE_MESSAGES.format(
@@ -399,6 +443,53 @@ def _message_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
             FROM {parameters.table(_PAIR, commit.crashes)} AS new (id, crashes)
             WHERE message.id = new.id AND {_PASSED}"""
     return parts
+
+
+def _journal_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
+    """Return the parts that change journals and run rows.
+
+    A deleted row keeps its index entry until the next vacuum. Each trim therefore records where
+    the stream now starts, so that the next one does not read past the rows of all earlier ones.
+    """
+    parts = {}
+
+    def delete(table: str, wanted: str, match: str, returned: str) -> str:
+        rows = _ROWS_OF.format(table=table, wanted=wanted, match=match)
+        return f"DELETE FROM _mesh_store_{table} WHERE {_PASSED} AND {rows} RETURNING {returned}"
+
+    def new_rows(table: str, types: Sequence[type], rows: Sequence[Row]) -> str:
+        # The parts run in any order. The count makes the deletion free the primary keys first.
+        order = f"AND (SELECT count(*) FROM cleared_{table}) >= 0" if commit.cleared else ""
+        return f"SELECT * FROM {parameters.table(types, rows)} WHERE {_PASSED} {order}"
+
+    if commit.cleared:
+        entities = f"{parameters.table(_ADDRESS, commit.cleared)} AS wanted (type, key)"
+        for table in tables.CLEARED_TABLES:
+            parts[f"cleared_{table}"] = delete(table, entities, "", "1")
+    if commit.trims:
+        streams = f"{parameters.table(_TRIM, commit.trims)} AS wanted (type, key, stream, before)"
+        parts["trimmed"] = delete("journal", streams, _TRIMMED, "type, key, stream, position")
+        parts["trims"] = _RECORD_TRIMS
+    if commit.journal:
+        rows = new_rows("journal", _JOURNAL, commit.journal)
+        parts["journal"] = tables.WRITE_JOURNAL.format(rows=rows)
+    if commit.runs:
+        parts["runs"] = tables.WRITE_RUNS.format(rows=new_rows("runs", _RUN, commit.runs))
+    return parts
+
+
+def _request_releases(commit: Commit, parameters: _Parameters) -> dict[str, str]:
+    # If two parts of a statement change the same row, either may win.
+    rewritten = {row[:3] for row in commit.requests}
+    released = [request for request in commit.released_requests if request not in rewritten]
+    rows = _ROWS_OF.format(
+        table="requests",
+        wanted=f"{parameters.table(_NAMED, released)} AS wanted (type, key, id)",
+        match="AND id = wanted.id",
+    )
+    # The addition keeps the planner from reading all retained rows through the index of expiries.
+    guard = f"{_PASSED} AND {rows} AND expiry + 0 = {NEVER}"
+    return {"released_requests": tables.RELEASE_REQUESTS.format(now=_NOW, guard=guard)}
 
 
 def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:

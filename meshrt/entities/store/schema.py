@@ -9,7 +9,7 @@ from __future__ import annotations
 import secrets
 from typing import Final
 
-SCHEMA_VERSION: Final = 2
+SCHEMA_VERSION: Final = 3
 
 # Every later schema must keep `schema_version` and `identifier`, so that this one can reject it.
 # There is no `IF NOT EXISTS`, because an empty table must never replace one that was lost.
@@ -21,7 +21,8 @@ INSERT INTO _mesh_store VALUES ({version}, '{identifier}', 0, '');
 CREATE TABLE _mesh_store_members (
     id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
     seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL,
-    unreachable text CHECK (unreachable IS NOT NULL), pins text CHECK (pins IS NOT NULL));
+    unreachable text CHECK (unreachable IS NOT NULL), pins text CHECK (pins IS NOT NULL),
+    schema_version bigint CHECK (schema_version IS NOT NULL));
 CREATE TABLE _mesh_store_claims (
     name text PRIMARY KEY, owner bigint REFERENCES _mesh_store_members ON DELETE SET NULL,
     epoch bigint NOT NULL, released bigint NOT NULL);
@@ -34,7 +35,7 @@ CREATE TABLE _mesh_store_messages (
     due bigint NOT NULL, timer {bytes}, handler text NOT NULL, signature text NOT NULL,
     arguments {bytes} NOT NULL, attempts bigint NOT NULL, checksum bigint NOT NULL,
     error text NOT NULL DEFAULT '', sent bigint NOT NULL DEFAULT 0,
-    crashes bigint NOT NULL DEFAULT 0);
+    crashes bigint NOT NULL DEFAULT 0, trace text NOT NULL DEFAULT '');
 CREATE INDEX _mesh_store_timers ON _mesh_store_messages (type, key, timer) WHERE timer IS NOT NULL;
 CREATE TABLE _mesh_store_requests (
     type text NOT NULL, key {bytes} NOT NULL, id {bytes} NOT NULL, digest {bytes} NOT NULL,
@@ -50,10 +51,28 @@ CREATE INDEX _mesh_store_casts ON _mesh_store_messages (type, shard, key, id) WH
 CREATE INDEX _mesh_store_due ON _mesh_store_messages (type, due, id) WHERE due > 0;
 CREATE INDEX _mesh_store_due_by_key ON _mesh_store_messages (type, key, due, id) WHERE due > 0"""
 
-# Deleting the members fences any program of the old version, and the new columns of their table
-# keep it from joining again.
+# Only PostgreSQL needs rows in `_mesh_store_trims`. See `postgres._journal_changes`.
+_WORKFLOW_TABLES: Final = """\
+CREATE TABLE _mesh_store_journal (
+    type text NOT NULL, key {bytes} NOT NULL, stream text NOT NULL, position bigint NOT NULL,
+    data {bytes} NOT NULL, checksum bigint NOT NULL, PRIMARY KEY (type, key, stream, position));
+CREATE TABLE _mesh_store_trims (
+    type text NOT NULL, key {bytes} NOT NULL, stream text NOT NULL, start bigint NOT NULL,
+    PRIMARY KEY (type, key, stream));
+CREATE TABLE _mesh_store_runs (
+    type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL, state text NOT NULL,
+    since bigint NOT NULL, member bigint NOT NULL, parent text NOT NULL, PRIMARY KEY (type, key));
+CREATE INDEX _mesh_store_runs_by_state ON _mesh_store_runs (state, type, since, key);
+CREATE INDEX _mesh_store_runs_by_parent ON _mesh_store_runs (parent, type, key)
+    WHERE parent <> ''"""
+
+# Deleting the members fences any program of an old version. Each step must also add a column to
+# their table, which keeps such a program from joining again.
+_MIGRATION: Final = """\
+DELETE FROM _mesh_store_members; {steps};
+UPDATE _mesh_store SET schema_version = {version}, claims_version = claims_version + 1"""
+
 _FROM_VERSION_1: Final = """\
-DELETE FROM _mesh_store_members;
 ALTER TABLE _mesh_store_members ADD unreachable text CHECK (unreachable IS NOT NULL);
 ALTER TABLE _mesh_store_members ADD pins text CHECK (pins IS NOT NULL);
 ALTER TABLE _mesh_store ADD package text NOT NULL DEFAULT '';
@@ -62,8 +81,11 @@ UPDATE _mesh_store_states SET deleted = 1 WHERE state IS NULL;
 ALTER TABLE _mesh_store_messages ADD sent bigint NOT NULL DEFAULT {now};
 ALTER TABLE _mesh_store_messages ADD crashes bigint NOT NULL DEFAULT 0;
 DROP INDEX _mesh_store_tombstones;
-DROP INDEX _mesh_store_due;
-UPDATE _mesh_store SET schema_version = 2, claims_version = claims_version + 1"""
+DROP INDEX _mesh_store_due"""
+
+_FROM_VERSION_2: Final = """\
+ALTER TABLE _mesh_store_members ADD schema_version bigint CHECK (schema_version IS NOT NULL);
+ALTER TABLE _mesh_store_messages ADD trace text NOT NULL DEFAULT ''"""
 
 
 def creation(bytes_type: str, serial_type: str) -> str:
@@ -72,12 +94,16 @@ def creation(bytes_type: str, serial_type: str) -> str:
     tables = _TABLES.format(
         bytes=bytes_type, serial=serial_type, version=SCHEMA_VERSION, identifier=identifier
     )
-    return f"{tables}; {_INDEXES}"
+    return f"{tables}; {_INDEXES}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}"
 
 
-def migration(now: int) -> str:
-    """Return the statements that migrate version 1 at the time `now`, separated by `;`.
+def migration(version: int, bytes_type: str, now: int) -> str:
+    """Return the statements that migrate `version` at the time `now`, separated by `;`.
 
-    They must run in one transaction. They fail on a store that is already migrated.
+    They must run in one transaction. They fail on a store that has a later version.
     """
-    return f"{_FROM_VERSION_1.format(now=now)}; {_INDEXES}"
+    steps = [
+        f"{_FROM_VERSION_1.format(now=now)}; {_INDEXES}",
+        f"{_FROM_VERSION_2}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}",
+    ]
+    return _MIGRATION.format(steps="; ".join(steps[version - 1 :]), version=SCHEMA_VERSION)

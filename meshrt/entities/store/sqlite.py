@@ -21,9 +21,11 @@ import trio
 import meshrt
 from meshrt.entities.store import schema, tables
 from meshrt.entities.store.interface import (
+    NEVER,
     READ_BYTES,
     Address,
     Commit,
+    JournalRow,
     Member,
     Message,
     Receipt,
@@ -77,8 +79,13 @@ _WRITE_STATES: Final = tables.WRITE_STATES.format(
     rows=f"VALUES ($1, $2, $3, $4, $5, $6, $7, {tables.LIFE}, $8, $5 IS NULL)"
 )
 _WRITE_REQUESTS: Final = tables.WRITE_REQUESTS.format(
-    rows=f"VALUES (?, ?, ?, ?, ?, ?, {tables.EXPIRY.format(now=_NOW)})"
+    rows=f"VALUES (?, ?, ?, ?, ?, ?, {tables.EXPIRY.format(expiry='?', now=_NOW)})"
 )
+_RELEASE_REQUEST: Final = tables.RELEASE_REQUESTS.format(
+    now=_NOW, guard=f"type = ? AND key = ? AND id = ? AND expiry = {NEVER}"
+)
+_TRIM: Final = """
+DELETE FROM _mesh_store_journal WHERE type = ? AND key = ? AND stream = ? AND position < ?"""
 _RETRY: Final = """
 UPDATE _mesh_store_messages SET due = $2, attempts = $3, error = $4, crashes = $5 WHERE id = $1"""
 
@@ -181,8 +188,8 @@ class SqliteStore(SqlStore):
         return bool((await self._run(True, *((sql, [()]) for sql in (guard, *statements))))[0])
 
     async def _migrate_tables(self) -> None:
-        guard = "SELECT 1 FROM _mesh_store WHERE schema_version = 1"
-        statements = schema.migration(int(time.time() * 1000)).split(";")
+        guard = f"SELECT 1 FROM _mesh_store WHERE schema_version = {self.version}"
+        statements = schema.migration(self.version, "blob", int(time.time() * 1000)).split(";")
         steps = [(sql, [()]) for sql in (guard, *statements)]
         await self._run(True, *steps, allowance=tables.MIGRATION_TIMEOUT)
 
@@ -223,9 +230,24 @@ class SqliteStore(SqlStore):
                 (_PURGE.format("_mesh_store_requests", f"expiry < (SELECT {_NOW})"), [()]),
                 (_PURGE.format("_mesh_store_states", tombstones), [(me, commit.purge)]),
             ]
+        if commit.cleared:
+            steps += [
+                (
+                    f"DELETE FROM _mesh_store_{name} WHERE type = ? AND key = ?",
+                    _plain(commit.cleared),
+                )
+                for name in tables.CLEARED_TABLES
+            ]
+        if commit.trims or commit.released_requests or commit.journal or commit.runs:
+            steps += [
+                (_TRIM, _plain(commit.trims)),
+                (_RELEASE_REQUEST, _plain(commit.released_requests)),
+                _insert(tables.WRITE_JOURNAL, _plain(commit.journal)),
+                _insert(tables.WRITE_RUNS, _plain(commit.runs)),
+            ]
         steps += [
             (_WRITE_STATES, [(*row, age) for row in commit.states]),
-            (_WRITE_REQUESTS, [row[:-1] for row in commit.requests]),
+            (_WRITE_REQUESTS, _plain(commit.requests)),
             _insert(tables.WRITE_MESSAGES, [message[:-1] for message in commit.messages]),
             (_NEW_IDS, [(len(commit.messages),)] if commit.wants_ids else []),
             _insert(tables.CLAIM, [(name, me, 1, 0) for name in commit.claim]),
@@ -259,6 +281,15 @@ class SqliteStore(SqlStore):
             _decode_rows(StateRow, rows[0] if entities else ()),
             _decode_rows(RequestRow, rows[-1] if requests else ()),
         )
+
+    async def read_journal(
+        self, type: str, key: bytes, stream: str, start: int, limit: int
+    ) -> Sequence[JournalRow]:
+        await self._verify()
+        sql = tables.READ_JOURNAL.format(columns=_cast_columns(JournalRow))
+        step = sql, [(type, key, stream, start, limit)]
+        (rows,) = await self._run(False, step, max_bytes=READ_BYTES)
+        return self.records(JournalRow, [row[:-1] for row in _decode_rows(JournalRow, rows)])
 
     async def _find_messages(
         self, type: str, entities: Sequence[tuple[str, bytes]], now: int, limit: int

@@ -20,6 +20,7 @@ from meshrt.entities.store.interface import (
     Commit,
     Cursor,
     Fetched,
+    JournalRow,
     Loaded,
     Member,
     Message,
@@ -27,6 +28,7 @@ from meshrt.entities.store.interface import (
     Queue,
     Receipt,
     RequestRow,
+    RunRow,
     Scan,
     StateRow,
     Store,
@@ -48,7 +50,7 @@ TIMEOUT: Final = 4.0
 MIGRATION_TIMEOUT: Final = 3600.0
 """The seconds that a migration may take. It builds indexes of all stored messages."""
 
-# The bytes that take as long to write as a message without arguments.
+# The bytes that take as long to write as a message or a journal row without data.
 _ROW_BYTES: Final = 200
 
 # A statement that has timed out gets twice as long each time, up to this multiple.
@@ -67,8 +69,13 @@ _MESSAGES_PER_COUNT: Final = 10_000
 
 STATE_COLUMNS: Final = ", ".join(StateRow._fields)
 REQUEST_COLUMNS: Final = ", ".join(RequestRow._fields)
+JOURNAL_COLUMNS: Final = ", ".join(JournalRow._fields)
+RUN_COLUMNS: Final = ", ".join(RunRow._fields)
 MESSAGE_COLUMNS: Final = ", ".join(Message._fields[:-1])
 """The columns that the sender of a message provides, which are all except `id`."""
+
+CLEARED_TABLES: Final = ("journal", "trims", "runs")
+"""The tables, without their prefix, in which a deleted entity loses all of its rows."""
 
 LIFE: Final = "(SELECT min(life) FROM _mesh_store_members)"
 """The identifier of the cluster's life, which all members share."""
@@ -77,7 +84,7 @@ LIFE: Final = "(SELECT min(life) FROM _mesh_store_members)"
 # store's clock as `{now}`.
 JOIN: Final = f"""
 INSERT INTO _mesh_store_members
-SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8
+SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8, {SCHEMA_VERSION}
 WHERE {{guard}} AND NOT EXISTS (
     SELECT 1 FROM _mesh_store_members WHERE id <> $1 AND (node IN ('', $2) OR $2 = ''))
 ON CONFLICT (id) DO UPDATE SET life = _mesh_store_members.life RETURNING life"""
@@ -101,7 +108,18 @@ INSERT INTO _mesh_store_requests ({REQUEST_COLUMNS}) {{rows}}
 ON CONFLICT (type, key, id) DO UPDATE SET
     digest = excluded.digest, reply = excluded.reply, expiry = excluded.expiry,
     checksum = excluded.checksum"""
-EXPIRY: Final = f"{{now}} + {ID_LIFETIME}"
+EXPIRY: Final = f"CASE {{expiry}} WHEN {NEVER} THEN {NEVER} ELSE {{now}} + {ID_LIFETIME} END"
+RELEASE_REQUESTS: Final = f"""
+UPDATE _mesh_store_requests SET expiry = {{now}} + {ID_LIFETIME} WHERE {{guard}}"""
+WRITE_JOURNAL: Final = f"INSERT INTO _mesh_store_journal ({JOURNAL_COLUMNS}) {{rows}}"
+WRITE_RUNS: Final = f"""
+INSERT INTO _mesh_store_runs ({RUN_COLUMNS}) {{rows}}
+ON CONFLICT (type, key) DO UPDATE SET
+    shard = excluded.shard, state = excluded.state, since = excluded.since,
+    member = excluded.member, parent = excluded.parent"""
+READ_JOURNAL: Final = """
+SELECT {columns}, length(data) AS size FROM _mesh_store_journal
+WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4 ORDER BY position LIMIT $5"""
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
@@ -286,7 +304,7 @@ class SqlStore(Store, ABC):
 
     @abstractmethod
     async def _migrate_tables(self) -> None:
-        """Run `schema.migration`."""
+        """Run `schema.migration` for `version`, unless the store has a later one by now."""
 
     @abstractmethod
     async def _write(self, sql: str, *parameters: Any) -> list[Row]:
@@ -392,7 +410,9 @@ class SqlStore(Store, ABC):
             # Another node may have migrated it at the same time.
             if (await self._header()).schema_version < SCHEMA_VERSION:
                 raise
-        self.version = SCHEMA_VERSION
+        self.version = (await self._header()).schema_version
+        if self.version < SCHEMA_VERSION:
+            raise StoreUnavailable(f"{self.name} was just migrated by an older version of Mesh")
 
     async def _check_package(self) -> None:
         select = "SELECT package FROM _mesh_store"
@@ -569,6 +589,9 @@ def allowance(commit: Commit) -> float:
     size = sum([row.size for row in commit.states])
     size += sum([len(row.reply) for row in commit.requests])
     size += sum([len(row.arguments) + _ROW_BYTES for row in commit.messages])
+    if commit.journal or commit.runs or commit.released_requests:
+        size += sum([len(row.data) + _ROW_BYTES for row in commit.journal])
+        size += (len(commit.runs) + len(commit.released_requests)) * _ROW_BYTES
     return size / (1 << 20)
 
 

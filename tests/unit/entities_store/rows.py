@@ -10,10 +10,12 @@ import trio
 from meshrt.entities.store.interface import (
     Claim,
     Commit,
+    JournalRow,
     Member,
     Message,
     Receipt,
     RequestRow,
+    RunRow,
     StateRow,
 )
 from meshrt.entities.store.tables import SqlStore
@@ -51,6 +53,15 @@ class Node:
     async def states(self, *keys: bytes) -> list[StateRow]:
         return sorted((await self.store.load([("Cart", key) for key in keys], [])).states)
 
+    async def positions(self, key: bytes = b"k", stream: str = "steps") -> list[int]:
+        rows = await self.store.read_journal("Cart", key, stream, 0, 1000)
+        return [row.position for row in rows]
+
+    async def runs(self) -> list[RunRow]:
+        return await self.store.select_records(
+            RunRow, "SELECT * FROM _mesh_store_runs ORDER BY key"
+        )
+
 
 async def together(*calls: Callable[[], Awaitable[Any]]) -> list[Any]:
     """Run the calls concurrently, and return their results."""
@@ -77,6 +88,14 @@ def message(
 
 def request(id: bytes, reply: bytes = b"\0reply") -> RequestRow:
     return RequestRow("Cart", b"k", id, b"digest", reply)
+
+
+def entry(position: int, data: bytes = b"", key: bytes = b"k", stream: str = "steps") -> JournalRow:
+    return JournalRow("Cart", key, stream, position, data, 2**32 - 1)
+
+
+def run_row(key: bytes = b"k", state: str = "running") -> RunRow:
+    return RunRow("Cart", key, SHARD, state, 2**40, 2**62, "Café 1")
 
 
 def references(messages: Iterable[Message]) -> list[tuple[int, int]]:

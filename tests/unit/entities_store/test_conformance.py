@@ -41,9 +41,11 @@ from tests.unit.entities_store.rows import (
     OTHER_SHARD,
     SHARD,
     Node,
+    entry,
     message,
     references,
     request,
+    run_row,
     state,
     together,
 )
@@ -672,3 +674,116 @@ async def test_keys_are_listed_in_their_natural_order(nodes: Nodes) -> None:
         await node.commit(states=[row._replace(type=type) for row in rows])
         assert await node.store.keys(type, None, 100) == keys
         assert await node.store.keys(type, keys[0], 2) == keys[1:3]
+
+
+@conformance
+async def test_journal_is_read_in_order_within_its_limits(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    read = partial(node.store.read_journal, "Cart", b"k")
+    rows = [entry(position, b"\0%d" % position) for position in (0, 1, 2, 10, 2**62)]
+    others = [entry(1, key=b"k\0"), entry(1, stream="signal é"), entry(1)._replace(type="Café")]
+    assert await node.commit(journal=[*rows[::-1], *others])
+    assert await read("steps", 0, 100) == rows
+    assert await read("steps", 2, 2) == rows[2:4]
+    assert await read("signal é", 0, 100) == others[1:2]
+    assert await read("steps", 0, 0) == await read("step", 0, 100) == []
+    sizes = READ_BYTES + 1, READ_BYTES // 2, READ_BYTES // 2, 1
+    large = [entry(n, bytes(size), stream="large") for n, size in enumerate(sizes)]
+    assert await node.commit(journal=large)
+    assert (await read("large", 0, 100), await read("large", 1, 100)) == (large[:1], large[1:3])
+
+
+@conformance
+async def test_journal_row_is_never_replaced(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.commit(journal=[entry(0, b"first")])
+    with pytest.raises(StoreFailure):
+        await node.commit(journal=[entry(1), entry(0, b"second")], runs=[run_row()])
+    assert await node.store.read_journal("Cart", b"k", "steps", 0, 9) == [entry(0, b"first")]
+    assert await node.runs() == []
+
+
+@conformance
+async def test_trim_deletes_the_earlier_rows_of_one_stream(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.commit(journal=[*map(entry, range(4)), entry(0, key=b"z"), entry(0, stream="s")])
+    for before, appended, expected in [
+        (2, [], [2, 3]),
+        (1, [], [2, 3]),
+        (3, [4], [3, 4]),
+        (NEVER, [5], [5]),
+        (6, [6], [6]),
+    ]:
+        trims = [("Cart", b"k", "steps", before), ("Cart", b"missing", "steps", NEVER)]
+        assert await node.commit(trims=trims, journal=list(map(entry, appended)))
+        assert await node.positions() == expected
+    assert await node.positions(b"z") == await node.positions(stream="s") == [0]
+
+
+@conformance
+async def test_cleared_entity_can_start_a_new_journal_in_the_same_commit(nodes: Nodes) -> None:
+    node, cleared = await nodes.join(1), [("Cart", b"k")]
+    journal = [*map(entry, range(4)), entry(0, key=b"z"), entry(0, stream="s")]
+    await node.commit(journal=journal, runs=[run_row(), run_row(b"z")])
+    await node.commit(trims=[("Cart", b"k", "steps", 2)], runs=[run_row(state="waiting")])
+    assert await node.runs() == [run_row(state="waiting"), run_row(b"z")]
+    new = [entry(0, b"new"), entry(2, b"new")]
+    assert await node.commit(cleared=cleared, journal=new, runs=[run_row(state="queued")])
+    assert await node.store.read_journal("Cart", b"k", "steps", 0, 9) == new
+    assert await node.runs() == [run_row(state="queued"), run_row(b"z")]
+    await node.commit(trims=[("Cart", b"k", "steps", 1)])
+    assert (await node.positions(), await node.positions(stream="s")) == ([2], [])
+    await node.commit(cleared=cleared)
+    assert (await node.positions(), await node.positions(b"z")) == ([], [0])
+    assert await node.runs() == [run_row(b"z")]
+    assert await node.store.select("SELECT * FROM _mesh_store_trims") == []
+
+
+async def expiries(store: SqlStore) -> dict[bytes, int]:
+    return dict(await store.select("SELECT id, expiry FROM _mesh_store_requests"))
+
+
+@conformance
+async def test_retained_request_expires_only_after_its_release(nodes: Nodes) -> None:
+    node, other = await nodes.join(1), await nodes.join(2)
+    ids = b"retained", b"released", b"rewritten"
+    retained = [request(id)._replace(expiry=NEVER) for id in ids]
+    await node.commit(requests=[request(b"plain"), request(b"retained")])
+    await node.commit(requests=retained)
+    await expire(node.store, b"plain")
+    released = [("Cart", b"k", id) for id in (b"released", b"released", b"plain", b"missing")]
+    before = (await node.store.view(None)).time
+    assert await other.commit(released_requests=released)
+    assert await node.commit(requests=retained[2:], released_requests=[retained[2][:3]])
+    stored, after = await expiries(node.store), (await node.store.view(None)).time
+    assert before <= stored.pop(b"released") - ID_LIFETIME <= after
+    assert stored == {b"plain": 1, b"retained": NEVER, b"rewritten": NEVER}
+    await node.commit(purge=0)
+    loaded = await node.store.load([], [row[:3] for row in retained])
+    assert [row.id for row in loaded.requests] == list(ids)
+
+
+@conformance
+async def test_fenced_member_changes_no_journal_run_or_retained_request(nodes: Nodes) -> None:
+    node, retained = await nodes.join(1), request(b"id")._replace(expiry=NEVER)
+    await node.commit(journal=[entry(0), entry(0, key=b"z")], runs=[run_row(b"z")])
+    await node.commit(requests=[retained])
+    await node.store.evict(1, node.member.seq)
+    receipt = await node.commit(
+        journal=[entry(1)],
+        trims=[("Cart", b"k", "steps", 1)],
+        cleared=[("Cart", b"z")],
+        runs=[run_row()],
+        released_requests=[retained[:3]],
+    )
+    assert receipt is None and await node.positions() == await node.positions(b"z") == [0]
+    assert (await node.runs(), await expiries(node.store)) == ([run_row(b"z")], {b"id": NEVER})
+
+
+@conformance
+async def test_message_keeps_its_trace_context_through_a_retry(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    await node.commit(messages=[message(b"a")._replace(trace="context"), message(b"b")])
+    traced, _ = await node.due()
+    await node.commit(retries=[Retry(traced.id, 5, 1, "")])
+    assert [row.trace for row in await node.due()] == ["", "context"]

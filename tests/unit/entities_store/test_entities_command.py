@@ -132,6 +132,8 @@ def test_store_of_schema_1_can_be_read_but_not_changed(store: SqlStore, entities
     for sql in (
         "DROP INDEX _mesh_store_tombstones",
         "ALTER TABLE _mesh_store_states DROP deleted",
+        *(f"DROP TABLE _mesh_store_{name}" for name in ("journal", "trims", "runs")),
+        "ALTER TABLE _mesh_store_messages DROP trace",
         "ALTER TABLE _mesh_store_messages DROP sent",
         "ALTER TABLE _mesh_store_messages DROP crashes",
         "ALTER TABLE _mesh_store_members DROP unreachable",

@@ -1,9 +1,9 @@
-"""The migration of a store with schema 1.
+"""The migration of a store with schema 1 or 2.
 
 `schema_1/store.sql` is a dump of a store that `schema_1/ledger.mpl` wrote with Mesh at commit
 0f6f0642, without the claims of unused shards. The program ran with `STEP` set to `ids`, `fail` and
 `send`, and the last run was killed. The clock of the first run was 100 years ahead, so that its ids
-do not expire.
+do not expire. `schema_2/store.sql` has the same rows in the tables that schema 2 created.
 """
 
 from __future__ import annotations
@@ -36,6 +36,7 @@ from meshrt.entities.store.interface import (
 )
 from meshrt.entities.store.opening import existing_store
 from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.schema import SCHEMA_VERSION
 from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.tables import SqlStore
 from tests.support import forking
@@ -44,8 +45,7 @@ from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
 from tests.unit.entities_store.rows import Node, together
 
-FIXTURES = Path(__file__).with_name("schema_1")
-DUMP = (FIXTURES / "store.sql").read_text()
+FIXTURES = Path(__file__).parent
 LEDGER = "Main.Ledger"
 
 # The columns of schema 1 that hold an application's data.
@@ -89,19 +89,22 @@ def trace(sql):
 connection = database._connect()
 connection.execute("PRAGMA cache_size = 0")
 connection.set_trace_callback(trace)
-database.run(True, [(sql, [()]) for sql in ["SELECT 1", *schema.migration(0).split(";")]])
+statements = schema.migration(int(sys.argv[3]), "blob", 0).split(";")
+database.run(True, [(sql, [()]) for sql in ["SELECT 1", *statements]])
 """
 
 
 class OldStore:
-    """A store with the contents of the dump. `setting` is its `MESH_STORE`."""
+    """A store with the contents of a dump. `setting` is its `MESH_STORE`."""
 
-    def __init__(self, setting: str) -> None:
+    def __init__(self, setting: str, version: int) -> None:
         self.setting = setting
+        self.first_version = version
         self.is_sqlite = setting.startswith("sqlite:")
         self.path = setting.removeprefix("sqlite:")
         self.stores: list[SqlStore] = []
-        self.execute(DUMP if self.is_sqlite else _for_postgres(DUMP))
+        dump = (FIXTURES / f"schema_{version}" / "store.sql").read_text()
+        self.execute(dump if self.is_sqlite else _for_postgres(dump))
 
     def execute(self, script: str) -> None:
         if self.is_sqlite:
@@ -139,7 +142,7 @@ class OldStore:
 
 
 def _for_postgres(dump: str) -> str:
-    """Translate the dump. Schema 1 differed between the databases only in two column types."""
+    """Translate a dump. Apart from storage options, the databases differ in two column types."""
     dump = dump.replace(
         "integer PRIMARY KEY AUTOINCREMENT", "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
     )
@@ -147,14 +150,19 @@ def _for_postgres(dump: str) -> str:
     return dump.replace(" blob", " bytea").replace("X'", r"'\x")
 
 
+@pytest.fixture(params=[1, 2])
+def version(request: pytest.FixtureRequest) -> int:
+    return int(request.param)
+
+
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
 def old(
-    request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    request: pytest.FixtureRequest, version: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[OldStore]:
     monkeypatch.setattr(tables, "_MIGRATION_SILENCE", 0.0)
     is_sqlite = request.param == "sqlite"
     old = OldStore(
-        f"sqlite:{tmp_path}/store.db" if is_sqlite else request.getfixturevalue("postgres")
+        f"sqlite:{tmp_path}/store.db" if is_sqlite else request.getfixturevalue("postgres"), version
     )
     yield old
     for store in old.stores:
@@ -171,7 +179,7 @@ def test_migration_keeps_every_row_usable(old: OldStore) -> None:
     before, store, migrations = old.contents(), old.connect(), []
     store.on_migration = partial(migrations.append, None)
     trio.run(store.open)
-    assert (old.version(), old.contents(), len(migrations)) == (2, before, 1)
+    assert (old.version(), old.contents(), len(migrations)) == (SCHEMA_VERSION, before, 1)
 
     async def main() -> None:
         view = await store.view(None)
@@ -199,7 +207,17 @@ def test_migration_keeps_every_row_usable(old: OldStore) -> None:
 def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
     trio.run(old.connect().open)
     migrated = old.schema()
-    names = "_claims", "_members", "_states", "_messages", "_requests", ""
+    names = (
+        "_claims",
+        "_members",
+        "_states",
+        "_messages",
+        "_requests",
+        "_journal",
+        "_trims",
+        "_runs",
+        "",
+    )
     old.execute("".join(f"DROP TABLE _mesh_store{name};" for name in names))
     trio.run(old.connect().open)
     assert old.schema() == migrated
@@ -214,24 +232,41 @@ def test_migration_waits_while_an_old_program_commits(
         old.execute("UPDATE _mesh_store_members SET seq = seq + 1")
         with pytest.raises(StoreUnavailable, match=r"older version of Mesh uses it\. Stop all"):
             trio.run(store.open)
-        assert old.version() == 1
+        assert old.version() == old.first_version
         store._silent_since -= 1000
     trio.run(store.open)
-    assert old.version() == 2
+    assert old.version() == SCHEMA_VERSION
 
 
-def test_old_program_cannot_join_after_the_migration(old: OldStore) -> None:
-    trio.run((store := old.connect()).open)
+def test_old_program_is_fenced_and_cannot_join_after_the_migration(old: OldStore) -> None:
     # The old program has checked the version just before the migration.
-    join = "INSERT INTO _mesh_store_members SELECT 1, '', '[]', 0, 0, 0, 1 WHERE {guard}"
+    lists = ", '[]', '[]'" if old.first_version == 2 else ""
+    join = f"INSERT INTO _mesh_store_members SELECT {{}}, '', '[]', 0, 0, 0, 1{lists}"
+    old.execute(join.format(1))
+    trio.run((store := old.connect()).open)
+    assert trio.run(store.select, "SELECT id FROM _mesh_store_members") == []
     with pytest.raises(StoreFailure):
-        trio.run(store.write, join)
+        trio.run(store.write, join.format(2) + " WHERE {guard}")
+
+
+@only_sqlite
+@pytest.mark.parametrize("version", [1])
+def test_migration_continues_after_that_of_an_older_version(old: OldStore) -> None:
+    store = old.connect()
+    old.execute("DELETE FROM _mesh_store_members")
+    steps = f"{schema._FROM_VERSION_1.format(now=1)}; {schema._INDEXES}"
+    store.on_migration = partial(old.execute, f"{steps}; UPDATE _mesh_store SET schema_version = 2")
+    with pytest.raises(StoreUnavailable, match="just migrated by an older version"):
+        trio.run(store.open)
+    store.on_migration = lambda: None
+    trio.run(store.open)
+    assert old.version() == SCHEMA_VERSION
 
 
 def test_command_does_not_write_to_an_old_store(old: OldStore) -> None:
     with pytest.raises(StoreFailure, match="Run the program with this version first"):
         trio.run(partial(existing_store, old.setting, read_only=False))
-    assert old.version() == 1
+    assert old.version() == old.first_version
 
 
 def test_node_that_is_too_late_leaves_the_migrated_store_alone(old: OldStore) -> None:
@@ -260,7 +295,7 @@ def test_migrations_that_start_together_do_not_deadlock(old: OldStore) -> None:
     errors = []
 
     async def migrate(store: Any) -> None:
-        store.lock_timeout = 60_000
+        store.lock_timeout, store.version = 60_000, old.first_version
         try:
             await store._migrate_tables()
         except StoreError as error:
@@ -273,7 +308,7 @@ def test_migrations_that_start_together_do_not_deadlock(old: OldStore) -> None:
         blocker.finish()
 
     trio.run(together, release, *(partial(migrate, store) for store in stores))
-    assert old.version() == 2 and len(errors) == 1 and "already exists" in errors[0]
+    assert old.version() == SCHEMA_VERSION and len(errors) == 1 and "already exists" in errors[0]
 
 
 _WAITING = """
@@ -291,15 +326,16 @@ def test_migration_works_through_a_pooler(old: OldStore) -> None:
 
 
 @only_sqlite
+@pytest.mark.parametrize("version", [1])
 @pytest.mark.slow
 def test_sqlite_process_can_be_killed_before_any_statement(old: OldStore) -> None:
     before = old.contents(), old.schema()
-    for number in range(2, schema.migration(0).count(";") + 6):
-        command = [sys.executable, "-c", KILLED_MIGRATION, old.path, str(number)]
+    for number in range(2, schema.migration(1, "", 0).count(";") + 6):
+        command = [sys.executable, "-c", KILLED_MIGRATION, old.path, str(number), "1"]
         assert subprocess.run(command, check=False).returncode == -signal.SIGKILL
         assert (old.contents(), old.schema()) == before
     trio.run(old.connect(SqliteProcessStore).open)
-    assert (old.version(), old.contents()) == (2, before[0])
+    assert (old.version(), old.contents()) == (SCHEMA_VERSION, before[0])
 
 
 @only_postgres
@@ -328,7 +364,7 @@ def test_migration_can_be_killed_at_any_statement(old: OldStore, victim: str) ->
         with scope, pytest.raises(StoreError):
             await store.open()
 
-    changes = len(re.findall("ALTER|CREATE|DROP", schema.migration(0)))
+    changes = len(re.findall("ALTER|CREATE|DROP", schema.migration(old.first_version, "", 0)))
     databases.run(admin, "SELECT pg_advisory_lock(1)")
     for number in range(changes + 1) if victim == "backend" else [changes // 2]:
         databases.run(admin, f"SELECT setval('countdown', {number}, false)")
@@ -339,14 +375,14 @@ def test_migration_can_be_killed_at_any_statement(old: OldStore, victim: str) ->
     admin.finish()
     old.execute("SELECT setval('countdown', -1)")
     trio.run(store.open)
-    assert (old.version(), old.contents()) == (2, before[0])
+    assert (old.version(), old.contents()) == (SCHEMA_VERSION, before[0])
 
 
 @pytest.mark.slow
 def test_program_continues_with_the_migrated_store(old: OldStore, tmp_path: Path) -> None:
     # The times in the dump must not depend on this machine's clock. No checksum covers them.
     old.execute("UPDATE _mesh_store_messages SET due = 1 WHERE due > 0 AND id < 5")
-    shutil.copy(FIXTURES / "ledger.mpl", tmp_path)
+    shutil.copy(FIXTURES / "schema_1" / "ledger.mpl", tmp_path)
     environment = os.environ | {"MESH_STORE": old.setting, "MESH_LOG": "warning", "STEP": "read"}
     runs = [forking.meshc(["run", "ledger.mpl"], tmp_path, environment) for _ in range(2)]
     for run in runs:

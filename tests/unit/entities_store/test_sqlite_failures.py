@@ -148,11 +148,11 @@ def test_store_shares_a_file_with_application_tables() -> None:
 
 
 def test_store_from_a_newer_version_is_rejected_and_unchanged(stored: Path) -> None:
-    edit("UPDATE _mesh_store SET schema_version = 3; DROP TABLE _mesh_store_claims")
+    edit("UPDATE _mesh_store SET schema_version = 4; DROP TABLE _mesh_store_claims")
     before = stored.read_bytes()
     assert failure(SqliteStore("store.db")) == (
-        "the store store.db was written by a newer version of Mesh (schema 3; this version "
-        "supports 2). Upgrade Mesh"
+        "the store store.db was written by a newer version of Mesh (schema 4; this version "
+        "supports 3). Upgrade Mesh"
     )
     assert stored.read_bytes() == before
 
@@ -233,7 +233,7 @@ def test_failed_write_loses_nothing_that_was_acknowledged() -> None:
     with joined(store := SqliteProcessStore("store.db")):
         assert store.child is not None
         _, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
-        resource.prlimit(store.child.pid, resource.RLIMIT_FSIZE, (200_000, hard))
+        resource.prlimit(store.child.pid, resource.RLIMIT_FSIZE, (300_000, hard))
         with pytest.raises(StoreFailure, match="its free space and the limit on file sizes"):
             for seq in range(2, 100):
                 assert write(store, seq)
