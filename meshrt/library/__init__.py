@@ -1,5 +1,6 @@
 """The declarations of the standard library, which the compiler reads. `meshrt.std` implements it.
 
-functions  the `@mesh` decorator and the registry of functions
-types      the table of built-in types
+functions    the `@mesh` decorator and the registry of functions
+determinism  the functions that the body of a workflow may call
+types        the table of built-in types
 """

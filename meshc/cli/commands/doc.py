@@ -9,6 +9,7 @@ from meshc.cli.commands.explain import print_page
 from meshc.cli.report import Reporter
 from meshc.diagnostics.suggest import suggest
 from meshc.tools.library_index import PRELUDE, SUMMARIES, documented_modules
+from meshrt.library.determinism import determinism_of
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import traits_of
 
@@ -50,6 +51,8 @@ def _page(function: LibraryFunction) -> str:
         lines += ["", f"  Example: {function.example}"]
     if function.suspends or function.parks:
         lines += ["", "  May block the calling process. Other processes continue to run."]
+    if note := determinism_of(function.name).value:
+        lines += ["", *_wrap_text(note, "  ")]
     return "\n".join(lines) + "\n"
 
 

@@ -8,6 +8,7 @@ from typing import Final
 from meshc.tools.docsite.highlight import code_figure, highlight_code
 from meshc.tools.docsite.page import Entry, Page, Section
 from meshc.tools.library_index import SUMMARIES, documented_modules
+from meshrt.library.determinism import determinism_of
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import traits_of
 
@@ -15,9 +16,7 @@ from meshrt.library.types import traits_of
 # names on a case-insensitive file system.
 _QUALIFIERS: Final = {"HTTP": "server", "Http": "client", "JSON": "alias"}
 
-_BLOCKS: Final = (
-    '<p class="note">May block the calling process. Other processes continue to run.</p>\n'
-)
+_BLOCKS: Final = "May block the calling process. Other processes continue to run."
 
 
 def library_section() -> Section:
@@ -49,10 +48,16 @@ def _page(name: str, functions: list[LibraryFunction]) -> Page:
             f'<section id="{escape(anchor)}">\n<h2><a href="#{escape(anchor)}"><code>'
             f"{highlight_code(function.heading)}</code></a></h2>\n"
             f"<p>{_html(function.doc)}</p>\n{example}"
-            f"{_BLOCKS if function.suspends or function.parks else ''}</section>\n"
+            f"{_notes(function)}</section>\n"
         )
     page.content = "".join(parts)
     return page
+
+
+def _notes(function: LibraryFunction) -> str:
+    blocks = _BLOCKS if function.suspends or function.parks else ""
+    notes = filter(None, (blocks, determinism_of(function.name).value))
+    return "".join(f'<p class="note">{note}</p>\n' for note in notes)
 
 
 def _html(text: str) -> str:

@@ -40,6 +40,7 @@ def test_pages_show_overloads_constants_and_blocking_functions(
     assert "List.sort(items :: List<T>) -> List<T> where T: Ord" in text
     assert page(capsys, "Math.pi").startswith("Math.pi :: Float\n")
     assert "May block the calling process" in page(capsys, "File.read")
+    assert "Not allowed in the body of a workflow" in page(capsys, "DateTime.utc_now")
     assert page(capsys, "Node.spawn").startswith("Node.spawn :: (String, F) -> Pid\n")
 
 
