@@ -3,9 +3,9 @@
 A workspace computes the diagnostics, symbols and types of source files, and recomputes only the
 parts that a change affects. Unchanged top-level items reuse their ASTs (`meshc.syntax.item_cache`).
 A module is rechecked when its source or the interface of a visible module changes
-(`module_interface`), or a module whose bodies the rules for its entities have read. Modules are
-checked one at a time, so a query about a file need not wait for its importers. The results always
-equal those of a fresh workspace with the same sources.
+(`module_interface`), or a module whose bodies its check has read. Modules are checked one at a
+time, so a query about a file need not wait for its importers. The results always equal those of a
+fresh workspace with the same sources.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ The rules apply to the code that `meshc.types.declarations.reachable_code` can s
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 
 from meshc.diagnostics.diagnostic import Label
@@ -266,9 +266,9 @@ def _find_change(
     return find_new_state(modules, module, handler)
 
 
-def _is_unconditional(clauses: list[tree.Clause]) -> bool:
+def _is_unconditional(clauses: Sequence[tree.FunctionDef]) -> bool:
     """Return whether a function has no branches, which a handler that only reads might avoid."""
     return len(clauses) == 1 and not any(
         isinstance(node, _BRANCHES) or (isinstance(node, tree.Binary) and node.op in ("and", "or"))
-        for node in descendants(clauses[0])
+        for node in descendants(clauses[0].clause)
     )

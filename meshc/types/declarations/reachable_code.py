@@ -12,7 +12,7 @@ The search does not see functions that are stored in data, dynamic dispatch, or 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Label
@@ -42,7 +42,7 @@ _RUNS_CALLBACKS = frozenset(
         *("Pg.query_as", "Pool.query_as", "Pg.transaction", "Repo.transaction"),
     }
 )
-_FUNCTIONS = (FunctionRef, ClientRef, LibraryRef, TraitRef, DynamicMethodRef)
+FUNCTION_REFS = (FunctionRef, ClientRef, LibraryRef, TraitRef, DynamicMethodRef)
 
 
 class Step(NamedTuple):
@@ -51,10 +51,11 @@ class Step(NamedTuple):
     node: tree.Node
     name: str
     module: TypedModule
+    verb: str = "calls"
 
     @property
     def label(self) -> Label:
-        return Label(self.node.span, f"this calls `{self.name}`", self.module.source)
+        return Label(self.node.span, f"this {self.verb} `{self.name}`", self.module.source)
 
 
 class Use(NamedTuple):
@@ -75,22 +76,33 @@ class Modules:
     """The modules whose function bodies a search from the module `current` can read.
 
     `inspected` records the accesses to `others`, because a result then depends on more than the
-    interface of that module.
+    interface of that module. `only` restricts the search to some of `others`.
     """
 
-    def __init__(self, current: TypedModule, others: Mapping[str, TypedModule]) -> None:
+    def __init__(
+        self,
+        current: TypedModule,
+        others: Mapping[str, TypedModule],
+        only: Container[str] | None = None,
+    ) -> None:
         self.current = current
         self.inspected: set[str] = set()
         self._others = others
+        self._names = others if only is None else only
 
     def __contains__(self, name: str) -> bool:
-        return name == self.current.name or name in self._others
+        return name == self.current.name or name in self._names
 
     def __getitem__(self, name: str) -> TypedModule:
         if name == self.current.name:
             return self.current
         self.inspected.add(name)
         return self._others[name]
+
+    def note_read(self, name: str) -> None:
+        """Record that a result depends on declarations in a module that `current` does not name."""
+        if name in self._others:
+            self.inspected.add(name)
 
 
 def definitions_of(module: TypedModule, ref: FunctionRef) -> Sequence[tree.FunctionDef]:
@@ -105,7 +117,7 @@ def uses(
     modules: Modules,
     *,
     with_values: bool = False,
-    enters: Callable[[list[tree.Clause]], bool] | None = None,
+    enters: Callable[[Sequence[tree.FunctionDef]], bool] | None = None,
     also_calls: Callable[[Use], Iterable[FunctionRef]] | None = None,
 ) -> Iterator[Use]:
     """Yield the nodes that `roots` run, nearest first. A call precedes its callee.
@@ -149,7 +161,7 @@ class _Search:
         self,
         modules: Modules,
         with_values: bool,
-        enters: Callable[[list[tree.Clause]], bool] | None,
+        enters: Callable[[Sequence[tree.FunctionDef]], bool] | None,
         also_calls: Callable[[Use], Iterable[FunctionRef]] | None,
     ) -> None:
         self._modules = modules
@@ -201,7 +213,7 @@ class _Search:
             if not _is_iterator(site):
                 self._stack += map(_Call, _callbacks(callee, arguments))
             self._stack += reversed(arguments)
-            if not isinstance(callee, _FUNCTIONS):
+            if not isinstance(callee, FUNCTION_REFS):
                 self._stack.append(site.at(node.callee))
         else:
             if isinstance(node, tree.For) and _may_be_iterator(site.at(node.iterable)):
@@ -271,9 +283,8 @@ class _Search:
             # The caller waits for `init`, whichever process runs it.
             service = owner.interface.services[ref.service]
             definitions, name = () if service.entity else service.init, ref.name
-        clauses = [definition.clause for definition in definitions]
-        if self._enters is None or self._enters(clauses):
-            for clause in clauses:
+        if self._enters is None or self._enters(definitions):
+            for clause in (definition.clause for definition in definitions):
                 body = _Site(clause, owner, (*path, Step(node, name, module)))
                 self.enter(body)
                 self._pass_arguments(clause, body, call)
@@ -321,7 +332,7 @@ def _application(site: _Site) -> tuple[Ref | None, list[_Site]]:
 
 
 def _names_function(node: tree.Node, ref: Ref | None) -> bool:
-    return isinstance(node, tree.Name | tree.Field) and isinstance(ref, _FUNCTIONS)
+    return isinstance(node, tree.Name | tree.Field) and isinstance(ref, FUNCTION_REFS)
 
 
 def _callbacks(ref: Ref | None, arguments: list[_Site]) -> Iterator[_Site]:

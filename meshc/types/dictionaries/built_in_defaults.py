@@ -26,6 +26,11 @@ _FUNCTIONS = {
 }
 
 
+def is_built_in_default(function: LibraryFunction) -> bool:
+    """Return whether `function` is a `default()` that the standard library does not declare."""
+    return function in _FUNCTIONS.values()
+
+
 def built_in_default(type_: Type) -> LibraryRef | None:
     """Return the `default()` function for a built-in type, or None. Collections use `new`."""
     type_ = prune(type_)

@@ -315,6 +315,8 @@ class Interface:
             (`meshc.types.resolution.process_callbacks`).
         imports: The modules that the module imports.
         mentions_never: Whether the word `Never` occurs in the module's source.
+        uses_workflows: Whether the module, or one that it imports, defines a workflow or uses a
+            function of `Workflow`.
         lost: The names in source text that was skipped because of a syntax error.
     """
 
@@ -333,6 +335,7 @@ class Interface:
     process_callbacks: set[str] = field(default_factory=set)
     imports: tuple[str, ...] = ()
     mentions_never: bool = False
+    uses_workflows: bool = False
     lost: frozenset[str] = frozenset()
 
     @property

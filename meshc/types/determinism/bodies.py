@@ -1,0 +1,130 @@
+"""The determinism check of workflow bodies (E0082)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.source import Span
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.reachable_code import Modules, Step, Use
+from meshc.types.determinism.effects import Effect, class_of, effect_of
+from meshc.types.determinism.placement import report_misplaced
+from meshc.types.determinism.possible_code import (
+    PossibleCode,
+    durable_kind,
+    initializers,
+    is_checked,
+)
+from meshc.types.determinism.top_level_values import startup_effects
+from meshc.types.environment.refs import GlobalRef
+from meshc.types.typed import Function, TypedModule
+from meshrt.library.determinism import Determinism
+
+
+def check_determinism(cx: Context, others: Mapping[str, TypedModule]) -> None:
+    """Report the workflows that are not deterministic. All types must be resolved.
+
+    `others` are the modules that were checked earlier.
+    """
+    modules = Modules(cx.typed, others)
+    for workflow in _workflows(cx.typed):
+        # A helper can have many effects, and moving its call into a step corrects all of them.
+        reported: set[Span] = set()
+        for use, effect in _violations(cx, modules, cx.typed, workflow):
+            labels = use.labels(_label(effect))
+            if labels[0].span not in reported:
+                reported.add(labels[0].span)
+                _report(cx, workflow, use, effect, labels)
+    _check_foreign_impls(cx, modules)
+    cx.typed.inspected |= modules.inspected
+
+
+def _check_foreign_impls(cx: Context, modules: Modules) -> None:
+    """Check the workflows of earlier modules again if this one has impls for their types.
+
+    Dispatch at run time finds these impls, although the earlier modules cannot see them.
+    """
+    name = cx.scope.name
+    impls = [impl for impl in cx.world.current.impls if impl.head[0] != name]
+    for other, interface in cx.world.others.items() if impls else ():
+        if not interface.uses_workflows or not is_checked(modules, other):
+            continue
+        for workflow in _workflows(modules[other]):
+            if any(_violations(cx, modules, modules[other], workflow, hidden_module=name)):
+                continue
+            for use, effect in _violations(cx, modules, modules[other], workflow):
+                labels = use.labels(_label(effect))
+                local = [label for label in labels if label.source is cx.typed.source]
+                first = local[0] if local else Label(impls[0].header, "the workflow may use this")
+                rest = [label for label in labels if label is not first]
+                _report(cx, workflow, use, effect, [first, *rest])
+                break
+
+
+def _workflows(module: TypedModule) -> list[Function]:
+    return [
+        function for function in module.functions if durable_kind(function.clauses) == "workflow"
+    ]
+
+
+def _violations(
+    cx: Context,
+    modules: Modules,
+    module: TypedModule,
+    workflow: Function,
+    hidden_module: str | None = None,
+) -> Iterator[tuple[Use, Effect | None]]:
+    """Yield each use that the body must not make. The effect is None if only a step may make it."""
+    search = PossibleCode(cx.world, modules, hidden_module=hidden_module)
+    for definition in workflow.clauses:
+        search.add(definition.clause, module)
+    values: set[GlobalRef] = set()
+    for use in search:
+        ref = use.ref
+        effect = effect_of(cx.world, use)
+        if effect is not None:
+            yield use, _with_advice(effect, use.path)
+        elif class_of(use) is Determinism.STEP_ONLY:
+            yield use, None
+        elif isinstance(ref, GlobalRef) and ref not in values and is_checked(modules, ref.module):
+            values.add(ref)
+            path = (*use.path, Step(use.node, ref.name, use.module, "reads"))
+            owner = modules[ref.module]
+            for let in initializers(owner, ref):
+                for inner, effect in startup_effects(cx.world, modules, owner, let, ref.name):
+                    yield inner._replace(path=(*path, *inner.path)), effect
+
+
+def _with_advice(effect: Effect, path: tuple[Step, ...]) -> Effect:
+    """Adapt the advice if a top-level value has the effect, because that cannot use `Workflow`."""
+    for step in path:
+        if step.verb == "reads":
+            return effect._replace(advice=f"use `{step.name}` only in `@step` functions")
+    return effect
+
+
+def _label(effect: Effect | None) -> str:
+    return "this needs a step" if effect is None else f"this {effect.action}"
+
+
+def _report(
+    cx: Context, workflow: Function, use: Use, effect: Effect | None, labels: list[Label]
+) -> None:
+    if effect is None:
+        report_misplaced(cx, f"workflow `{workflow.name}`", use, labels)
+        return
+    chain = [workflow.name, *(step.name for step in use.path)]
+    chain += [effect.name] * (chain[-1] != effect.name)
+    notes = [f"the chain of calls is {' -> '.join(chain)}"] if use.path else []
+    if any(step.verb in ("may call", "refers to") for step in use.path):
+        notes.append("a function counts as called if the compiler cannot rule out the call")
+    cx.error(
+        "E0082",
+        f"workflow `{workflow.name}` is not deterministic: `{effect.name}` {effect.action}",
+        labels[0].span,
+        label=labels[0].text,
+        labels=labels[1:],
+        notes=notes,
+        helps=[effect.advice],
+    )

@@ -1,0 +1,125 @@
+"""The placement check of `Workflow` functions that need a body or a step (E0083).
+
+It reports the calls that `meshc.types.declarations.reachable_code` can see. Any other misplaced
+call panics at run time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.syntax.soft_keywords import is_test_file
+from meshc.syntax.walk import descendants
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.reachable_code import Modules, Use, uses
+from meshc.types.determinism.effects import class_of, name_of
+from meshc.types.determinism.possible_code import durable_kind
+from meshc.types.environment.refs import LibraryRef
+from meshc.types.typed import TypedModule
+from meshrt.library.determinism import Determinism
+
+_PLACES: Final = {
+    Determinism.BODY_ONLY: "the body of a workflow",
+    Determinism.STEP_ONLY: "a step",
+    Determinism.BODY_OR_STEP: "a workflow or a step",
+}
+_ELSEWHERE: Final = {
+    "Workflow.now": "DateTime.utc_now",
+    "Workflow.sleep": "Timer.sleep",
+}
+# The prefixes of the library functions whose callbacks `uses` does not enter.
+_RUN_CALLBACKS: Final = ("Test.run", "Sim.", "Job.", "HTTP.", "Lease.")
+
+
+def uses_workflows(cx: Context) -> bool:
+    """Return the value of `Interface.uses_workflows` for the module."""
+    others = cx.world.others
+    return (
+        any(durable_kind(function.clauses) == "workflow" for function in cx.typed.functions)
+        or any(others[name].uses_workflows for name in cx.world.current.imports if name in others)
+        or any(
+            ref.__class__ is LibraryRef and ref.function.name.startswith("Workflow.")
+            for ref in cx.refs.values()
+        )
+    )
+
+
+def check_placement(cx: Context, others: Mapping[str, TypedModule]) -> None:
+    """Report the misplaced calls in code that cannot run in the body of a workflow.
+
+    `others` are the modules that were checked earlier.
+    """
+    if not cx.world.current.uses_workflows:
+        return
+    # Reading the bodies of other modules would make this one depend on all their edits.
+    names = [name for name, interface in cx.world.others.items() if interface.uses_workflows]
+    modules = Modules(cx.typed, others, only=names)
+    for place, roots, is_step in _entry_points(cx.typed):
+        misplaced = (Determinism.BODY_ONLY,) if is_step else _PLACES
+        for use in uses(cx.typed, roots, modules, enters=_is_ordinary):
+            if class_of(use) in misplaced:
+                report_misplaced(cx, place, use, use.labels(f"this needs {_place_for(use)}"))
+    cx.typed.inspected |= modules.inspected
+
+
+def report_misplaced(cx: Context, place: str, use: Use, labels: Sequence[Label]) -> None:
+    """Report that the code which `place` names reaches a use. The first label is the primary."""
+    name = name_of(use)
+    advice = "move this into a `@step` function"
+    if class_of(use) is not Determinism.STEP_ONLY:
+        advice = "move this into a `@workflow` function"
+    if name in _ELSEWHERE:
+        advice += f", or use `{_ELSEWHERE[name]}`"
+    cx.error(
+        "E0083",
+        f"`{name}` is allowed only in {_place_for(use)}, but {place} calls it",
+        labels[0].span,
+        label=labels[0].text,
+        labels=labels[1:],
+        helps=[advice],
+    )
+
+
+def _place_for(use: Use) -> str:
+    determinism = class_of(use)
+    assert determinism is not None
+    return _PLACES[determinism]
+
+
+def _is_ordinary(definitions: Sequence[tree.FunctionDef]) -> bool:
+    return durable_kind(definitions) is None
+
+
+def _entry_points(module: TypedModule) -> Iterator[tuple[str, list[tree.Node], bool]]:
+    """Yield the name and the code of each definition outside of bodies, and if it is a step."""
+    for function in module.functions:
+        clauses: list[tree.Node] = [definition.clause for definition in function.clauses]
+        kind = durable_kind(function.clauses)
+        if kind == "step":
+            yield f"step `{function.name}`", clauses + _callbacks(module, clauses), True
+        elif kind is None and (function.name, function.arity) == ("main", 0):
+            place = "a test" if is_test_file(module.source.path) else "`main`"
+            yield place, clauses + _callbacks(module, clauses), False
+    for item in module.tree.items:
+        roots: list[tree.Node] = [item]
+        if isinstance(item, tree.ServiceDef):
+            roots += (function.clause for function in item.functions)
+        if isinstance(item, tree.ActorDef | tree.ServiceDef | tree.SupervisorDef):
+            yield f"`{item.name}`", roots + _callbacks(module, [item]), False
+        elif isinstance(item, tree.Let):
+            yield "a top-level `let`", [item.value], False
+
+
+def _callbacks(module: TypedModule, roots: Sequence[tree.Node]) -> list[tree.Node]:
+    """Return the clauses of the closures that `roots` run as tests, jobs or request handlers."""
+    clauses: list[tree.Node] = []
+    for node in (node for root in roots for node in descendants(root)):
+        if isinstance(node, tree.Call | tree.Pipe):
+            ref, arguments = module.application(node)
+            if isinstance(ref, LibraryRef) and ref.function.name.startswith(_RUN_CALLBACKS):
+                closures = (closure for closure in arguments if isinstance(closure, tree.Closure))
+                clauses += (clause for closure in closures for clause in closure.clauses)
+    return clauses

@@ -1,0 +1,91 @@
+"""Rules for the top-level values that the body of a workflow reads.
+
+An initializer must be deterministic like the body itself, and two more rules apply. It runs at
+every start of the program and has no journal, so it must not use the operations that a body has
+recorded. All runs share its value, so that must not hold an iterator, which is mutable.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from meshc.syntax import tree
+from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
+from meshc.types.determinism.effects import Effect, class_of, name_of
+from meshc.types.determinism.possible_code import PossibleCode, durable_kind, is_checked, parts_of
+from meshc.types.environment.global_env import GlobalEnv
+from meshc.types.environment.refs import (
+    ClientRef,
+    FunctionRef,
+    GlobalRef,
+    LibraryRef,
+    LocalRef,
+    TraitRef,
+)
+from meshc.types.terms.term import TCon, TFun, Type, prune
+from meshc.types.typed import TypedModule
+from meshrt.library.determinism import Determinism
+
+_NEED_A_JOURNAL = (Determinism.RECORDED, Determinism.BODY_ONLY, Determinism.BODY_OR_STEP)
+
+
+def startup_effects(
+    world: GlobalEnv, modules: Modules, module: TypedModule, let: tree.Let, name: str
+) -> Iterator[tuple[Use, Effect]]:
+    """Yield the violations in the `let` of `module` that binds `name`. Paths start in its value."""
+    advice = f"replace the top-level `let {name}` with a function, and call that"
+    code = _startup_code(world, modules, module, let)
+    for use in code:
+        operation = _recorded_operation(modules, use)
+        if operation is not None:
+            yield use, Effect(operation, "runs at every start of the program", advice)
+    parts = list(parts_of(world, modules, [module.types[let.value]], set()))
+    if any(map(_is_iterator, parts)):
+        shared = Effect(name, "holds an iterator that all runs share", advice)
+        yield Use(let.value, None, module, ()), shared
+    elif any(isinstance(part, TFun) for part in parts):
+        for use in filter(_may_create_iterator, code):
+            yield use, Effect(name, "may capture an iterator that all runs share", advice)
+
+
+def _startup_code(
+    world: GlobalEnv, modules: Modules, module: TypedModule, let: tree.Let
+) -> list[Use]:
+    """Return the code that an initializer may run. If it calls no value, it only stores them."""
+    for with_values in (False, True):
+        search = PossibleCode(world, modules, with_values=with_values)
+        search.add(let.value, module)
+        code = list(search)
+        if not any(map(_may_call_value, code)):
+            break
+    return code
+
+
+def _recorded_operation(modules: Modules, use: Use) -> str | None:
+    """Return the name of the step, entity handler or `Workflow` function that a use refers to."""
+    ref = use.ref
+    if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):
+        is_step = durable_kind(definitions_of(modules[ref.module], ref)) == "step"
+        return ref.name if is_step else None
+    return name_of(use) if isinstance(ref, ClientRef) or class_of(use) in _NEED_A_JOURNAL else None
+
+
+def _may_call_value(use: Use) -> bool:
+    if isinstance(use.node, tree.Call | tree.Pipe) and use.ref is None:
+        callee = use.module.application(use.node)[0]
+        return callee is None or isinstance(callee, LocalRef | GlobalRef)
+    return isinstance(use.ref, LibraryRef) and use.ref.function.signature.count("->") > 1
+
+
+def _may_create_iterator(use: Use) -> bool:
+    if isinstance(use.ref, TraitRef) and use.ref.trait == "Iterable":
+        return True
+    if isinstance(use.ref, LibraryRef) and "Iter<" in use.ref.function.signature:
+        return True
+    type_ = use.module.types.get(use.node)
+    return type_ is not None and _is_iterator(type_)
+
+
+def _is_iterator(type_: Type) -> bool:
+    type_ = prune(type_)
+    return isinstance(type_, TCon) and type_.built_in in ("Iter", "Ptr")
