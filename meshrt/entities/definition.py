@@ -40,6 +40,7 @@ from meshrt.entities.store.interface import (
     encode_key,
 )
 from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
 from meshrt.values.collections.list import List
@@ -52,6 +53,9 @@ if is_tracing():
 
 CALL_TIMEOUT: Final = 15_000
 """The default timeout of a call in milliseconds. It is long enough to cover a failover."""
+
+RECORDED_CALLERS: Final[dict[Process, Callable[..., Generator[Any, Any, Any]]]] = per_run({})
+"""The bodies of workflows, each with the function `send(me, fields)` that makes its requests."""
 
 
 class EntityType(Behaviour):
@@ -182,6 +186,8 @@ class EntityType(Behaviour):
             raise self._call_error(handler, protocol.REFUSED, failure.message) from None
         deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
+        if RECORDED_CALLERS and me in RECORDED_CALLERS:
+            return (yield from RECORDED_CALLERS[me](me, fields))
         call = Call(fields, arguments, deadline, me)
         call.is_repeatable = id_ is not None or self.is_idempotent
         call.is_long_poll = handler in self.handlers and self.handlers[handler].guard is not None

@@ -81,6 +81,7 @@ class Driver:
     """The running entity runtime of a program. It starts to join the store at once.
 
     Attributes:
+        clock: The source of time, which a test controls.
         census: The counts of the stored messages.
         started_at: The monotonic time at which the driver was created.
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
@@ -96,6 +97,7 @@ class Driver:
     def __init__(
         self, types: Mapping[str, Behaviour], settings: Settings, store: SqlStore, clock: Clock
     ) -> None:
+        self.clock = clock
         self.host = Host(types, settings, self._log)
         self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
         self.census = Census(self.host.membership, self.writer, clock)

@@ -30,10 +30,12 @@ class EntityCallFailed(CallPanic):
     """The panic of a process whose call of `target`, such as `Account.balance`, failed.
 
     Attributes:
-        error: The `EntityError` for the `protocol` status.
+        status, text: The `protocol` status and the reason.
+        error: The `EntityError` for them.
     """
 
     def __init__(self, target: str, status: int, text: str) -> None:
+        self.status, self.text = status, str(text)
         variant = _WITH_TEXT.get(status)
         self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
         self.crash_site = getattr(text, "crash_site", "")

@@ -78,16 +78,25 @@ class _Watchdog:
             contender.process.resume(contender, text)
 
     def start(
-        self, me: Process, member: int, name: str | None, title: str, *call: Any
+        self,
+        me: Process,
+        member: int,
+        name: str | None,
+        title: str,
+        *call: Any,
+        is_spared: bool = False,
     ) -> Process | None:
         """Start a job of `me` with a function and its arguments, unless `member` is in doubt.
 
         `name` is the name of the lease, and `title` describes the lease or the work in the log.
         """
-        if member != self.driver.host.membership.me.id or not self._may_run():
+        if member != self.driver.host.membership.me.id or not self._may_run(is_spared=is_spared):
             return None
         body = job.start(me, *call)
         self.bodies[body] = name
+        if is_spared:
+            self.spared.add(body)
+            body.at_exit(self.spared.remove)
         when_quiescent(body, self.bodies.pop)
         body.at_exit(partial(_log_delay, title))
         self._check()
@@ -184,6 +193,26 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
     return outcome
 
 
+def start_while_member(
+    me: Process, member: int, title: str, function: Callable[..., Any], *arguments: Any
+) -> Process | None:
+    """Start a job of `me` that is killed like the body of a lease, except by a drain.
+
+    `member` is the id that this program must still have in the store. The job has exited one lease
+    time after that member's eviction at the latest, unless the node is paused. If one of its
+    threads runs for longer, that is logged with `title`.
+
+    Returns None if the membership is already in doubt.
+    """
+    watchdog = _current_watchdog()
+    return watchdog.start(me, member, None, title, function, *arguments, is_spared=True)
+
+
+def is_lost(body: Process) -> bool:
+    """Return whether a job was killed because the membership was in doubt."""
+    return body.exit_reason is _LOST
+
+
 def run_while_member(
     me: Process,
     member: int,
@@ -204,12 +233,9 @@ def run_while_member(
     Returns `Ok(result)`, `Err(reason)` after a crash, or None if the job was killed or not started.
     """
     watchdog = _current_watchdog()
-    body = watchdog.start(me, member, None, title, function, *arguments)
+    body = watchdog.start(me, member, None, title, function, *arguments, is_spared=is_spared)
     if body is None:
         return None
-    if is_spared:
-        watchdog.spared.add(body)
-        body.at_exit(watchdog.spared.remove)
     outcome: Variant = yield from job.wait(me, body)
     yield from await_quiescence(me, body)
     return None if body.exit_reason is _LOST and isinstance(outcome, Err) else outcome

@@ -9,7 +9,7 @@ A program that is configured as a node joins the store only while its node runs.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any, Final
 
@@ -35,6 +35,9 @@ from meshrt.values.panic import Panic
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
 
+ON_START: Final[list[Callable[[], None]]] = []
+"""Functions that are called when the driver has started, and when it has further types."""
+
 # The seconds for which a program may take to start its node before it counts as not being one.
 _START_DELAY: Final = 1.0
 
@@ -43,11 +46,16 @@ _CENSUS_TIMEOUT: Final = 2.0
 
 
 class Sandbox(SystemClock):
-    """The in-memory store of a test, and a wall clock that only `Entity.advance` moves."""
+    """The in-memory store of a test, and a wall clock that only `Entity.advance` moves.
+
+    Attributes:
+        stubs: The function values that replace steps, by the name of the step.
+    """
 
     def __init__(self) -> None:
         self.time = super().wall()
         self.store = memory_store(self.wall)
+        self.stubs: dict[str, Callable[..., Any]] = {}
 
     def wall(self) -> int:
         return self.time
@@ -88,7 +96,13 @@ def current_driver() -> Driver:
     defer_until_commit.value = defer_effect
     clock = sandbox() if entity_hooks.is_testing else SystemClock()
     driver = _driver.value = Driver(TYPES, settings, store, clock)
+    _announce_start()
     return driver
+
+
+def _announce_start() -> None:
+    for listener in ON_START:
+        listener()
 
 
 def sandbox() -> Sandbox:
@@ -103,6 +117,7 @@ def _start() -> None:
     if running_driver() or (TYPES and not entity_hooks.is_testing and not scheduler.stopping):
         try:
             current_driver().synchronize()
+            _announce_start()
         except Panic as failure:
             log.write("error", f"entities: {failure.message}", logger="mesh.entities")
 

@@ -31,7 +31,8 @@ SET_ASIDE: Final = (
 )
 """The error of such a message."""
 
-_GROUP_SIZE: Final = 16
+GROUP_SIZE: Final = 16
+"""The sum of the shares of the suspects that may run together."""
 
 # The seconds after a failover for which the messages of its shards become suspects. A message that
 # starts later causes one more crash, after which less precedes it.
@@ -39,6 +40,11 @@ _SUSPICION_TIME: Final = 30.0
 
 # The difference between the clocks of two nodes that the suspicion allows for, in milliseconds.
 _CLOCK_MARGIN: Final = 1000
+
+
+def group_share(crashes: int) -> int:
+    """Return the part of `GROUP_SIZE` that work with so many recorded crashes takes."""
+    return max(crashes, 0) if crashes <= 1 else GROUP_SIZE
 
 
 class Quarantine:
@@ -75,14 +81,14 @@ class Quarantine:
     @property
     def is_full(self) -> bool:
         """Whether no further suspect that has survived a crash may run."""
-        return sum(self._admitted.values()) >= _GROUP_SIZE
+        return sum(self._admitted.values()) >= GROUP_SIZE
 
     def admit(self, message: Message) -> bool:
         """Return whether a suspect may run as soon as its attempt is recorded."""
         if message.crashes <= 0 or message.id in self._admitted:
             return True
-        share = 1 if message.crashes == 1 else _GROUP_SIZE
-        if sum(self._admitted.values()) + share > _GROUP_SIZE:
+        share = group_share(message.crashes)
+        if sum(self._admitted.values()) + share > GROUP_SIZE:
             return False
         self._admitted[message.id] = share
         return True

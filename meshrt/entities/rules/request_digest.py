@@ -51,13 +51,7 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
         stored_reply: The serialized reply to the first request.
     """
     is_legacy = len(stored_digest) == _LEGACY_SIZE
-    stored, request_hashes = (
-        stored_digest[:_LEGACY_SIZE],
-        _content_hashes(request, is_legacy=is_legacy),
-    )
-    # Optional fields count only if both requests have the same ones.
-    size = _LEGACY_SIZE if stored[: 2 * _SIZE] == request_hashes[: 2 * _SIZE] else _SIZE
-    if stored[:size] != request_hashes[:size]:
+    if not is_same_content(stored_digest, _content_hashes(request, is_legacy=is_legacy)):
         return "the id was used with another handler or other arguments"
     expected = _reply_type(request.signature)
     if _fits(stored_reply, expected) if is_legacy else stored_digest.endswith(_hash(expected)):
@@ -71,11 +65,23 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
 # ---------------------------------------------------------------- arguments
 
 
+def content_digest(data: bytes, head: object = None, *, is_legacy: bool = False) -> bytes:
+    """Return the three hashes of serialized arguments, and of the plain value `head`."""
+    if b"#" not in data:
+        # There is no optional field, so all selections are the same.
+        return 3 * _hash((head, _canonical(data, _SELECTIONS[-1], is_legacy)))
+    return b"".join(_hash((head, _canonical(data, select, is_legacy))) for select in _SELECTIONS)
+
+
+def is_same_content(first: bytes, second: bytes) -> bool:
+    """Return whether two digests that start with a `content_digest` stand for equal arguments."""
+    # Optional fields count only if both have the same ones.
+    size = _LEGACY_SIZE if first[: 2 * _SIZE] == second[: 2 * _SIZE] else _SIZE
+    return first[:size] == second[:size]
+
+
 def _content_hashes(request: Request, *, is_legacy: bool) -> bytes:
-    head = request.handler, request.delay
-    return b"".join(
-        _hash((head, _canonical(request.data, select, is_legacy))) for select in _SELECTIONS
-    )
+    return content_digest(request.data, (request.handler, request.delay), is_legacy=is_legacy)
 
 
 def _canonical(data: bytes, select: Callable[[_Entries], _Entries], is_legacy: bool) -> bytes:

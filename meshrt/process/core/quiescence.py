@@ -14,6 +14,7 @@ from collections.abc import Callable, Generator
 from contextlib import suppress
 from functools import partial
 from threading import get_ident
+from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.core.run_state import per_run
@@ -82,14 +83,21 @@ def when_quiescent(process: Process, callback: Callable[[Process], object]) -> N
     process.at_exit(on_exit)
 
 
-def await_quiescence(me: Process, process: Process) -> Generator[Any, Any, None]:
-    """Suspend `me` until `process` is quiescent. The wait has no timeout."""
+def await_quiescence(
+    me: Process, process: Process, seconds: float | None = None
+) -> Generator[Any, Any, None]:
+    """Suspend `me` until `process` is quiescent, or for at most `seconds` if that is not None."""
     if is_quiescent(process):
         return
     token = me.awaiting = object()
     when_quiescent(process, lambda _process: me.resume(token, None))
+    timer = None
+    if seconds is not None:
+        timer = scheduler.timers.start(monotonic() + seconds, lambda _timer: me.resume(token, None))
     scheduler.operations += 1
     try:
         yield
     finally:
         scheduler.operations -= 1
+        if timer is not None:
+            scheduler.timers.cancel(timer)
