@@ -176,6 +176,12 @@ ENTITY_FAILED = _counter(
 ENTITY_TURN_TIMEOUTS = _counter(
     "mesh_entity_turn_timeouts_total", "Turns that exceeded their time limit.", "entity"
 )
+WORKFLOW_RUNS = _counter(
+    "mesh_workflow_runs_total",
+    "Runs that have started, completed, or were cancelled or blocked.",
+    "workflow",
+    "event",
+)
 ENTITY_BACKLOG = _gauge(
     "mesh_entity_backlog_messages", "Stored casts and due timers that are not handled.", "entity"
 )

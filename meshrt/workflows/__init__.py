@@ -1,0 +1,19 @@
+"""Durable workflows: functions that continue after a crash, by replaying a journal.
+
+    rules        the state machines, without I/O
+    definition   the functions by which generated code defines workflows and steps
+    registry     the workflows and steps of the program
+    api          the implementation of the `Workflow` module
+    client       requests to runs, from any process
+    outcomes     the results of `Workflow.await` and `Workflow.status`
+    execution    one pass through a body: replay, cancellation and compensation
+    attempt      the operations that follow the replay, and their commits
+    steps        the context and the process of a running step
+    executor     the process that runs the attempts of one run
+    dispatcher   the choice of the runs that this node executes
+    records      the entity types that store runs
+    limiters     the entity type that enforces the limits of steps
+    queries      the SQL that finds runs
+
+docs/internals/workflows.md describes the design.
+"""

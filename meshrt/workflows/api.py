@@ -1,0 +1,194 @@
+"""The implementation of the `Workflow` module, whose docstrings describe these functions.
+
+A request to a run takes one of three paths. A body records it as an operation, an entity's handler
+stores it with its turn, and any other process sends it and waits for the commit.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from functools import partial
+from typing import Any, NoReturn
+
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.turn import RUNNING, encode_name, serialize
+from meshrt.entities.runtime import current_driver
+from meshrt.entities.store.interface import encode_key
+from meshrt.process.behaviours.call_failure import catch_failed_call
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.values.panic import Panic
+from meshrt.values.structs.workflows import Run, Signal
+from meshrt.workflows import client, outcomes, steps
+from meshrt.workflows.client import Address
+from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
+from meshrt.workflows.registry import Workflow
+from meshrt.workflows.rules.journal import MAX_VALUE
+from meshrt.workflows.rules.record import TYPE_PREFIX, signal_name
+
+Later = Generator[Any, Any, Any]
+
+
+# Requests to runs.
+
+
+def handle(id: str, workflow: Workflow) -> Run:
+    """Implement `Workflow.handle`."""
+    return Run(workflow.name, id, workflow.result_type)
+
+
+def start(me: Process, id: str, workflow: Workflow, *arguments: Any) -> Later:
+    """Implement `Workflow.start`."""
+    run = handle(id, workflow)
+    address, data = _address(run), serialize(arguments, "the arguments", MAX_VALUE)
+    if (execution := EXECUTIONS.get(me)) is not None:
+        yield from execution.start(me, workflow, id, data)
+    else:
+        yield from _send(me, address, "start", (workflow.parameters, run.type, data, (), ""))
+    return run
+
+
+def signal(me: Process, run: Run, signal: Signal, value: Any, id: str | None = None) -> Later:
+    """Implement `Workflow.signal`."""
+    encode_name(signal.text, "name of the signal")
+    name, data = signal_name(signal.text, signal.type), serialize(value, "the signal", MAX_VALUE)
+    request_id = None if id is None else encode_name(id, "id")
+    if (execution := EXECUTIONS.get(me)) is not None:
+        return execution.signal(me, _address(run), name, data, request_id)
+    if id is not None and me in RUNNING:
+        raise Panic("a signal from an entity takes effect exactly once, so remove its `id:`")
+    return _send(me, _address(run), "signal", (name, data), request_id)
+
+
+def cancel(me: Process, run: Run) -> Later:
+    """Implement `Workflow.cancel`."""
+    if (execution := EXECUTIONS.get(me)) is not None:
+        return execution.cancel(me, _address(run))
+    return _send(me, _address(run), "cancel", (False, ""))
+
+
+def _send(
+    me: Process, address: Address, handler: str, arguments: tuple[Any, ...], id: bytes | None = None
+) -> Generator[Any, Any, None]:
+    if (turn := RUNNING.get(me)) is not None:
+        client.cast(turn, address, handler, arguments)
+        return
+    driver = current_driver()
+    send = partial(client.request, me, driver, address, handler, arguments, id=id)
+    yield from client.to_existing(me, driver, address, send)
+
+
+def status(me: Process, run: Run) -> Later:
+    """Implement `Workflow.status`."""
+    address = _address(run)
+    if (execution := EXECUTIONS.get(me)) is not None:
+        return (yield from execution.status(me, run))
+    _reject_uncommitted(me, address)
+    try:
+        record = yield from client.read_record(me, current_driver(), address, "status")
+    except EntityCallFailed as failure:
+        if failure.status in (protocol.PANICKED, protocol.REFUSED):
+            raise
+        return outcomes.TIMED_OUT
+    return outcomes.status_of(record)
+
+
+def await_run(me: Process, run: Run, ms: int) -> Later:
+    """Implement `Workflow.await`."""
+    address = _address(run)
+    if (execution := EXECUTIONS.get(me)) is not None:
+        return (yield from execution.await_run(me, run, ms))
+    _reject_uncommitted(me, address)
+    try:
+        record = yield from client.await_record(me, current_driver(), address, ms)
+    except TimeoutError:
+        return outcomes.TIMED_OUT
+    return outcomes.result_of(run, record)
+
+
+def _reject_uncommitted(me: Process, address: Address) -> None:
+    if (turn := RUNNING.get(me)) is not None:
+        target = address[0], encode_key(address[1]), "start"
+        if any(
+            (cast.message[0], cast.message.key, cast.message.handler) == target
+            for cast in turn.casts
+        ):
+            raise Panic(
+                f"the run `{address[1]}` starts only after this handler has returned. Return the "
+                "run, and wait for it in the caller"
+            )
+
+
+def _address(run: Run) -> Address:
+    encode_name(run.id, "id of the run")
+    return TYPE_PREFIX + run.workflow, run.id
+
+
+# The operations of a body.
+
+
+def receive(me: Process, signal: Signal, ms: int) -> Later:
+    """Implement `Workflow.receive`."""
+    encode_name(signal.text, "name of the signal")
+    return current_execution("Workflow.receive").receive(me, signal, ms)
+
+
+def sleep(me: Process, ms: int) -> Later:
+    """Implement `Workflow.sleep`."""
+    return current_execution("Workflow.sleep").sleep(me, ms)
+
+
+def now(me: Process) -> Later:
+    """Implement `Workflow.now`."""
+    return current_execution("Workflow.now").now(me)
+
+
+def patched(me: Process, name: str) -> Later:
+    """Implement `Workflow.patched`."""
+    encode_name(name, "name of the patch")
+    return current_execution("Workflow.patched").patched(me, name)
+
+
+def on_failure(compensation: Callable[[], Any]) -> None:
+    """Implement `Workflow.on_failure`."""
+    current_execution("Workflow.on_failure").on_failure(compensation)
+
+
+def attempt(me: Process, function: Callable[[], Any]) -> Later:
+    """Implement `Workflow.attempt`."""
+    current_execution("Workflow.attempt")
+    return catch_failed_call(me, function, StepFailed)
+
+
+# The functions of a step.
+
+
+def run_id() -> str:
+    """Implement `Workflow.id`."""
+    if (execution := EXECUTIONS.get(scheduler.running)) is not None:
+        return execution.id
+    context = steps.current_context()
+    if context is None or context.run_id is None:
+        raise Panic(
+            "`Workflow.id` can be used only in a workflow, or in a step that a workflow calls"
+        )
+    return context.run_id
+
+
+def idempotency_key() -> str:
+    """Implement `Workflow.idempotency_key`."""
+    context = steps.current_context()
+    if context is None:
+        raise Panic("`Workflow.idempotency_key` can be used only in a step")
+    return context.idempotency_key
+
+
+def retry(reason: str) -> NoReturn:
+    """Implement `Workflow.retry`."""
+    raise steps.RetryRequested(reason)
+
+
+def stub(step: Any, fake: Callable[..., Any]) -> None:
+    """Implement `Test.stub`. `step` is a result of `define_step`."""
+    steps.stub(step.mesh_step, fake)

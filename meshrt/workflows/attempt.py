@@ -1,0 +1,438 @@
+"""An attempt: the operations of a run that follow its replay, and their commits.
+
+The outcome of an operation waits in memory until the body has reached the next operation that has
+an effect or waits. One advance (`rules.lifecycle`) then commits the outcome and begins that one.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Generator
+from functools import partial
+from time import monotonic
+from typing import Any, Final, NamedTuple
+
+from meshrt.entities.driver import Driver
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.lease_driver import is_lost, start_while_member
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
+from meshrt.entities.rules.turn import serialize
+from meshrt.entities.store.interface import decode_key, encode_key
+from meshrt.entities.store.tables import SqlStore
+from meshrt.process.behaviours import job
+from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import await_quiescence
+from meshrt.process.core.reason import KILLED, Reason
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import Suspending
+from meshrt.system.redaction import redact
+from meshrt.values import NONE, Ok, Some
+from meshrt.values.panic import Panic
+from meshrt.values.structs.workflows import Run
+from meshrt.workflows import client, outcomes, queries
+from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.registry import Step
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation
+from meshrt.workflows.rules.lifecycle import CANCEL, PROCEED, STOPPED, SUSPENDED, Progress
+from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, signal_name
+from meshrt.workflows.rules.slots import Slot
+from meshrt.workflows.steps import StepContext, run_attempt
+
+# The backoff before the first retry and its limit, in milliseconds. It doubles each time.
+_FIRST_BACKOFF: Final = 1000
+_MAX_BACKOFF: Final = 600_000
+
+# The bytes of uncommitted entries at which they are committed without another operation.
+_BUFFER_SIZE: Final = 8192
+
+# The characters of an error that are stored.
+_MAX_ERROR: Final = 2000
+
+# The seconds for which a stopped step keeps its permit while one of its threads still runs.
+_THREAD_GRACE: Final = 60.0
+
+_NOTHING: Final = encode_term(None)
+
+_INTERRUPTED: Final = Reason("killed", "cancelled")
+
+SHUTDOWN_TIMEOUT: Final = Reason("killed", "its node has stopped")
+"""The exit reason of a step that has not finished within the shutdown timeout."""
+
+Operating = Generator[Any, Any, Entry]
+
+
+class Assignment(NamedTuple):
+    """A run that this node must execute. `input` is its only entry if it has just started."""
+
+    record: Record
+    slot: Slot
+    input: Entry | None = None
+
+
+class Blocked(BaseException):
+    """An outcome cannot be recorded, which blocks the run. Mesh code never catches it."""
+
+
+class Attempt:
+    """The live part of an execution. Each generator raises `Stopped` when the attempt is over.
+
+    `on_suspended(me, length)` may wait for the run's next assignment on this node, and return it.
+    The attempt then continues with that, and saves the replay of `length` entries.
+
+    Attributes:
+        record: The record at the start of the attempt. Only its `base` is kept up to date.
+        has_compensations, is_compensating: The state of the body, which each advance reports.
+        step_process: The process of the running step, or None.
+        is_over: Whether the record no longer counts on this attempt.
+    """
+
+    def __init__(
+        self,
+        driver: Driver,
+        address: Address,
+        assignment: Assignment,
+        on_suspended: Callable[[Process, int], Generator[Any, Any, Assignment | None]],
+    ) -> None:
+        self._driver = driver
+        self._address = address
+        self._on_suspended = on_suspended
+        self.has_compensations = self.is_compensating = False
+        self.step_process: Process | None = None
+        # The outcomes since the last advance, as in `Progress`.
+        self._entries: list[bytes] = []
+        self._size = 0
+        self._signal: tuple[Any, ...] = ()
+        self._request: tuple[Any, ...] = ()
+        self._has_failure = False
+        # The record's description of the pending operation.
+        self._reached = self._failures = self._crashes = 0
+        self._error = ""
+        self._adopt(assignment)
+
+    def _adopt(self, assignment: Assignment) -> None:
+        self.record, self._slot = assignment.record, assignment.slot
+        self._position = self.record.position
+        self.is_over = self._has_begun = False
+
+    @property
+    def now(self) -> int:
+        """The wall-clock time in milliseconds."""
+        return self._driver.clock.wall()
+
+    # Advances.
+
+    def _advance(self, me: Process, command: str, *arguments: Any) -> Generator[Any, Any, str]:
+        """Commit the progress, and return the verdict on `command`."""
+        record, entries = self.record, tuple(self._entries)
+        progress = Progress(
+            *(record.member, record.attempt, self._position, entries, self._signal, self._request),
+            *(self.has_compensations, self.is_compensating),
+        )
+        verdict, self._reached, self._failures, self._crashes, self._error = yield from (
+            client.deliver(
+                me, self._driver, self._address, "advance", tuple(progress), command, arguments
+            )
+        )
+        self._position += len(entries)
+        self._discard_progress()
+        if entries:
+            self._slot.clear_suspicion()
+        if verdict in (SUSPENDED, STOPPED):
+            self.close()
+            if verdict == STOPPED:
+                raise Stopped
+            assignment = yield from self._on_suspended(me, self._position - record.base)
+            if assignment is None:
+                raise Stopped
+            self._adopt(assignment)
+        return str(verdict)
+
+    def _discard_progress(self) -> None:
+        self._entries, self._size, self._signal, self._request = [], 0, (), ()
+        self._has_failure = False
+
+    def _decide(self, me: Process, command: str, *arguments: Any) -> Generator[Any, Any, str]:
+        """Advance until the run is not suspended any more."""
+        while (verdict := (yield from self._advance(me, command, *arguments))) == SUSPENDED:
+            pass
+        return verdict
+
+    def continues_with(self, record: Record) -> bool:
+        """Return whether a later attempt starts exactly where this one was suspended."""
+        return (record.uid, record.position) == (self.record.uid, self._position)
+
+    def close(self) -> None:
+        """Give up the slot."""
+        self.is_over = True
+        self._slot.release()
+
+    def _append(self, entry: Entry) -> Entry:
+        data = entry.encode()
+        self._entries.append(data)
+        self._size += len(data)
+        self._has_failure |= entry.outcome == journal.FAILED
+        return entry
+
+    def _conclude(self, operation: Operation, outcome: str, data: bytes = _NOTHING) -> Entry:
+        """Collect the outcome of the pending operation."""
+        retries = self._failures + self._crashes
+        error, reached = self._error if retries else "", self._reached or self.now
+        return self._append(Entry(operation, outcome, data, reached, self.now, retries + 1, error))
+
+    def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
+        """Commit the entries now, unless they fit into a request with `size` further bytes."""
+        if self._entries and self._size + size > MAX_VALUE:
+            yield from self._advance(me, "note", "")
+
+    # Operations.
+
+    def instant(self, me: Process, operation: Operation, value: Any) -> Operating:
+        """Record a value without a commit of its own."""
+        if self._size > _BUFFER_SIZE:
+            yield from self._advance(me, "note", "")
+        now = self.now
+        return self._append(Entry(operation, journal.RETURNED, encode_term(value), now, now))
+
+    def _begin(
+        self, me: Process, operation: Operation, step: Step | None = None
+    ) -> Generator[Any, Any, bool]:
+        """Wait until the operation may have an effect. Return False if it is cancelled."""
+        options = (
+            (0, 0, False) if step is None else (step.concurrency, step.rate, step.interruptible)
+        )
+        verdict = SUSPENDED
+        while verdict == SUSPENDED:
+            yields = self._driver.is_draining or (self._has_begun and self._slot.is_unfair)
+            verdict = yield from self._advance(me, "begin", tuple(operation), *options, yields)
+        self._has_begun = True
+        if verdict == PROCEED and self.record.member != self._driver.host.membership.me.id:
+            # The member was evicted, so another attempt may begin at any time.
+            yield from self.release(me)
+        return verdict == PROCEED
+
+    def _retry(self, me: Process, error: str) -> Generator[Any, Any, str]:
+        backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
+        return self._advance(me, "retry", _storable(error), random.randint(backoff // 2, backoff))
+
+    def step(
+        self, me: Process, operation: Operation, step: Step, arguments: tuple[Any, ...]
+    ) -> Operating:
+        """Run a step until it has returned or has used up its retries. Raises `Blocked`."""
+        while (yield from self._begin(me, operation, step)):
+            outcome = yield from self._run_step(me, step, arguments)
+            if outcome is None:
+                continue
+            if outcome.__class__ is Ok:
+                try:
+                    data = serialize(outcome._0, f"the result of `{operation}`", MAX_VALUE)
+                except Panic as failure:
+                    raise Blocked(failure.message) from None
+                return self._conclude(operation, journal.RETURNED, data)
+            error = _storable(outcome._0)
+            if self._failures >= step.retries:
+                return self._conclude(operation, journal.FAILED, encode_term(error))
+            yield from self._retry(me, error)
+        return self._conclude(operation, journal.CANCELLED)
+
+    def _run_step(
+        self, me: Process, step: Step, arguments: tuple[Any, ...]
+    ) -> Generator[Any, Any, Any]:
+        """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
+        record, (_, id_) = self.record, self._address
+        context = StepContext(id_, f"{record.uid}-{self._position}")
+        title = f"the step `{step.name.removeprefix('Main.')}` of the run `{id_}`"
+        function = Suspending(run_attempt)
+        process = start_while_member(me, record.member, title, function, step, context, arguments)
+        if process is None:
+            yield from self.release(me)
+        assert process is not None
+        self.step_process = process
+        if step.interruptible:
+            watcher = spawn(self._interrupt_on_cancel, process)
+            process.at_exit(lambda _process: watcher.interrupt(KILLED))
+        outcome = yield from job.wait(me, process, step.timeout)
+        if process.alive:
+            text = f"it did not finish within {step.timeout} ms"
+            process.interrupt(Reason("killed", text))
+            outcome = yield from job.wait(me, process)
+            address = self._address[0], encode_key(id_)
+            self._driver.host.failures.write(address, f"step {step.name}: {text}", monotonic())
+        self.step_process = None
+        if outcome.__class__ is Ok:
+            return outcome._0
+        if step.concurrency and process.exit_reason is not SHUTDOWN_TIMEOUT:
+            yield from await_quiescence(me, process, _THREAD_GRACE)
+        if is_lost(process) or process.exit_reason is SHUTDOWN_TIMEOUT:
+            yield from self.release(me)
+        return None if process.exit_reason is _INTERRUPTED else outcome
+
+    def _interrupt_on_cancel(self, me: Process, process: Process) -> Generator[Any, Any, None]:
+        try:
+            yield from client.deliver(me, self._driver, self._address, "await_cancellation")
+        except Stopped:
+            return
+        process.interrupt(_INTERRUPTED)
+
+    def request(self, me: Process, operation: Operation, fields: tuple[Any, ...]) -> Operating:
+        """Make an entity call with these `Call.fields` take effect exactly once. Raises `Blocked`.
+
+        Its reply stays in the store until the journal has it, however long that takes.
+        """
+        type_, key, handler, signature, data, id_, delay = fields
+        while (yield from self._begin(me, operation)):
+            # No id of a program starts with this byte, because it is not valid UTF-8.
+            request_id = id_ or b"\xff" + f"{self.record.uid}-{self._position}".encode()
+            send = partial(
+                self._call, me, (type_, key, handler, signature, data, request_id, delay)
+            )
+            try:
+                if operation.kind in (journal.SIGNAL, journal.CANCEL):
+                    address = type_, str(decode_key(key))
+                    reply = yield from client.to_existing(me, self._driver, address, send)
+                else:
+                    reply = yield from send()
+            except EntityCallFailed as failure:
+                if not client.is_transient(failure, self._driver):
+                    description = encode_term((failure.status, _storable(failure.text)))
+                    return self._conclude(operation, journal.FAILED, description)
+                yield from self._retry(me, failure.message)
+                continue
+            self._request = type_, key, request_id
+            return self._conclude(operation, journal.RETURNED, reply)
+        return self._conclude(operation, journal.CANCELLED)
+
+    def _call(self, me: Process, fields: tuple[Any, ...]) -> Generator[Any, Any, bytes]:
+        call = Call(fields, decode_term(fields[4]), monotonic() + client.TIMEOUT, me)
+        call.is_repeatable = call.is_retained = True
+        yield from self._driver.call(me, call)
+        assert call.status is not None
+        if call.status != protocol.OK:
+            failure = client.call_failure(fields[0], fields[2], call.status, call.value)
+            # Each retry of such a call would crash more nodes.
+            raise Blocked(failure.message) if call.has_crashed_owners else failure
+        reply = encode_term(call.value) if call.data is None else call.data
+        if len(reply) > MAX_VALUE:
+            target = f"{fields[0].removeprefix('Main.')}.{fields[2]}"
+            raise Blocked(
+                f"the reply of `{target}` has {len(reply)} bytes, but the limit is {MAX_VALUE}"
+            )
+        return reply
+
+    def status(self, me: Process, operation: Operation, run: Run) -> Operating:
+        """Read the status of another run."""
+        while (yield from self._begin(me, operation)):
+            try:
+                record = yield from client.read_record(me, self._driver, _address(run), "status")
+            except EntityCallFailed as failure:
+                yield from self._retry(me, failure.message)
+                continue
+            status = outcomes.status_of(record)
+            return self._conclude(operation, journal.RETURNED, encode_term(status))
+        return self._conclude(operation, journal.CANCELLED)
+
+    def sleep(self, me: Process, operation: Operation, ms: int) -> Operating:
+        """Wait for `ms` milliseconds."""
+        verdict = yield from self._decide(me, "wait", tuple(operation), ms, ())
+        return self._conclude(
+            operation, journal.CANCELLED if verdict == CANCEL else journal.RETURNED
+        )
+
+    def receive(self, me: Process, operation: Operation, ms: int) -> Operating:
+        """Wait for a signal for at most `ms` milliseconds. Raises `Mismatch` or `Blocked`."""
+        verdict = yield from self._decide(me, "wait", tuple(operation), ms, ())
+        if verdict == CANCEL:
+            return self._conclude(operation, journal.CANCELLED)
+        value: Any = NONE
+        if verdict == PROCEED:
+            name = signal_name(operation.name, operation.types)
+            type_, key = self._address[0], encode_key(self._address[1])
+            stream = self.record.signal_stream(name)
+
+            async def read(store: SqlStore) -> Any:
+                return await store.read_journal(type_, key, stream, 0, 1)
+
+            rows = yield from client.query(me, self._driver, read)
+            try:
+                if not rows:
+                    raise UnreadableState("it is missing")
+                value = Some(decode_term(queries.data_of(rows[0])))
+            except UnreadableState as error:
+                raise journal.Mismatch(f"the signal `{name}` cannot be read: {error}") from None
+            self._signal = name, rows[0].position
+        return self._conclude(operation, journal.RETURNED, encode_term(value))
+
+    def await_run(self, me: Process, operation: Operation, run: Run, ms: int) -> Operating:
+        """Wait for the result of another run for at most `ms` milliseconds."""
+        address, result = _address(run), outcomes.TIMED_OUT
+        wait = partial(self._decide, me, "wait", tuple(operation), ms, address)
+        while (verdict := (yield from wait())) == PROCEED:
+            try:
+                record = yield from client.read_record(me, self._driver, address, "result")
+            except EntityCallFailed:
+                # The next wait subscribes to the run, which replies when it is available.
+                continue
+            if record is None or record.state in SETTLED:
+                try:
+                    result = outcomes.result_of(run, record)
+                except Panic as failure:
+                    raise journal.Mismatch(failure.message) from None
+                break
+        if verdict == CANCEL:
+            return self._conclude(operation, journal.CANCELLED)
+        return self._conclude(operation, journal.RETURNED, encode_term(result))
+
+    # The end of a body.
+
+    def restart(self, me: Process, arguments: bytes) -> Generator[Any, Any, bool]:
+        """Empty the journal for a tail call. Return False if the run is cancelled instead."""
+        yield from self._make_room(me, len(arguments))
+        if (yield from self._advance(me, "restart", arguments)) == CANCEL:
+            self._conclude(Operation(journal.TAIL_CALL), journal.CANCELLED)
+            return False
+        self.record.base, self.has_compensations = self._position, False
+        self._position += 1
+        return True
+
+    def fail(self, me: Process, error: str) -> Generator[Any, Any, None]:
+        """Block the run. This returns only if a cancellation takes the place of a panic."""
+        if self._has_failure:
+            # The body has not handled the failure, so the operation runs again after a resumption.
+            self._discard_progress()
+        yield from self._advance(me, "fail", _storable(error))
+        self._conclude(Operation(journal.PANIC), journal.CANCELLED)
+
+    def note(self, me: Process, error: str) -> Generator[Any, Any, None]:
+        """Record an error that does not block the run."""
+        yield from self._advance(me, "note", _storable(error))
+
+    def refuse(self, me: Process, error: str) -> Generator[Any, Any, None]:
+        """Report that this build cannot replay the run."""
+        yield from self._advance(me, "refuse", _storable(error))
+
+    def release(self, me: Process) -> Generator[Any, Any, None]:
+        """Hand the run back, so that another attempt continues it."""
+        yield from self._advance(me, "release")
+
+    def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
+        """Cancel the unfinished runs that this one has started."""
+        find, after = partial(queries.children, uid=self.record.uid), ("", b"")
+        while page := (yield from client.query(me, self._driver, partial(find, after=after))):
+            children = tuple((run.type, decode_key(run.key)) for run in page)
+            yield from self._advance(me, "cancel_children", children)
+            after = page[-1][:2]
+
+    def finish(self, me: Process, result: bytes | None) -> Generator[Any, Any, None]:
+        """Complete the run with a serialized result, or without one as cancelled."""
+        yield from self._make_room(me, len(result or b""))
+        yield from self._advance(me, "finish", result)
+
+
+def _address(run: Run) -> Address:
+    return TYPE_PREFIX + run.workflow, run.id
+
+
+def _storable(error: str) -> str:
+    return redact(error, _MAX_ERROR)

@@ -1,0 +1,224 @@
+"""Requests to the record of a run, from any process of any node.
+
+A record is addressed by name, so the caller's build need not have the workflow. Each handler takes
+one tuple of arguments.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Generator
+from functools import partial
+from math import inf
+from time import monotonic
+from typing import Any, Final, TypeVar
+
+from meshrt.entities.definition import CALL_TIMEOUT
+from meshrt.entities.driver import Driver
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.serialization import decode_term, encode_term
+from meshrt.entities.rules.turn import Turn
+from meshrt.entities.store.interface import Message, StoreError, encode_key
+from meshrt.entities.store.tables import SqlStore
+from meshrt.process.core.process import Process
+from meshrt.workflows.rules.lifecycle import NOT_FOUND
+from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record
+
+T = TypeVar("T")
+
+Address = tuple[str, str]
+"""The entity type and the id of a run."""
+
+TIMEOUT: Final = CALL_TIMEOUT / 1000
+"""The seconds that a request or a query may take."""
+
+# The seconds after which a long poll is renewed, so that a caller that has exited is forgotten.
+_POLL_TIME: Final = 60.0
+
+# The seconds that a short `await` still allows for one round trip.
+_ROUND_TRIP: Final = 1.0
+
+# The first and the longest pause before a failed request is repeated, in milliseconds.
+_FIRST_PAUSE: Final = 10
+_MAX_PAUSE: Final = 2000
+
+# The number of stored casts among which a pending start is sought.
+_CASTS: Final = 64
+
+
+class Stopped(BaseException):
+    """An attempt is over, or its driver has stopped. Mesh code never catches it."""
+
+
+def fields_of(
+    address: Address, handler: str, arguments: tuple[Any, ...], id: bytes | None = None
+) -> tuple[Any, ...]:
+    """Return the `Call.fields` of a request."""
+    return address[0], encode_key(address[1]), handler, "", encode_term((arguments,)), id, None
+
+
+def cast(turn: Turn, address: Address, handler: str, arguments: tuple[Any, ...]) -> None:
+    """Store a request with a turn."""
+    turn.cast(message_to(address, handler, arguments), None)
+
+
+def message_to(
+    address: Address, handler: str, arguments: tuple[Any, ...], timer: bytes | None = None
+) -> Message:
+    """Return the stored form of a request, without its due time and checksum."""
+    type_, key, _, _, data, _, _ = fields_of(address, handler, arguments)
+    return Message(type_, key, shard_of(type_, key), 0, timer, handler, "", data)
+
+
+def request(
+    me: Process,
+    driver: Driver,
+    address: Address,
+    handler: str,
+    arguments: tuple[Any, ...],
+    seconds: float = TIMEOUT,
+    id: bytes | None = None,
+) -> Generator[Any, Any, Any]:
+    """Send one request, and return the reply. Raises `EntityCallFailed`."""
+    call = Call(fields_of(address, handler, arguments, id), (arguments,), monotonic() + seconds, me)
+    call.is_repeatable = handler != "signal" or id is not None
+    call.is_long_poll = handler.startswith("await")
+    yield from driver.call(me, call)
+    if call.status != protocol.OK:
+        assert call.status is not None
+        raise call_failure(address[0], handler, call.status, call.value)
+    return call.value if call.data is None else decode_term(call.data)
+
+
+def call_failure(type: str, handler: str, status: int, text: str) -> EntityCallFailed:
+    """Return the panic for a failed request to an entity or a run."""
+    if type.startswith(TYPE_PREFIX):
+        name = type.removeprefix(TYPE_PREFIX).removeprefix("Main.")
+        return EntityCallFailed(f"Workflow.{handler} of {name}", status, text)
+    return EntityCallFailed(f"{type}.{handler}", status, text)
+
+
+def persistently(
+    me: Process, driver: Driver, operation: Callable[[], Generator[Any, Any, T]]
+) -> Generator[Any, Any, T]:
+    """Repeat a request or a query with a backoff until it succeeds. Raises `Stopped`.
+
+    It outlasts failures that need an operator, such as a full disk, which the writer logs.
+    """
+    pause = _FIRST_PAUSE
+    while not driver.is_stopped:
+        try:
+            return (yield from operation())
+        except (EntityCallFailed, StoreError):
+            if not driver.is_stopped:
+                yield from me.sleep(pause)
+        pause = min(2 * pause, _MAX_PAUSE)
+    raise Stopped
+
+
+def deliver(
+    me: Process, driver: Driver, address: Address, handler: str, *arguments: Any
+) -> Generator[Any, Any, Any]:
+    """Send an idempotent request until it has a reply, and return that. Raises `Stopped`."""
+    seconds = _POLL_TIME if handler.startswith("await") else inf
+    send = partial(request, me, driver, address, handler, arguments, seconds)
+    return persistently(me, driver, send)
+
+
+def query(
+    me: Process, driver: Driver, function: Callable[[SqlStore], Awaitable[T]]
+) -> Generator[Any, Any, T]:
+    """Run a query until it succeeds, and return its result. Raises `Stopped`."""
+    return persistently(me, driver, partial(driver.query, me, function, TIMEOUT))
+
+
+def to_existing(
+    me: Process,
+    driver: Driver,
+    address: Address,
+    send: Callable[[], Generator[Any, Any, T]],
+    seconds: float = TIMEOUT,
+) -> Generator[Any, Any, T]:
+    """Make a request, and repeat it if the run is not found because its start is on its way.
+
+    An entity's handler can return a run whose start is still a stored cast. Raises
+    `EntityCallFailed`, and waits for such a start for at most `seconds`.
+    """
+    deadline, pause, may_exist = monotonic() + seconds, _FIRST_PAUSE, True
+    while True:
+        try:
+            return (yield from send())
+        except EntityCallFailed as failure:
+            if not (may_exist and is_not_found(failure)):
+                raise
+        try:
+            # If there is no such cast, it may have been handled since the request.
+            may_exist = yield from driver.query(me, partial(_has_start, address), TIMEOUT)
+        except StoreError as error:
+            raise call_failure(address[0], "status", protocol.UNAVAILABLE, str(error)) from None
+        if may_exist:
+            if monotonic() >= deadline:
+                text = "no node has handled the start of the run"
+                raise call_failure(address[0], "status", protocol.UNAVAILABLE, text)
+            yield from me.sleep(pause)
+            pause = min(2 * pause, _MAX_PAUSE)
+
+
+async def _has_start(address: Address, store: SqlStore) -> bool:
+    type_, key = address[0], encode_key(address[1])
+    casts, _ = await store.fetch(type_, [(shard_of(type_, key), key)], 0, _CASTS)
+    return any(message.handler == "start" for message in casts.messages)
+
+
+def is_not_found(failure: EntityCallFailed) -> bool:
+    """Return whether a request was refused because the run does not exist."""
+    return failure.status == protocol.REFUSED and failure.text == NOT_FOUND
+
+
+def is_transient(failure: EntityCallFailed, driver: Driver) -> bool:
+    """Return whether a request has failed for a reason other than its contents."""
+    if failure.status == protocol.REFUSED:
+        return bool(driver.writer.error or driver.host.store_conflict)
+    return failure.status != protocol.PANICKED
+
+
+def read_record(
+    me: Process, driver: Driver, address: Address, handler: str, seconds: float = TIMEOUT
+) -> Generator[Any, Any, Record | None]:
+    """Return the reply of `status`, `result` or `await`, or None. Raises `EntityCallFailed`."""
+    send = partial(request, me, driver, address, handler, (), seconds)
+    try:
+        return Record(*(yield from to_existing(me, driver, address, send, seconds)))
+    except EntityCallFailed as failure:
+        if is_not_found(failure):
+            return None
+        raise
+
+
+def await_record(
+    me: Process, driver: Driver, address: Address, ms: int
+) -> Generator[Any, Any, Record | None]:
+    """Return a run as soon as it is settled, or None if it does not exist.
+
+    Raises `TimeoutError` after `ms` milliseconds, and `EntityCallFailed` if a request is refused.
+    """
+    deadline = monotonic() + ms / 1000
+    handler = "result" if ms / 1000 < _ROUND_TRIP else "await"
+    while not driver.is_stopped:
+        left = min(deadline - monotonic(), _POLL_TIME)
+        seconds = _ROUND_TRIP if handler == "result" else left
+        if seconds <= 0:
+            break
+        try:
+            record = yield from read_record(me, driver, address, handler, seconds)
+            if record is None or record.state in SETTLED:
+                return record
+        except EntityCallFailed as failure:
+            if failure.status in (protocol.PANICKED, protocol.REFUSED):
+                raise
+            left = deadline - monotonic()
+            yield from me.sleep(int(min(max(left * 1000, 0), 10 * _FIRST_PAUSE)))
+        handler = "await"
+    raise TimeoutError

@@ -1,0 +1,58 @@
+"""The functions by which generated code defines workflows and steps.
+
+charge = define_step("Main.charge", charge_body, "(Int)", "String", retries=3)
+checkout = define_workflow("Main.checkout", checkout_body, "(String, Int)", "Bool")
+
+receipt = yield from charge(me, 1200)
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from typing import Any
+
+from meshrt.entities import runtime
+from meshrt.process.core.process import Process
+from meshrt.workflows import limiters, records
+from meshrt.workflows.dispatcher import current_dispatcher
+from meshrt.workflows.execution import EXECUTIONS
+from meshrt.workflows.registry import WORKFLOWS, Step, Workflow
+from meshrt.workflows.registry import TailCall as TailCall
+from meshrt.workflows.rules import limits
+from meshrt.workflows.steps import call_plainly
+
+
+def define_workflow(
+    name: str, function: Callable[..., Any], parameters: str, result_type: str, **schedule: str
+) -> Workflow:
+    """Make this program host a workflow, and return it. `Workflow` describes the arguments."""
+    workflow = Workflow(name, function, parameters, result_type, **schedule)
+    WORKFLOWS[workflow.type] = workflow
+    records.host(workflow)
+    if limits.TYPE not in runtime.TYPES:
+        limiters.host()
+    return workflow
+
+
+def define_step(
+    name: str, function: Callable[..., Any], parameters: str, result_type: str, **options: Any
+) -> Callable[..., Generator[Any, Any, Any]]:
+    """Return `call(me, *arguments)` for a step, with the `Step` as its attribute `mesh_step`."""
+    step = Step(name, function, f"{parameters} -> {result_type}", **options)
+
+    def call(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
+        execution = EXECUTIONS.get(me)
+        if execution is None:
+            return call_plainly(me, step, arguments)
+        return execution.step(me, step, arguments)
+
+    call.mesh_step = step  # type: ignore[attr-defined]
+    return call
+
+
+def _start_dispatcher() -> None:
+    if WORKFLOWS:
+        current_dispatcher()
+
+
+runtime.ON_START.append(_start_dispatcher)

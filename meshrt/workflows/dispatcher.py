@@ -1,0 +1,323 @@
+"""The dispatcher: the choice of the runs that this node executes.
+
+A run that becomes ready takes a slot in the same turn, if there is one. Any other run waits in the
+store, where the dispatcher finds it through the index of runs:
+
+* It reads a page of a lane when there is room, and only if it knows that the lane has runs. It
+  learns that from its own commits, and from a *survey* when it has acquired shards.
+* A survey also finds the runs whose executors were evicted. Such a step has been killed one lease
+  time later, like the body of a lease, and the run then gets a new attempt.
+* In a cluster, it looks for the runs that other builds cannot replay once a second.
+
+The cost of all this is independent of the number of runs that wait for anything else.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from contextlib import suppress
+from functools import partial
+from math import inf
+from time import monotonic
+from typing import Any, Final
+
+import trio
+
+from meshrt import log
+from meshrt.entities.driver import Driver
+from meshrt.entities.runtime import current_driver
+from meshrt.entities.store.interface import decode_key
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
+from meshrt.workflows import client, queries
+from meshrt.workflows.attempt import Assignment
+from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.executor import Executor
+from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.rules.record import LANES, READY, Record
+from meshrt.workflows.rules.slots import Lane, Slot, Slots
+
+# The leases between two surveys without a reason, and the heartbeats between searches for offers.
+_SURVEY_LEASES: Final = 6
+_OFFER_HEARTBEATS: Final = 4
+
+# The seconds for which a shutdown waits until the store knows how each attempt has ended.
+_REPORT_TIMEOUT: Final = 10.0
+
+# The seconds after which a shutdown logs that it waits for steps.
+_LOG_DELAY: Final = 1.0
+
+
+class _Backlog:
+    """The runs that wait in one lane.
+
+    Attributes:
+        ids: The next runs, in order.
+        cursor: The `since` and the key after which the store may have further runs, or None.
+    """
+
+    def __init__(self) -> None:
+        self.ids: dict[str, None] = {}
+        self.cursor: tuple[int, bytes] | None = None
+
+    def rewind(self, cursor: tuple[int, bytes]) -> None:
+        self.cursor = cursor if self.cursor is None else min(self.cursor, cursor)
+
+
+class Dispatcher:
+    """The executors of `driver`, and the runs that wait for them."""
+
+    def __init__(self, driver: Driver) -> None:
+        self.driver = driver
+        self._drain_time = CLUSTER_DRAIN_MS.seconds()
+        self._backlogs: dict[Lane, _Backlog] = {}
+        self._slots = Slots(WORKFLOW_SLOTS.get(), WORKFLOWS, self._backlogs, self._on_release)
+        self._executors: dict[Address, Executor] = {}
+        self._process: Process | None = None
+        self._survey_at = self._offers_at = 0.0
+        # The inputs of the last survey, and the version of the claims that they have.
+        self._members: list[tuple[int, bool]] = []
+        self._shards: dict[str, int] = {}
+        self._pins: frozenset[int] = frozenset()
+        self._version: object = None
+        # The time at which this node first saw each evicted member that still has runs.
+        self._evicted: dict[int, float] = {}
+        # The offers that this node has already tried.
+        self._offers: set[queries.IndexedRun] = set()
+        # Whether a run continues by itself, or None if that is unknown. See `is_busy`.
+        self._has_active_runs: bool | None = None
+        self._wants_census = False
+        self._stop_at = inf
+        self._progress = trio.Event()
+        driver.host.on_view.append(self._on_view)
+        driver.idle_checks.append(self._is_idle)
+        driver.before_leave.append(self._finish_steps)
+        scheduler.before_shutdown(self._finish_steps)
+
+    @property
+    def _is_open(self) -> bool:
+        driver, host = self.driver, self.driver.host
+        is_stopping = driver.is_draining or driver.is_stopped or scheduler.draining
+        return bool(host.membership.me.id) and not (is_stopping or host.inbox.is_paused)
+
+    # Runs that become ready.
+
+    def admit(self, lane: Lane) -> Slot | None:
+        """Return a slot for a run that has just become ready, or None if the run must wait."""
+        return self._slots.take(lane) if self._is_open and self._slots.admits(lane) else None
+
+    def assign(self, address: Address, assignment: Assignment) -> None:
+        """Execute an attempt. Its turn may be uncommitted, because its first advance is fenced."""
+        executor = self._executors.get(address)
+        if executor is None:
+            forget = partial(self._executors.pop, address)
+            executor = self._executors[address] = Executor(self.driver, address, forget)
+        executor.assign(assignment)
+
+    def claim(self, address: Address, slot: Slot) -> None:
+        """Execute a run if its record gives it to `slot`, once its journal is committed."""
+        spawn(self._claim, address, slot)
+
+    def _claim(self, me: Process, address: Address, slot: Slot) -> Generator[Any, Any, None]:
+        member, state = self.driver.host.membership.me, None
+        try:
+            with suppress(Stopped):
+                claim = member.id, member.node, slot.attempt
+                state = yield from client.deliver(me, self.driver, address, "claim", *claim)
+        finally:
+            if state:
+                self.assign(address, Assignment(Record(*state), slot))
+            else:
+                slot.release()
+
+    def on_indexed(self, type: str, state: str, since: int) -> None:
+        """Record that the change of a run's state has been committed."""
+        self._has_active_runs = None
+        if state in LANES:
+            self._backlog((type, state)).rewind((since, b""))
+            self._wake()
+
+    def _backlog(self, lane: Lane) -> _Backlog:
+        if lane not in self._backlogs:
+            self._backlogs[lane] = _Backlog()
+        return self._backlogs[lane]
+
+    # The search for runs.
+
+    def _on_view(self) -> None:
+        host, membership = self.driver.host, self.driver.host.membership
+        members = [(member.id, member.leaving) for member in membership.members.values()]
+        if members != self._members:
+            self._members, self._offers, self._survey_at = members, set(), 0.0
+        if membership.version != self._version:
+            shards, self._shards = self._shards, dict(host.owner.epochs)
+            self._version = membership.version
+            if self._shards.items() - shards.items():
+                self._survey_at = 0.0
+        if self._pins - membership.pins:
+            # The previous owner of a shard has committed the last turn of a run.
+            self._survey_at = 0.0
+        self._pins = membership.pins
+        self._wake()
+
+    def _on_release(self) -> None:
+        if self._backlogs:
+            self._wake()
+        if not self._slots.used:
+            self.driver.notify()
+        self._progress.set()
+
+    def _has_work(self) -> bool:
+        is_due = monotonic() >= min(self._survey_at, self._offers_at)
+        return self._is_open and bool(is_due or self._wants_census or self._slots.next_lane())
+
+    def _wake(self) -> None:
+        if self._process is None and self._has_work():
+            self._process = spawn(self._dispatch)
+
+    def _dispatch(self, me: Process) -> Generator[Any, Any, None]:
+        try:
+            with suppress(Stopped):
+                while self._has_work():
+                    if monotonic() >= self._survey_at:
+                        yield from self._survey(me)
+                    elif monotonic() >= self._offers_at:
+                        yield from self._find_offers(me)
+                    elif (lane := self._slots.next_lane()) is not None:
+                        yield from self._take_next(me, lane)
+                    else:
+                        yield from self._count_active_runs(me)
+        finally:
+            self._process = None
+            self.driver.notify()
+
+    def _take_next(self, me: Process, lane: Lane) -> Generator[Any, Any, None]:
+        backlog = self._backlogs[lane]
+        if backlog.ids:
+            del backlog.ids[id_ := next(iter(backlog.ids))]
+            self.claim((lane[0], id_), self._slots.take(lane))
+        elif (after := backlog.cursor) is not None:
+            backlog.cursor, member = None, self.driver.host.membership.me.id
+            find = partial(queries.waiting_runs, member=member, lane=lane, after=after)
+            runs = yield from client.query(me, self.driver, find)
+            backlog.ids.update(dict.fromkeys(map(_id_of, runs)))
+            if len(runs) == queries.PAGE_SIZE:
+                backlog.rewind((runs[-1].since, runs[-1].key))
+        if not backlog.ids and backlog.cursor is None:
+            del self._backlogs[lane]
+
+    def _survey(self, me: Process) -> Generator[Any, Any, None]:
+        driver, lease = self.driver, self.driver.host.settings.lease
+        self._survey_at, self._offers_at = monotonic() + _SURVEY_LEASES * lease, 0.0
+        self._has_active_runs = None
+        for type_, state in (yield from client.query(me, driver, queries.waiting_lanes)):
+            if type_ in WORKFLOWS:
+                self._backlog((type_, state)).rewind((-1, b""))
+        runs = yield from client.query(me, driver, queries.lost_runs)
+        now = monotonic()
+        self._evicted = {run.member: self._evicted.get(run.member, now) for run in runs}
+        for run in runs:
+            if (due := self._evicted[run.member] + lease) > now:
+                self._survey_at = min(self._survey_at, due)
+            elif driver.host.owner.serves((run.type, run.key)):
+                spawn(self._report_loss, run)
+
+    def _report_loss(self, me: Process, run: queries.IndexedRun) -> Generator[Any, Any, None]:
+        with suppress(Stopped):
+            yield from client.deliver(me, self.driver, (run.type, _id_of(run)), "lose", run.member)
+
+    def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
+        host = self.driver.host
+        runs = yield from client.query(me, self.driver, queries.offered_runs)
+        tried, self._offers = self._offers, set(runs)
+        for run in runs:
+            if run not in tried and run.type in WORKFLOWS:
+                self._backlog((run.type, READY)).ids[_id_of(run)] = None
+        pause = host.settings.heartbeat * (1 if runs else _OFFER_HEARTBEATS)
+        self._offers_at = monotonic() + pause if runs or host.membership.others() else inf
+
+    # The lifetime of the program.
+
+    def is_busy(self) -> bool:
+        """Return whether the program must not exit yet. A sleep or a `receive` does not count."""
+        if not self._is_open or self.driver.writer.error or entity_hooks.is_testing:
+            return False
+        if self._has_active_runs is None and not self._wants_census:
+            self._wants_census = True
+            # The scheduler sleeps after this check, unless a task wakes it.
+            scheduler.nursery.start_soon(self._wake_later)
+        return self._has_active_runs is not False or self._wants_census
+
+    async def _wake_later(self) -> None:
+        self._wake()
+
+    def _count_active_runs(self, me: Process) -> Generator[Any, Any, None]:
+        # A commit during the query makes the result unknown again.
+        self._has_active_runs = False
+        find = partial(queries.has_active_runs, member=self.driver.host.membership.me.id)
+        if (yield from client.query(me, self.driver, find)) and self._has_active_runs is False:
+            self._has_active_runs = True
+        self._wants_census = False
+
+    def _is_idle(self) -> bool:
+        if not self._is_open:
+            return not self._slots.used
+        return not (self._slots.used or self._backlogs or self._process or not self._survey_at)
+
+    async def _finish_steps(self) -> None:
+        """Wait for the running steps, and until the store knows how each attempt has ended.
+
+        The waits are shielded, because they may take longer than a shutdown allows for requests.
+        """
+        for executor in self._executors.values():
+            executor.dismiss()
+        if scheduler.exiting or self.driver.is_stopped:
+            return
+        is_first = self._stop_at == inf
+        self._stop_at = min(self._stop_at, monotonic() + self._drain_time)
+        if not await self._drained(min(monotonic() + _LOG_DELAY, self._stop_at)) and is_first:
+            self._log(f"waiting up to {self._drain_time:g} s for {self._slots.used} running steps")
+        if await self._drained(self._stop_at):
+            return
+        if count := sum([executor.stop_step() for executor in self._executors.values()]):
+            self._log(f"stopped {count} steps after {CLUSTER_DRAIN_MS}. They will run again")
+        if not self.driver.writer.error:
+            await self._drained(self._stop_at + _REPORT_TIMEOUT)
+
+    async def _drained(self, deadline: float) -> bool:
+        with trio.move_on_after(max(deadline - monotonic(), 0), shield=True):
+            while self._slots.used and not self.driver.is_stopped:
+                if self._progress.is_set():
+                    self._progress = trio.Event()
+                await self._progress.wait()
+        return not self._slots.used
+
+    @staticmethod
+    def _log(text: str) -> None:
+        log.write("warning", f"workflows: {text}", logger="mesh.workflows")
+
+
+def _id_of(run: queries.IndexedRun) -> str:
+    return str(decode_key(run.key))
+
+
+_dispatcher: Final[RunLocal[Dispatcher]] = RunLocal()
+
+
+def current_dispatcher() -> Dispatcher:
+    """Return the dispatcher of the current driver, and start both if necessary."""
+    driver = current_driver()
+    if _dispatcher.value is None or _dispatcher.value.driver is not driver:
+        _dispatcher.value = Dispatcher(driver)
+    return _dispatcher.value
+
+
+def _is_busy() -> bool:
+    return _dispatcher.value is not None and _dispatcher.value.is_busy()
+
+
+scheduler.add_wait_check(_is_busy)

@@ -1,0 +1,332 @@
+"""An execution: one pass through a workflow's body, with replay, cancellation and compensation.
+
+Each operation first asks the journal for its outcome. The attempt performs the operations that have
+none. The body always receives a deserialized value, so it cannot tell a replay from the first pass.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Sequence
+from types import GeneratorType
+from typing import Any, Final
+
+from meshrt import log
+from meshrt.crash.report import message_of, position_of, report
+from meshrt.entities.definition import RECORDED_CALLERS
+from meshrt.entities.rules.request_digest import content_digest
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.rules.turn import serialize
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import call
+from meshrt.system.muting import MUTED
+from meshrt.values import Err, display
+from meshrt.values.panic import CallPanic, Panic
+from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
+from meshrt.values.structs.workflows import Run, Signal
+from meshrt.workflows import client
+from meshrt.workflows.attempt import Attempt, Blocked, Operating
+from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.registry import Step, TailCall, Workflow
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Mismatch, Operation, Replay
+from meshrt.workflows.rules.record import TYPE_PREFIX, Record
+
+Later = Generator[Any, Any, Any]
+
+# The journal has only a digest of a step's arguments.
+_ANY_SIZE: Final = 2**63
+
+EXECUTIONS: Final[dict[object, Execution]] = per_run({})
+"""The executions by process."""
+
+
+class StepFailed(CallPanic):
+    """The panic of a body whose step has used up its retries. `error` is the last reason."""
+
+    def __init__(self, entry: Entry, reason: str) -> None:
+        attempts = "1 attempt" if entry.attempts == 1 else f"{entry.attempts} attempts"
+        self.error = reason
+        super().__init__(f"`{entry.operation}` failed after {attempts}: {reason}")
+
+
+class _Cancelled(BaseException):
+    """A cancellation has taken the place of an operation. Mesh code never catches it."""
+
+
+def _is_replaying() -> bool:
+    execution = EXECUTIONS.get(scheduler.running)
+    return execution is not None and execution.is_replaying
+
+
+class Execution:
+    """The body of one run in one process.
+
+    Args:
+        entries: The journal of `record`, with its input.
+        attempt: The attempt, or None to stop at the first operation without an outcome.
+        skips_patches: As in `Replay`.
+
+    Attributes:
+        id: The id of the run.
+    """
+
+    def __init__(
+        self,
+        workflow: Workflow,
+        id: str,
+        record: Record,
+        entries: Sequence[Entry],
+        attempt: Attempt | None,
+        *,
+        skips_patches: bool,
+    ) -> None:
+        self._workflow = workflow
+        self.id = id
+        self._record = record
+        self._base = record.base
+        self._arguments = entries[0].data
+        self._replay = Replay(entries[1:], record.pending, skips_patches=skips_patches)
+        self._attempt = attempt
+        self._compensations: list[Callable[[], Any]] = []
+        self._patches: dict[str, bool] = {}
+
+    @property
+    def is_replaying(self) -> bool:
+        """Whether an earlier attempt has already run the code that runs now."""
+        return self._attempt is None or self._replay.is_active
+
+    @property
+    def _live(self) -> Attempt:
+        if self._attempt is None:
+            raise Stopped
+        return self._attempt
+
+    # The body.
+
+    @preemptible_passthrough
+    def run(self, me: Process) -> Generator[Any, Any, None]:
+        """Run the body until the attempt is over. Raises `Mismatch`."""
+        is_muted = self.is_replaying
+        if is_muted:
+            MUTED.append(_is_replaying)
+        EXECUTIONS[me], RECORDED_CALLERS[me] = self, self.call_entity
+        try:
+            self._check_types()
+            try:
+                result = yield from self._run_body(me)
+                if result is None or result[0]:
+                    yield from self._compensate(me, is_cancelled=result is None)
+            except Blocked as failure:
+                yield from self._live.fail(me, str(failure))
+            self._replay.finish()
+            yield from self._live.finish(me, None if result is None else result[1])
+        except Stopped:
+            pass
+        finally:
+            EXECUTIONS.pop(me, None)
+            RECORDED_CALLERS.pop(me, None)
+            if is_muted:
+                MUTED.remove(_is_replaying)
+
+    def _check_types(self) -> None:
+        workflow, record = self._workflow, self._record
+        if (record.parameters, record.result_type) != (workflow.parameters, workflow.result_type):
+            raise Mismatch(
+                f"the run has the type {record.parameters} -> {record.result_type}, but this build "
+                f"has {workflow.parameters} -> {workflow.result_type}"
+            )
+
+    @preemptible_in_callback
+    def _run_body(self, me: Process) -> Generator[Any, Any, tuple[bool, bytes] | None]:
+        """Return whether the result is an `Err`, and its serialized form. None means cancelled."""
+        try:
+            while True:
+                result = self._workflow.function(me, *_decode(self._arguments, "the arguments"))
+                if result.__class__ is GeneratorType:
+                    result = yield from result
+                if result.__class__ is not TailCall:
+                    return result.__class__ is Err, serialize(result, "the result", MAX_VALUE)
+                self._arguments = serialize(result.arguments, "the arguments", MAX_VALUE)
+                if self._replay.take(Operation(journal.TAIL_CALL)) is not None:
+                    return None
+                if not (yield from self._live.restart(me, self._arguments)):
+                    return None
+                self._base, self._compensations, self._patches = self._live.record.base, [], {}
+        except _Cancelled:
+            return None
+        except Exception as failure:
+            yield from self._on_panic(me, failure)
+            return None
+
+    def _on_panic(self, me: Process, failure: Exception) -> Generator[Any, Any, None]:
+        """Block the run. This returns only if the run was then cancelled."""
+        try:
+            if self._replay.take(Operation(journal.PANIC)) is not None:
+                return
+        except Mismatch as mismatch:
+            text = f"{mismatch}: {message_of(failure)}"
+            raise Mismatch(text).with_traceback(failure.__traceback__) from None
+        attempt = self._live
+        # Each attempt of a step has been reported, and so has a panic that a cancellation repeats.
+        is_reported = isinstance(failure, StepFailed) or self._record.cancellation
+        text = message_of(failure) if is_reported else report(failure)
+        yield from attempt.fail(me, located(text, failure, self._workflow))
+
+    @preemptible_in_callback
+    def _compensate(self, me: Process, *, is_cancelled: bool) -> Generator[Any, Any, None]:
+        if self._attempt is not None:
+            self._attempt.is_compensating = True
+        if is_cancelled and not self.is_replaying:
+            yield from self._live.cancel_children(me)
+        try:
+            while self._compensations:
+                result = yield from call(me, self._compensations.pop())
+                if result.__class__ is Err and not self.is_replaying:
+                    text = f"a compensation returned {display(result)}"
+                    name = self._workflow.name.removeprefix("Main.")
+                    log.write("error", f"{name} `{self.id}`: {text}", logger="mesh.workflows")
+                    yield from self._live.note(me, text)
+        except Exception as failure:
+            yield from self._on_panic(me, failure)
+
+    def on_failure(self, compensation: Callable[[], Any]) -> None:
+        """Register a compensation."""
+        self._compensations.append(compensation)
+        if self._attempt is not None:
+            self._attempt.has_compensations = True
+
+    # Operations.
+
+    def _perform(
+        self, me: Process, operation: Operation, action: Callable[..., Operating], *arguments: Any
+    ) -> Generator[Any, Any, tuple[Entry, Any]]:
+        """Return the operation's entry and its value. `action` is a method of `Attempt`."""
+        entry = self._replay.take(operation)
+        if entry is None:
+            entry = yield from action(self._live, me, operation, *arguments)
+        if entry.outcome == journal.CANCELLED:
+            raise _Cancelled
+        return entry, _decode(entry.data, f"the outcome of `{operation}`")
+
+    def _value(
+        self, me: Process, operation: Operation, action: Callable[..., Operating], *arguments: Any
+    ) -> Later:
+        return (yield from self._perform(me, operation, action, *arguments))[1]
+
+    def step(self, me: Process, step: Step, arguments: tuple[Any, ...]) -> Later:
+        """Return the result of a step. Raises `StepFailed`."""
+        data = serialize(arguments, "the arguments of the step", _ANY_SIZE)
+        operation = Operation(journal.STEP, step.name, step.types, content_digest(data))
+        entry, value = yield from self._perform(me, operation, Attempt.step, step, arguments)
+        if entry.outcome == journal.FAILED:
+            raise StepFailed(entry, value)
+        return value
+
+    def call_entity(self, me: Process, fields: tuple[Any, ...]) -> Later:
+        """Return the reply to a request with these `Call.fields`. Raises `EntityCallFailed`."""
+        type_, key, handler, signature, data, _, _ = fields
+        digest = content_digest(data, key)
+        return self._request(
+            me, Operation(journal.CALL, f"{type_}.{handler}", signature, digest), fields
+        )
+
+    def _request(self, me: Process, operation: Operation, fields: tuple[Any, ...]) -> Later:
+        entry, value = yield from self._perform(me, operation, Attempt.request, fields)
+        if entry.outcome == journal.FAILED:
+            raise client.call_failure(fields[0], fields[2], *value)
+        return value
+
+    def start(self, me: Process, workflow: Workflow, id: str, data: bytes) -> Later:
+        """Start a child run with serialized arguments."""
+        record = self._record
+        parent = self._workflow.type, self.id, record.uid, self._base
+        arguments = workflow.parameters, workflow.result_type, data, parent, record.trace
+        types = f"{workflow.parameters} -> {workflow.result_type}"
+        operation = _operation(journal.START, (workflow.type, id), types, data)
+        return self._request(
+            me, operation, client.fields_of((workflow.type, id), "start", arguments)
+        )
+
+    def signal(
+        self, me: Process, address: Address, name: str, data: bytes, id: bytes | None
+    ) -> Later:
+        """Send a serialized signal to a run."""
+        fields = client.fields_of(address, "signal", (name, data), id)
+        return self._request(me, _operation(journal.SIGNAL, address, name, data), fields)
+
+    def cancel(self, me: Process, address: Address) -> Later:
+        """Cancel a run."""
+        fields = client.fields_of(address, "cancel", (False, ""))
+        return self._request(me, _operation(journal.CANCEL, address), fields)
+
+    def status(self, me: Process, run: Run) -> Later:
+        """Return the status of a run."""
+        operation = _operation(journal.STATUS, (run.workflow, run.id))
+        return self._value(me, operation, Attempt.status, run)
+
+    def await_run(self, me: Process, run: Run, ms: int) -> Later:
+        """Return the result of a run."""
+        operation = _operation(journal.AWAIT, (run.workflow, run.id), run.type)
+        return self._value(me, operation, Attempt.await_run, run, ms)
+
+    def sleep(self, me: Process, ms: int) -> Later:
+        """Sleep. The duration is not part of the operation, so a new build may change it."""
+        return self._value(me, Operation(journal.SLEEP), Attempt.sleep, ms)
+
+    def receive(self, me: Process, signal: Signal, ms: int) -> Later:
+        """Return the next signal as an Option."""
+        operation = Operation(journal.RECEIVE, signal.text, signal.type)
+        return self._value(me, operation, Attempt.receive, ms)
+
+    def now(self, me: Process) -> Later:
+        """Return the time at which the run first passed this point."""
+        now = 0 if self._attempt is None else self._attempt.now
+        return self._value(me, Operation(journal.NOW), Attempt.instant, now)
+
+    def patched(self, me: Process, name: str) -> Generator[Any, Any, bool]:
+        """Return whether the run takes the new path. The result is the same until a tail call."""
+        if name not in self._patches:
+            if self._replay.is_active:
+                self._patches[name] = self._replay.take_patch(name)
+            else:
+                yield from self._live.instant(me, Operation(journal.PATCH, name), True)
+                self._patches[name] = True
+        return self._patches[name]
+
+
+def _operation(kind: str, address: Address, types: str = "", data: bytes = b"\xc0") -> Operation:
+    """Return an operation on another run, whose name has the workflow and the id."""
+    name = f"{address[0].removeprefix(TYPE_PREFIX)} {address[1]}"
+    return Operation(kind, name, types, content_digest(data))
+
+
+def _decode(data: bytes, description: str) -> Any:
+    try:
+        return decode_term(data)
+    except UnreadableState as error:
+        raise Mismatch(f"{description} cannot be read: {error}") from None
+
+
+def source_of(failure: BaseException, workflow: Workflow) -> tuple[str, int]:
+    """Return the file and the line at which a body has failed, or else those of the workflow."""
+    file, line = position_of(failure)
+    code = workflow.function.__code__
+    return (file, line) if line else (code.co_filename, code.co_firstlineno)
+
+
+def located(text: str, failure: BaseException, workflow: Workflow) -> str:
+    """Return `text` with the position of `failure`."""
+    file, line = source_of(failure, workflow)
+    return f"{text} (at {file}:{line})"
+
+
+def current_execution(function: str) -> Execution:
+    """Return the running process's execution. Outside of a body, the Mesh `function` panics."""
+    execution = EXECUTIONS.get(scheduler.running)
+    if execution is None:
+        raise Panic(
+            f"`{function}` can be used only in the body of a workflow, outside of its steps"
+        )
+    return execution

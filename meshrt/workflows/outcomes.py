@@ -1,0 +1,49 @@
+"""The values that `Workflow.await` and `Workflow.status` return for a record."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.values import Err, Ok, workflow_error, workflow_state
+from meshrt.values.panic import Panic
+from meshrt.values.structs.workflows import Run, RunStatus
+from meshrt.workflows.rules import record as states
+from meshrt.workflows.rules.record import PUBLIC_STATES, Record
+
+TIMED_OUT: Final = Err(workflow_error.Timeout)
+
+_NOT_FOUND: Final = Err(workflow_error.NotFound)
+
+_STATES: Final = {
+    states.QUEUED: workflow_state.Queued,
+    states.RUNNING: workflow_state.Running,
+    states.WAITING: workflow_state.Waiting,
+    states.BLOCKED: workflow_state.Blocked,
+    states.COMPLETED: workflow_state.Completed,
+    states.CANCELLED: workflow_state.Cancelled,
+}
+
+
+def result_of(run: Run, record: Record | None) -> Any:
+    """Return the result of a settled run. Panics if it does not have the type of `run`."""
+    if record is None:
+        return _NOT_FOUND
+    if record.state == states.BLOCKED:
+        return Err(workflow_error.Blocked(record.error))
+    if record.state == states.CANCELLED:
+        return Err(workflow_error.Cancelled)
+    try:
+        if record.result_type != run.type:
+            raise UnreadableState(f"it has the type {record.result_type} instead of {run.type}")
+        return Ok(decode_term(record.result))
+    except UnreadableState as error:
+        raise Panic(f"the result of the run `{run.id}` cannot be read: {error}") from None
+
+
+def status_of(record: Record | None) -> Any:
+    """Return the status of a run."""
+    if record is None:
+        return _NOT_FOUND
+    state, operation = _STATES[PUBLIC_STATES[record.state]], str(record.pending or "")
+    return Ok(RunStatus(state, operation, record.error, record.attempts))

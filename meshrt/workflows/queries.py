@@ -1,0 +1,110 @@
+"""The queries that find runs and read their journals. Each raises `StoreError`.
+
+A query about runs only selects candidates. The turn of a run's record makes each decision.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from meshrt.entities.rules.checksums import MISMATCH, is_intact
+from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.entities.store.interface import JournalRow
+from meshrt.entities.store.tables import SqlStore
+from meshrt.workflows.rules.journal import Entry
+from meshrt.workflows.rules.record import LANES, OFFERED, QUEUED, RETRYING, RUNNING, Record
+
+PAGE_SIZE: Final = 256
+"""The maximum number of runs that a paged query returns."""
+
+JOURNAL_PAGE_SIZE: Final = 2000
+
+_SELECT: Final = "SELECT type, key, since, member FROM _mesh_store_runs"
+_IS_OWNER: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
+
+
+class IndexedRun(NamedTuple):
+    """A run, with the fields of `RunRow`."""
+
+    type: str
+    key: bytes
+    since: int
+    member: int
+
+
+class _LaneRow(NamedTuple):
+    type: str
+    state: str
+
+
+def _one_of(states: Sequence[str]) -> str:
+    return f"state IN ({', '.join(map(repr, states))})"
+
+
+async def waiting_lanes(store: SqlStore) -> Sequence[tuple[str, str]]:
+    """Return the lanes that have a run, on any member."""
+    sql = f"SELECT type, state FROM _mesh_store_runs WHERE {_one_of(LANES)} GROUP BY state, type"
+    return await store.select_records(_LaneRow, sql)
+
+
+async def waiting_runs(
+    store: SqlStore, member: int, lane: tuple[str, str], after: tuple[int, bytes]
+) -> list[IndexedRun]:
+    """Return the next page of a lane in the member's shards, ordered by `since` and `key`."""
+    sql = f"""
+        {_SELECT} WHERE type = $2 AND state = $3 AND (since, key) > ($4, $5) AND {_IS_OWNER}
+        ORDER BY since, key LIMIT {PAGE_SIZE}"""
+    runs = await store.select_records(IndexedRun, sql, member, *lane, *after)
+    return sorted(runs, key=lambda run: (run.since, run.key))
+
+
+async def offered_runs(store: SqlStore) -> list[IndexedRun]:
+    """Return a page of the runs that their owners cannot replay."""
+    sql = f"{_SELECT} WHERE {_one_of([OFFERED])} ORDER BY type, since, key LIMIT {PAGE_SIZE}"
+    return await store.select_records(IndexedRun, sql)
+
+
+async def lost_runs(store: SqlStore) -> list[IndexedRun]:
+    """Return the runs whose executors are no longer members. There is at most one for each slot."""
+    is_lost = "member NOT IN (SELECT id FROM _mesh_store_members)"
+    sql = f"{_SELECT} WHERE {_one_of([RUNNING])} AND {is_lost}"
+    return await store.select_records(IndexedRun, sql)
+
+
+async def has_active_runs(store: SqlStore, member: int) -> bool:
+    """Return whether the member's shards have a run that continues without any outside event."""
+    is_active = _one_of([RUNNING, *LANES, OFFERED, QUEUED, RETRYING])
+    sql = f"SELECT 1 FROM _mesh_store_runs WHERE {is_active} AND {_IS_OWNER} LIMIT 1"
+    return bool(await store.select(sql, member))
+
+
+async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[IndexedRun]:
+    """Return the next page of the unfinished runs that a run has started, by type and key."""
+    sql = f"""
+        {_SELECT} WHERE parent <> '' AND parent = $1 AND (type, key) > ($2, $3)
+        ORDER BY type, key LIMIT {PAGE_SIZE}"""
+    return await store.select_records(IndexedRun, sql, uid, *after)
+
+
+async def extend_journal(
+    store: SqlStore, type: str, key: bytes, record: Record, entries: list[Entry]
+) -> bool:
+    """Append the next page of a run's journal to `entries`, and return whether it is complete.
+
+    Raises `UnreadableState` if an entry is damaged or missing, as it also is after a tail call.
+    """
+    start = record.base + len(entries)
+    limit = min(record.position - start, JOURNAL_PAGE_SIZE)
+    rows = await store.read_journal(type, key, record.uid, start, limit)
+    if [row.position for row in rows] != [*range(start, start + max(len(rows), 1))]:
+        raise UnreadableState("an entry is missing")
+    entries += [Entry.decode(data_of(row)) for row in rows]
+    return record.base + len(entries) == record.position
+
+
+def data_of(row: JournalRow) -> bytes:
+    """Return the contents of a row. Raises `UnreadableState`."""
+    if not is_intact(row):
+        raise UnreadableState(MISMATCH)
+    return row.data

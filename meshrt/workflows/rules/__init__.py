@@ -1,0 +1,8 @@
+"""The rules of workflows. They perform no I/O and read no clock.
+
+journal     operations, their recorded outcomes, and replay
+record      the stored record of a run
+lifecycle   the transitions of a record
+limits      the queue and the permits of a step with `concurrency:` or `rate:`
+slots       the limit on the runs that one node executes
+"""

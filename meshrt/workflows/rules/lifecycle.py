@@ -1,0 +1,541 @@
+"""The lifecycle of a run: the transitions of its record.
+
+    start -> RUNNING -> COMPLETED or CANCELLED
+              |   ^
+              |   +-- a lane or OFFERED, if the owner has no slot or cannot replay the run
+              v   |
+     WAITING, RETRYING, QUEUED or BLOCKED
+
+Only the current attempt can change the journal. Before each operation that has an effect or waits,
+it *advances*: one turn appends the outcomes that it has collected, and decides whether the next
+operation begins. A step thus costs one commit. An attempt is over when the run leaves `RUNNING`.
+
+Each request may be repeated after an unknown outcome.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Final, NamedTuple, Protocol
+
+from meshrt.entities.rules.request_digest import content_digest, is_same_content
+from meshrt.entities.rules.turn import Refusal
+from meshrt.workflows.rules import journal, limits
+from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.record import (
+    ABANDONED,
+    BLOCKED,
+    CANCELLED,
+    COMPLETED,
+    FINISHED,
+    FORCED,
+    LANES,
+    OFFERED,
+    QUEUED,
+    REQUESTED,
+    RETRYING,
+    RUNNING,
+    SETTLED,
+    WAITING,
+    Record,
+    signal_name,
+)
+from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, lane_of
+
+NOT_FOUND: Final = "the run does not exist"
+"""The reason why a request to an unknown run is refused."""
+
+# The verdicts of an advance. After the last two, the attempt is over.
+PROCEED: Final = "proceed"
+TIMED_OUT: Final = "timed out"
+CANCEL: Final = "cancel"
+SUSPENDED: Final = "suspended"
+STOPPED: Final = "stopped"
+
+# A later due time means that a wait has no timeout. Stored times have 64 bits.
+_NEVER: Final = 2**62
+
+# The characters that the names of the unread signals, and those of the watchers, may each take.
+_MAX_NAMES_SIZE: Final = 60_000
+
+_CRASHED: Final = (
+    f"its node crashed {MAX_RUN_CRASHES} times while it ran, and so it may be the cause"
+)
+
+
+class Progress(NamedTuple):
+    """The work of an attempt since its last advance.
+
+    Attributes:
+        position: The position of the first of the serialized `entries`.
+        signal: The name and the position of the signal that an entry has received, or `()`.
+        request: The entity type, key and id of the request whose reply an entry has, or `()`.
+    """
+
+    member: int
+    attempt: int
+    position: int
+    entries: tuple[bytes, ...] = ()
+    signal: tuple[Any, ...] = ()
+    request: tuple[Any, ...] = ()
+    has_compensations: bool = False
+    is_compensating: bool = False
+
+
+class Context(Protocol):
+    """The surroundings of a record's turn. Its effects are committed with the record.
+
+    Attributes:
+        type, id: The run's entity type and id.
+        now: The wall-clock time in milliseconds.
+        member, node: The record's owner.
+    """
+
+    type: str
+    id: str
+    now: int
+    member: int
+    node: str
+
+    @property
+    def retention(self) -> int:
+        """The milliseconds for which a finished run is kept."""
+
+    def hosts(self) -> Sequence[int]:
+        """Return the members that have the workflow and are not leaving."""
+
+    def new_uid(self) -> str:
+        """Return a random identifier."""
+
+    def admit(self, lane: str) -> int:
+        """Return the number of a new attempt on the owner, or 0 if the run must wait in `lane`."""
+
+    def append(self, stream: str, position: int, data: bytes) -> None:
+        """Insert a row."""
+
+    def trim(self, stream: str, before: int) -> None:
+        """Delete the rows of a stream that precede a position."""
+
+    def release_request(self, type: str, key: bytes, id: bytes) -> None:
+        """Let the reply to an entity call expire."""
+
+    def cast(self, type: str, id: str, handler: str, *arguments: Any) -> None:
+        """Store a message to another run or a limiter."""
+
+    def set_timer(self, ms: int | None) -> None:
+        """Replace the run's timer, which calls `Lifecycle.wake`. None cancels it."""
+
+    def delete(self) -> None:
+        """Delete the record and its rows."""
+
+
+def start(
+    context: Context,
+    stored: Record | None,
+    parameters: str,
+    result_type: str,
+    arguments: bytes,
+    parent: tuple[Any, ...],
+    trace: str,
+) -> Record:
+    """Return a new run, or `stored` if it has the same arguments. Raises `Refusal`."""
+    digest = content_digest(arguments)
+    if stored is not None:
+        if (stored.parameters, stored.result_type) != (parameters, result_type):
+            raise Refusal(f"the run `{context.id}` exists, and was started with other types")
+        if not is_same_content(stored.digest, digest):
+            raise Refusal(f"the run `{context.id}` exists, and was started with other arguments")
+        return stored
+    uid, now = context.new_uid(), context.now
+    record = Record(uid, parameters, result_type, digest, parent, trace, now, since=now)
+    context.append(uid, 0, input_entry(record, arguments, now).encode())
+    Lifecycle(record, context).activate()
+    return record
+
+
+def input_entry(record: Record, arguments: bytes, now: int) -> Entry:
+    """Return the first entry of a journal."""
+    operation = Operation(journal.INPUT, "", record.parameters)
+    return Entry(operation, journal.RETURNED, arguments, now, now)
+
+
+def ticket_of(record: Record) -> str:
+    """Return the identifier of the run's latest request for a permit."""
+    return f"{record.uid}/{record.ticket}"
+
+
+class Lifecycle:
+    """One turn of an existing run. The methods modify `record`."""
+
+    def __init__(self, record: Record, context: Context) -> None:
+        self._record = record
+        self._context = context
+
+    # Attempts.
+
+    def activate(self) -> None:
+        """Begin a new attempt, or make the run wait for one."""
+        record, context = self._record, self._context
+        lane = lane_of(record.crashes)
+        if not self._may_execute(context.member):
+            self._enter(OFFERED)
+        elif attempt := context.admit(lane):
+            self._assign(context.member, context.node, attempt)
+        else:
+            self._enter(lane)
+
+    def claim(self, member: int, node: str, attempt: int) -> bool:
+        """Give a run that waits for a slot to this attempt. Return whether that is current."""
+        record = self._record
+        if record.state in (*LANES, OFFERED):
+            if self._may_execute(member):
+                self._assign(member, node, attempt)
+            else:
+                self._enter(OFFERED)
+        return self._is_current(member, attempt)
+
+    def lose(self, member: int) -> None:
+        """Give up the attempt of a member that was evicted at least one lease time ago."""
+        record = self._record
+        if record.state == RUNNING and record.member == member:
+            self._release_permit()
+            record.crashes += 1
+            if record.crashes >= MAX_RUN_CRASHES and record.cancellation < FORCED:
+                self._block(_CRASHED)
+            else:
+                record.error = f"its node {record.node}".rstrip() + " was lost"
+                self.activate()
+
+    def _is_current(self, member: int, attempt: int) -> bool:
+        record = self._record
+        return (record.state, record.member, record.attempt) == (RUNNING, member, attempt)
+
+    def _may_execute(self, member: int) -> bool:
+        """Return whether `member` may try the run. If all hosts have refused it, any host may."""
+        return member not in self._record.refused or not self._has_willing_host()
+
+    def _has_willing_host(self) -> bool:
+        return any(member not in self._record.refused for member in self._context.hosts())
+
+    def _assign(self, member: int, node: str, attempt: int) -> None:
+        record = self._record
+        self._enter(RUNNING)
+        record.member, record.node, record.attempt = member, node, attempt
+
+    def _enter(self, state: str) -> None:
+        record, context = self._record, self._context
+        if record.state == state:
+            return
+        if record.state in (WAITING, RETRYING):
+            context.set_timer(None)
+        record.state, record.since = state, context.now
+        record.member, record.node, record.attempt = 0, "", 0
+        if state in SETTLED:
+            for watcher in record.watchers:
+                context.cast(*watcher, "notify")
+            record.watchers = ()
+
+    # Advances.
+
+    def advance(self, progress: Progress, command: str, arguments: tuple[Any, ...]) -> str:
+        """Record the progress of an attempt, and return the verdict on its next command."""
+        record, context = self._record, self._context
+        if not self._is_current(progress.member, progress.attempt):
+            return STOPPED
+        if progress.position != record.position:
+            # This is a repetition whose first verdict was lost. The next operation has not begun.
+            self.activate()
+            return STOPPED
+        if progress.entries:
+            for entry in progress.entries:
+                context.append(record.uid, record.position, entry)
+                record.position += 1
+            self._pass_operation()
+        if progress.signal:
+            name, position = progress.signal
+            context.trim(record.signal_stream(name), position + 1)
+            self._count_signal(name, -1)
+        if progress.request:
+            context.release_request(*progress.request)
+        # An attempt that stops during its replay has not seen all compensations.
+        record.has_compensations |= progress.has_compensations
+        record.is_compensating |= progress.is_compensating
+        if record.cancellation == FORCED and command not in ("cancel_children", "finish"):
+            self.activate()
+            return STOPPED
+        return _COMMANDS[command](self, *arguments)
+
+    def _pass_operation(self) -> None:
+        record = self._record
+        self._release_permit()
+        record.operation, record.is_protected, record.is_notified = (), False, False
+        record.failures = record.crashes = record.reached = record.due = 0
+
+    def _reach(self, operation: tuple[Any, ...]) -> bool:
+        """Make `operation` the pending one, and return whether it is new."""
+        record = self._record
+        is_new, record.operation = not record.operation, operation
+        if is_new:
+            record.reached = self._context.now
+        return is_new
+
+    def _begin(
+        self,
+        operation: tuple[Any, ...],
+        concurrency: int,
+        rate: int,
+        is_interruptible: bool,
+        yields: bool,
+    ) -> str:
+        """Begin an attempt of a step or a request. With `yields`, leave it to another attempt."""
+        record, context = self._record, self._context
+        self._reach(operation)
+        if record.must_cancel:
+            return CANCEL
+        if (concurrency or rate) and not record.is_granted:
+            if not record.limiter:
+                record.limiter, record.ticket = operation[1], record.ticket + 1
+                waiter = ticket_of(record), context.type, context.id
+                context.cast(limits.TYPE, record.limiter, "acquire", waiter, concurrency, rate)
+            self._enter(QUEUED)
+            return SUSPENDED
+        if yields:
+            self._enter(lane_of(record.crashes))
+            return SUSPENDED
+        if record.is_granted:
+            context.cast(limits.TYPE, record.limiter, "start", ticket_of(record))
+        record.is_protected = not is_interruptible
+        return PROCEED
+
+    def _wait(self, operation: tuple[Any, ...], ms: int, target: tuple[str, ...]) -> str:
+        """Wait for a time, a signal, or the run `target`. A later attempt keeps the timeout."""
+        record, context = self._record, self._context
+        kind, name, type_, _ = operation
+        if self._reach(operation):
+            record.due, record.is_notified = min(context.now + max(ms, 0), _NEVER), bool(target)
+        if record.must_cancel:
+            return CANCEL
+        if record.is_notified or (kind == journal.RECEIVE and _has_signal(record, name, type_)):
+            record.is_notified = False
+            return PROCEED
+        if context.now >= record.due:
+            return TIMED_OUT
+        self._enter(WAITING)
+        if record.due < _NEVER:
+            context.set_timer(record.due - context.now)
+        if target:
+            context.cast(*target, "subscribe", (context.type, context.id))
+        return SUSPENDED
+
+    def _retry(self, error: str, ms: int) -> str:
+        """Try the pending operation again after `ms`."""
+        record = self._record
+        self._release_permit()
+        record.failures, record.error = record.failures + 1, error
+        if record.must_cancel:
+            return CANCEL
+        record.due = self._context.now + ms
+        self._enter(RETRYING)
+        self._context.set_timer(ms)
+        return SUSPENDED
+
+    def _release(self) -> str:
+        """Hand back an attempt that its node has stopped. It does not count as a failure."""
+        self._release_permit()
+        self._enter(lane_of(self._record.crashes))
+        return STOPPED
+
+    def _note(self, error: str) -> str:
+        """Only record the progress, and an error if that is not empty."""
+        self._record.error = error or self._record.error
+        return PROCEED
+
+    def _cancel_children(self, children: tuple[tuple[str, str], ...]) -> str:
+        """Cancel the runs with these entity types and ids, if this run has started them."""
+        for child in children:
+            self._context.cast(*child, "cancel", False, self._record.uid)
+        return PROCEED
+
+    def _fail(self, error: str) -> str:
+        """Block the run, because its body has panicked or its pending operation has failed."""
+        record = self._record
+        if record.cancellation == ABANDONED and not (record.is_compensating or record.operation):
+            return CANCEL
+        if record.operation:
+            # The fix may be to pass other arguments.
+            record.operation = (*record.operation[:3], b"")
+            record.failures += 1
+        self._block(error)
+        return STOPPED
+
+    def _refuse(self, error: str) -> str:
+        """Offer the run to the other hosts, because the executor's build cannot replay it."""
+        record = self._record
+        hosts = self._context.hosts()
+        record.refused = (*(member for member in record.refused if member in hosts), record.member)
+        record.error = error
+        if self._has_willing_host():
+            self.activate()
+        elif record.cancellation < ABANDONED:
+            self._block(error)
+        elif record.has_compensations:
+            self._block(f"it cannot be compensated, because {error}")
+        else:
+            record.cancellation = FORCED
+            self.activate()
+        return STOPPED
+
+    def _restart(self, arguments: bytes) -> str:
+        """Continue with an empty journal, for a tail call."""
+        record, context = self._record, self._context
+        if record.must_cancel:
+            return CANCEL
+        record.base = record.position
+        record.position += 1
+        context.trim(record.uid, record.base)
+        context.append(
+            record.uid, record.base, input_entry(record, arguments, context.now).encode()
+        )
+        self._pass_operation()
+        record.has_compensations, record.refused = False, ()
+        return PROCEED
+
+    def _finish(self, result: bytes | None) -> str:
+        """Complete the run with a result, or without one as cancelled."""
+        record = self._record
+        self._pass_operation()
+        record.result, record.refused = result or b"", ()
+        if len(record.result) > journal.MAX_VALUE // 2:
+            # The state has no room for both.
+            record.signals = ()
+        self._enter(CANCELLED if result is None else COMPLETED)
+        self._context.set_timer(self._context.retention)
+        return STOPPED
+
+    def _block(self, error: str) -> None:
+        self._release_permit()
+        self._record.error, self._record.refused = error, ()
+        self._enter(BLOCKED)
+
+    # Permits.
+
+    def grant(self, ticket: str) -> bool:
+        """Take a permit, and return whether the run needs it."""
+        record = self._record
+        if not record.limiter or ticket != ticket_of(record):
+            return False
+        record.is_granted = True
+        if record.state == QUEUED:
+            self.activate()
+        return True
+
+    def _release_permit(self) -> None:
+        record = self._record
+        if record.is_granted:
+            self._context.cast(limits.TYPE, record.limiter, "release", ticket_of(record))
+        record.limiter, record.is_granted = "", False
+
+    # Requests of other processes.
+
+    def signal(self, name: str, data: bytes) -> None:
+        """Store a signal. A finished run ignores it, as a process does after its exit."""
+        record = self._record
+        if record.state in FINISHED:
+            return
+        self._count_signal(name, 1)
+        if sum([len(unread) for unread, _ in record.signals]) > _MAX_NAMES_SIZE:
+            raise Refusal("the run has too many different signals that it has not received")
+        self._context.append(record.signal_stream(name), record.signal_count, data)
+        record.signal_count += 1
+        if record.state == WAITING:
+            kind, text, type_, _ = record.operation
+            if kind == journal.RECEIVE and _has_signal(record, text, type_):
+                self.activate()
+
+    def _count_signal(self, name: str, change: int) -> None:
+        counts = dict(self._record.signals)
+        counts[name] = counts.get(name, 0) + change
+        self._record.signals = tuple([pair for pair in counts.items() if pair[1] > 0])
+
+    def cancel(self, is_forced: bool, parent: str) -> None:
+        """Cancel the run. If `parent` is not empty, it must be the `uid` of the run's parent."""
+        record = self._record
+        if record.state in FINISHED or (parent and record.parent[2:3] != (parent,)):
+            return
+        if is_forced:
+            record.cancellation = FORCED
+        elif record.is_compensating:
+            return
+        else:
+            level = ABANDONED if record.state == BLOCKED else REQUESTED
+            record.cancellation = max(record.cancellation, level)
+        if record.state in (WAITING, RETRYING, QUEUED, BLOCKED) and (
+            is_forced or record.must_cancel
+        ):
+            record.crashes = min(record.crashes, MAX_RUN_CRASHES - 1)
+            self.activate()
+
+    def resume(self) -> None:
+        """Continue a blocked run. A step gets all its retries again."""
+        record = self._record
+        if record.state == BLOCKED:
+            # A run that has crashed its node gets one more attempt in isolation.
+            record.failures, record.crashes = 0, min(record.crashes, MAX_RUN_CRASHES - 1)
+            record.cancellation = min(record.cancellation, REQUESTED)
+            self.activate()
+
+    def subscribe(self, watcher: tuple[str, str]) -> None:
+        """Notify the run `watcher` when this one is settled."""
+        record = self._record
+        if record.state in SETTLED:
+            self._context.cast(*watcher, "notify")
+        elif watcher not in record.watchers:
+            record.watchers += (watcher,)
+            if sum([len(type_) + len(id_) for type_, id_ in record.watchers]) > _MAX_NAMES_SIZE:
+                # The request is a stored cast, so it is repeated later.
+                raise Refusal("too many other runs await the run")
+
+    def notify(self) -> None:
+        """Handle the news that a run which this one has awaited is settled."""
+        record = self._record
+        if record.state == WAITING and record.operation[0] == journal.AWAIT:
+            record.is_notified = True
+            self.activate()
+
+    def wake(self) -> None:
+        """Handle the timer."""
+        record, context = self._record, self._context
+        if record.state in (WAITING, RETRYING):
+            self.activate()
+        elif record.state in FINISHED and record.parent:
+            # The parent may still await the result, so it decides.
+            type_, id_, uid, base = record.parent
+            context.cast(type_, id_, "disown", uid, base, (context.type, context.id), record.uid)
+            context.set_timer(context.retention)
+        elif record.state in FINISHED:
+            context.delete()
+
+    def may_await(self, uid: str, base: int) -> bool:
+        """Return whether this run still has the journal that has started a child."""
+        record = self._record
+        return (record.uid, record.base) == (uid, base) and record.state not in FINISHED
+
+
+def _has_signal(record: Record, text: str, type_: str) -> bool:
+    """Return whether the run has an unread signal with this text and type."""
+    name = signal_name(text, type_)
+    return any(unread == name for unread, _ in record.signals)
+
+
+_COMMANDS: Final[dict[str, Callable[..., str]]] = {
+    "begin": Lifecycle._begin,
+    "wait": Lifecycle._wait,
+    "retry": Lifecycle._retry,
+    "release": Lifecycle._release,
+    "note": Lifecycle._note,
+    "cancel_children": Lifecycle._cancel_children,
+    "fail": Lifecycle._fail,
+    "refuse": Lifecycle._refuse,
+    "restart": Lifecycle._restart,
+    "finish": Lifecycle._finish,
+}

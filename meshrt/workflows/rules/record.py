@@ -1,0 +1,168 @@
+"""The stored record of a run.
+
+The record is the state of an entity, and is rewritten by each commit of the run. Everything that
+grows with the run is therefore in rows of its own: the arguments, the journal and the signals.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, fields
+from operator import attrgetter
+from typing import Any, Final
+
+from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.workflows.rules.journal import Operation
+
+TYPE_PREFIX: Final = "@workflow "
+"""The start of the name of a workflow's entity type. The key is the id of the run."""
+
+STATE_TYPE: Final = "WorkflowRun"
+
+# The states of a run. Only `RUNNING` has a process.
+RUNNING: Final = "running"
+# These wait for a slot on the record's owner. See `slots` for the two that follow crashes.
+READY: Final = "ready"
+SUSPECT: Final = "suspect"
+ISOLATED: Final = "isolated"
+# The owner's build cannot replay the run, and it waits for another node.
+OFFERED: Final = "offered"
+# It waits for the permit of a step.
+QUEUED: Final = "queued"
+RETRYING: Final = "retrying"
+WAITING: Final = "waiting"
+BLOCKED: Final = "blocked"
+COMPLETED: Final = "completed"
+CANCELLED: Final = "cancelled"
+
+LANES: Final = (READY, SUSPECT, ISOLATED)
+FINISHED: Final = (COMPLETED, CANCELLED)
+SETTLED: Final = (BLOCKED, *FINISHED)
+"""The states in which `Workflow.await` returns."""
+
+PUBLIC_STATES: Final = {
+    **dict.fromkeys((*LANES, OFFERED, QUEUED), QUEUED),
+    **dict.fromkeys((RETRYING, WAITING), WAITING),
+    **{state: state for state in (RUNNING, *SETTLED)},
+}
+"""The state that users see for each stored one."""
+
+# The levels of cancellation.
+REQUESTED: Final = 1
+ABANDONED: Final = 2
+"""The run was blocked, so the operation that it had begun is not finished first."""
+FORCED: Final = 3
+"""An operator has cancelled the run without its compensations."""
+
+State = tuple[Any, ...]
+"""The fields of a `Record`, or `()` if there is no such run."""
+
+
+@dataclass(slots=True)
+class Record:
+    """A run. The store holds the tuple of the fields, so do not reorder them.
+
+    Times are in milliseconds since the Unix epoch.
+
+    Attributes:
+        uid: A random identifier, which distinguishes the runs that reuse an id.
+        parameters, result_type: The printed types of the workflow.
+        digest: The digest of the first arguments.
+        parent: The entity type, id, `uid` and `base` of the run that started this one, or `()`.
+        trace: The trace context of the start, or "".
+        since: The time at which the run entered its state.
+        member, node, attempt: The executor, and the number that it has chosen. They are the fence.
+        base, position: The positions of the journal's input and of its next entry. A tail call
+            moves `base`, so no position is used twice.
+        operation: The fields of the operation that the run has reached, or `()`.
+        reached: The time at which it has reached that operation.
+        due: The end of the operation's wait, or the time of its next attempt.
+        is_protected: Whether the operation may have had an effect, so that it must be finished.
+        is_notified: Whether an `await` must read the status of the other run.
+        failures, crashes: The operation's attempts that have failed, or were lost with their node.
+        error: The last error.
+        limiter, ticket, is_granted: The step whose permit the run has requested or "", the number
+            of that request, and whether the run has the permit.
+        signals: The number of unread signals for each name that has any.
+        signal_count: The number of signals that have arrived.
+        watchers: The entity type and id of each run that awaits this one.
+        cancellation: A level of cancellation, or 0.
+        refused: The members whose builds cannot replay the run.
+        result: The serialized result of a completed run.
+    """
+
+    uid: str
+    parameters: str
+    result_type: str
+    digest: bytes
+    parent: tuple[Any, ...]
+    trace: str
+    created: int
+    state: str = READY
+    since: int = 0
+    member: int = 0
+    node: str = ""
+    attempt: int = 0
+    base: int = 0
+    position: int = 1
+    operation: tuple[Any, ...] = ()
+    reached: int = 0
+    due: int = 0
+    is_protected: bool = False
+    is_notified: bool = False
+    failures: int = 0
+    crashes: int = 0
+    error: str = ""
+    limiter: str = ""
+    ticket: int = 0
+    is_granted: bool = False
+    signals: tuple[tuple[str, int], ...] = ()
+    signal_count: int = 0
+    watchers: tuple[tuple[str, str], ...] = ()
+    cancellation: int = 0
+    has_compensations: bool = False
+    is_compensating: bool = False
+    refused: tuple[int, ...] = ()
+    result: bytes = b""
+
+    @staticmethod
+    def from_stored(state: object) -> Record:
+        """Return the record for a state from the store. Raises `UnreadableState`."""
+        if not isinstance(state, tuple) or len(state) != len(_FIELDS):
+            raise UnreadableState("it is not the record of a run")
+        return Record(*state)
+
+    def to_state(self) -> State:
+        """Return the tuple of the fields."""
+        state: State = _values(self)
+        return state
+
+    @property
+    def pending(self) -> Operation | None:
+        """The operation that the run has reached, and that has no outcome yet."""
+        return Operation(*self.operation) if self.operation else None
+
+    @property
+    def attempts(self) -> int:
+        """The number of attempts of the pending operation that have begun."""
+        return self.failures + self.crashes + (self.state == RUNNING and bool(self.operation))
+
+    @property
+    def must_cancel(self) -> bool:
+        """Whether a cancellation takes the place of the pending operation."""
+        if self.is_compensating or not self.cancellation:
+            return False
+        return self.cancellation > REQUESTED or not self.is_protected
+
+    def signal_stream(self, name: str) -> str:
+        """Return the stream of the unread signals with this name. That of the journal is `uid`."""
+        # A text column accepts neither NUL nor a lone surrogate.
+        return f"{self.uid} {name.encode('unicode_escape').decode()}"
+
+
+_FIELDS: Final = tuple(field.name for field in fields(Record))
+_values: Final = attrgetter(*_FIELDS)
+
+
+def signal_name(text: str, type_: str) -> str:
+    """Return the name under which the signals of `Signal.of(text)` with this type are stored."""
+    return f"{text} :: {type_}"

@@ -1,0 +1,146 @@
+"""The limit on the runs that one node executes, and its division among the workflows.
+
+A run that has a process holds a *slot*. The others wait in the store, in a *lane*.
+
+A crash leaves no record of its cause, so it counts against each run that had a slot. As for stored
+messages (`meshrt.entities.rules.quarantine`), further crashes narrow the group of suspects that run
+together. A step that kills its OS process is thus alone when it does so for the last time:
+
+| Crashes at one operation | Lane | The run executes |
+|---|---|---|
+| 0 or 1 | `READY` | with any others |
+| 2 | `SUSPECT` | with at most 15 other suspects |
+| 3 | `ISOLATED` | without any other suspect |
+| 4 | | no more, because it is blocked |
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Collection
+from typing import Final
+
+from meshrt.entities.rules.quarantine import GROUP_SIZE, MAX_CRASHES, group_share
+from meshrt.workflows.rules.record import LANES, READY
+
+MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
+"""The crashes at which a run is blocked. A stored message does not count its first crash."""
+
+# The part of the slots that is held back for the workflows that have none.
+_RESERVE: Final = 8
+
+Lane = tuple[str, str]
+"""The entity type of a workflow, and one of `LANES`."""
+
+
+def lane_of(crashes: int) -> str:
+    """Return the lane of a run whose operation has been lost in so many crashes."""
+    return LANES[min(max(crashes - 1, 0), len(LANES) - 1)]
+
+
+class Slots:
+    """The slots of a node.
+
+    Args:
+        workflows: The entity types of the workflows that the node hosts. They may change.
+        waiting: The lanes that have a run for this node. They may change.
+        on_release: A function that is called when there is more room.
+
+    Attributes:
+        used: The number of slots that are taken.
+    """
+
+    def __init__(
+        self,
+        limit: int,
+        workflows: Collection[str],
+        waiting: Collection[Lane],
+        on_release: Callable[[], None],
+    ) -> None:
+        self._limit = limit
+        self._workflows = workflows
+        self._waiting = waiting
+        self._on_release = on_release
+        self.used = self._suspects = self._attempts = 0
+        self._running: Counter[str] = Counter()
+
+    def has_room(self, lane: Lane) -> bool:
+        """Return whether a run of this lane may take a slot."""
+        reserved = 0
+        if lane[0] in self._running:
+            idle = len(self._workflows) - len(self._running)
+            reserved = min(idle, self._limit // _RESERVE)
+        return self.used + reserved < self._limit and self._suspects + _share(lane) <= GROUP_SIZE
+
+    def next_lane(self) -> Lane | None:
+        """Return the waiting lane with room whose workflow has the fewest slots, or None."""
+        return min(filter(self.has_room, self._waiting), key=self._rank, default=None)
+
+    def admits(self, lane: Lane) -> bool:
+        """Return whether a newly ready run may take a slot before those that wait."""
+        if not self.has_room(lane) or lane in self._waiting:
+            return False
+        first = self.next_lane() if self._waiting else None
+        return first is None or self._rank(lane) < self._rank(first)
+
+    def _rank(self, lane: Lane) -> tuple[int, int]:
+        # A suspect has waited longer than the others, and needs more room.
+        return self._running[lane[0]], -_share(lane)
+
+    def is_unfair(self, workflow: str) -> bool:
+        """Return whether a run of `workflow` should give its slot to another workflow."""
+        count = self._running[workflow]
+        return any(
+            not _share(lane)
+            and lane[0] != workflow
+            and self._running[lane[0]] < max(count - 1, 1)
+            and not self.has_room(lane)
+            for lane in self._waiting
+        )
+
+    def take(self, lane: Lane) -> Slot:
+        """Take a slot."""
+        self._attempts += 1
+        self._count(lane, 1)
+        return Slot(self, lane, self._attempts)
+
+    def _count(self, lane: Lane, change: int) -> None:
+        workflow, _ = lane
+        self.used += change
+        self._suspects += change * _share(lane)
+        self._running[workflow] += change
+        if not self._running[workflow]:
+            del self._running[workflow]
+        if change < 0:
+            self._on_release()
+
+
+class Slot:
+    """A slot that is taken. `attempt` is a number that no other slot of the node has had."""
+
+    def __init__(self, slots: Slots, lane: Lane, attempt: int) -> None:
+        self._slots = slots
+        self._lane: Lane | None = lane
+        self.attempt = attempt
+
+    @property
+    def is_unfair(self) -> bool:
+        """Whether another workflow should have the slot."""
+        return self._lane is not None and self._slots.is_unfair(self._lane[0])
+
+    def clear_suspicion(self) -> None:
+        """Record that the run has passed the operation at which its node has crashed."""
+        if (lane := self._lane) is not None and _share(lane):
+            self._lane = lane[0], READY
+            self._slots._count(self._lane, 1)
+            self._slots._count(lane, -1)
+
+    def release(self) -> None:
+        """Give the slot back. Further calls do nothing."""
+        lane, self._lane = self._lane, None
+        if lane is not None:
+            self._slots._count(lane, -1)
+
+
+def _share(lane: Lane) -> int:
+    return group_share(LANES.index(lane[1]))
