@@ -140,11 +140,12 @@ _READ_JOURNAL: Final = _LIMITED.format(
 # `OFFSET` forces one index lookup for each of those.
 _ROWS_OF: Final = """ctid = ANY(ARRAY(
     SELECT found.ctid FROM {wanted}, LATERAL (
-        SELECT ctid FROM _mesh_store_{table} WHERE type = wanted.type AND key = wanted.key {match}
-        OFFSET 0
+        SELECT ctid FROM _mesh_store_{table} WHERE type = wanted.type AND {match} OFFSET 0
     ) AS found))"""
 
-_TRIMMED: Final = """AND stream = wanted.stream AND position < wanted.before
+# As in `tables.CASTS_OF`, this form keeps the planner on the index that starts with the key.
+_CLEARED: Final = "key BETWEEN wanted.key AND wanted.key ORDER BY key"
+_TRIMMED: Final = """key = wanted.key AND stream = wanted.stream AND position < wanted.before
 AND position >= coalesce((
     SELECT start FROM _mesh_store_trims
     WHERE type = wanted.type AND key = wanted.key AND stream = wanted.stream), 0)"""
@@ -465,7 +466,7 @@ def _journal_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if commit.cleared:
         entities = f"{parameters.table(_ADDRESS, commit.cleared)} AS wanted (type, key)"
         for table in tables.CLEARED_TABLES:
-            parts[f"cleared_{table}"] = delete(table, entities, "", "1")
+            parts[f"cleared_{table}"] = delete(table, entities, _CLEARED, "1")
     if commit.trims:
         streams = f"{parameters.table(_TRIM, commit.trims)} AS wanted (type, key, stream, before)"
         parts["trimmed"] = delete("journal", streams, _TRIMMED, "type, key, stream, position")
@@ -485,7 +486,7 @@ def _request_releases(commit: Commit, parameters: _Parameters) -> dict[str, str]
     rows = _ROWS_OF.format(
         table="requests",
         wanted=f"{parameters.table(_NAMED, released)} AS wanted (type, key, id)",
-        match="AND id = wanted.id",
+        match="key = wanted.key AND id = wanted.id",
     )
     # The addition keeps the planner from reading all retained rows through the index of expiries.
     guard = f"{_PASSED} AND {rows} AND expiry + 0 = {NEVER}"

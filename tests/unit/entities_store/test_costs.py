@@ -14,15 +14,17 @@ from meshrt.entities.store.interface import NEVER, Member, Queue, Retry
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import SqlStore
+from meshrt.entities.store.tables import CLEARED_TABLES, SqlStore
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (
     OTHER_SHARD,
     SHARD,
     Node,
+    entry,
     message,
     references,
     request,
+    run_row,
     state,
 )
 
@@ -43,7 +45,7 @@ BACKLOGS = {
 _READ = """
 SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint,
     sum(pg_stat_get_xact_tuples_returned(oid))::bigint
-FROM pg_class WHERE relname ~ '^_mesh_store_(mes|sta|req|cas|due|tim|tom|exp)'"""
+FROM pg_class WHERE relname ~ '^_mesh_store_(mes|sta|req|cas|due|tim|tom|exp|jou|tri|run)'"""
 
 
 @pytest.fixture(
@@ -181,12 +183,97 @@ def test_work_does_not_grow_with_the_backlog(
         return found
 
     _, small, large = trio.run(main)
+    assert_constant(small, large)
+
+
+def assert_constant(small: dict[str, list[int]], large: dict[str, list[int]]) -> None:
     grown = {
         name: (small[name], large[name])
         for name in small
         if any(more > 1.5 * less + 20 for less, more in zip(small[name], large[name], strict=True))
     }
     assert not grown, grown
+
+
+async def add_runs(store: SqlStore, first: int, last: int) -> None:
+    """Add runs with journals, rows to the journal of `k`, and retained requests."""
+    as_bytes = "CAST(n AS blob)" if isinstance(store, SqliteStore) else "n::text::bytea"
+    numbers = """
+        WITH RECURSIVE numbers (n) AS (SELECT $1 UNION ALL SELECT n + 1 FROM numbers WHERE n < $2)
+        SELECT {} FROM numbers WHERE length($3) > 0 AND {{guard}}"""
+    for table, values in [
+        ("journal", "'Cart', $3, 'steps', n, $3, 0"),
+        ("journal", f"'Cart', {as_bytes}, 'steps', 0, $3, 0"),
+        ("trims", f"'Cart', {as_bytes}, 'steps', 0"),
+        ("runs", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent'"),
+        ("requests", f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0"),
+    ]:
+        sql = f"INSERT INTO _mesh_store_{table} {numbers.format(values)}"
+        await store.write(sql, first, last, b"k")
+
+
+async def journal_costs(node: Node, first: int, last: int) -> dict[str, list[int]]:
+    """Return the work of each operation, if `k` has the positions from `first` to `last`."""
+    store, counts = node.store, {}
+    await node.commit(journal=[entry(0, key=b"z")], runs=[run_row(b"z")])
+    for name, operation in {
+        "append": partial(node.commit, journal=[entry(last + 1)], runs=[run_row()]),
+        "read first": partial(store.read_journal, "Cart", b"k", "steps", first, 2),
+        "read last": partial(store.read_journal, "Cart", b"k", "steps", last, 1000),
+        "trim": partial(node.commit, trims=[("Cart", b"k", "steps", first + 2)]),
+        "release": partial(node.commit, released_requests=[("Cart", b"k", b"%d" % last)]),
+        "clear": partial(node.commit, cleared=[("Cart", b"z")]),
+    }.items():
+        async with counting(store) as counts[name]:
+            assert await operation() is not None
+    return counts
+
+
+async def without_autovacuum(store: SqlStore) -> Node:
+    store.timeout = 60
+    await store.join(MEMBER)
+    if isinstance(store, PostgresStore):
+        for table in (*CLEARED_TABLES, "requests"):
+            await store.select(f"ALTER TABLE _mesh_store_{table} SET (autovacuum_enabled = off)")
+    return Node(store, MEMBER)
+
+
+@pytest.mark.parametrize("statistics", ["none", "of one run", "current"])
+def test_work_does_not_grow_with_journals_and_runs(store: SqlStore, statistics: str) -> None:
+    if isinstance(store, SqliteStore) and statistics != "none":
+        pytest.skip("SQLite collects no statistics by itself")
+    sizes = (100, 1000) if isinstance(store, SqliteStore) else (2000, 10_000)
+
+    async def main() -> list[dict[str, list[int]]]:
+        node, counts, added = await without_autovacuum(store), [], 0
+        for last in 2, *sizes:
+            await add_runs(store, added + 2, last)
+            if statistics == ("current" if added else "of one run"):
+                for table in (*CLEARED_TABLES, "requests"):
+                    await store.select(f"ANALYZE _mesh_store_{table}")
+            counts.append(await journal_costs(node, 2 * len(counts), added := last))
+        return counts
+
+    _, small, large = trio.run(main)
+    assert_constant(small, large)
+
+
+def test_trim_does_not_read_past_the_rows_of_earlier_trims(store: SqlStore) -> None:
+    size = 10 if isinstance(store, SqliteStore) else 10_000
+
+    async def main() -> list[dict[str, list[int]]]:
+        node, counts = await without_autovacuum(store), []
+        await add_runs(store, 0, 9)
+        for start, end in (size, size + 2), (2 * size, 3 * size):
+            await node.commit(trims=[("Cart", b"k", "steps", start)])
+            await node.commit(journal=[entry(n) for n in range(start, end)])
+            await node.commit(trims=[("Cart", b"k", "steps", end - 1)])
+            async with counting(store) as work:
+                await node.commit(trims=[("Cart", b"k", "steps", end)])
+            counts.append({"trim": work})
+        return counts
+
+    assert_constant(*trio.run(main))
 
 
 def test_statements_are_planned_once(postgres: str) -> None:
