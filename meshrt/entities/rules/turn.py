@@ -212,8 +212,8 @@ class Turn:
     __slots__ = (
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
-        *("write_bytes", "crash_site", "crashes", "request", "size", "status", "timers", "value"),
-        "rows",
+        *("crash_site", "crashes", "request", "rows", "size", "status", "timers", "value"),
+        "write_bytes",
     )
 
     handler: Handler

@@ -158,11 +158,12 @@ class Node:
         id: bytes | None = None,
         timeout: float = 15.0,
         is_read_only: bool = False,
+        is_retained: bool = False,
     ) -> Call:
         """Start a call of the entity `target`, which is a type and a key."""
         fields = (target[0], encode_key(target[1]), handler, "", encode_term(arguments), id, None)
         call = Call(fields, arguments, self.now() + timeout, None)
-        call.is_read_only = is_read_only
+        call.is_read_only, call.is_retained = is_read_only, is_retained
         definition = self.cluster.types.get(target[0])
         if definition is not None and handler in definition.handlers:
             call.is_long_poll = definition.handlers[handler].guard is not None

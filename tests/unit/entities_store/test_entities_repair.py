@@ -25,10 +25,12 @@ from meshrt.entities.store.interface import (
     DELETE,
     NEVER,
     Commit,
+    JournalRow,
     Member,
     Message,
     RequestRow,
     Retry,
+    RunRow,
     StateRow,
     StoreFailure,
     StoreUnavailable,
@@ -259,6 +261,18 @@ def test_delete_without_an_owner_removes_states_and_named_timers(program: Progra
     assert program.rows("SELECT key FROM _mesh_store_states") == []
     assert program.ids() == [1, 2, 3, 4]
     assert program.rows("SELECT id FROM _mesh_store_requests") == [(b"id",)]
+
+
+def test_delete_without_an_owner_removes_the_journal_and_the_run_row(program: Program) -> None:
+    keys = [encode_key(key) for key in ("a1", "b")]
+    program.write(
+        journal=[JournalRow(CART, key, "steps", n, b"") for key in keys for n in (0, 1)],
+        runs=[RunRow(CART, key, "", "queued", 0, 0, "") for key in keys],
+    )
+    program.write(trims=[(CART, keys[0], "steps", 1)])
+    assert program.report("delete Main.Cart a1 --yes")["deleted"] == 1
+    for table, count in {"journal": 2, "runs": 1, "trims": 0}.items():
+        assert program.rows(f"SELECT key FROM _mesh_store_{table}") == [(keys[1],)] * count
 
 
 def test_delete_keeps_the_replies_for_a_member_in_a_tombstone(program: Program) -> None:
