@@ -14,6 +14,7 @@
     records      the entity types that store runs
     limiters     the entity type that enforces the limits of steps
     queries      the SQL that finds runs
+    admin        the operations of `meshc workflows`
 
 docs/internals/workflows.md describes the design.
 """

@@ -213,6 +213,7 @@ class PostgresStore(SqlStore):
     """
 
     NOW = _NOW
+    CONTAINS = "position({part}::bytea IN {data}) > 0"
     SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="", same_due="due BETWEEN $2 AND $2")
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 

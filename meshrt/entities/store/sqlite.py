@@ -111,6 +111,7 @@ class SqliteStore(SqlStore):
     """
 
     NOW = _NOW
+    CONTAINS = "instr({data}, {part}) > 0"
     SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="INDEXED BY _mesh_store_due", same_due="due = $2")
 
     def __init__(

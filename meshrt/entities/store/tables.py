@@ -268,6 +268,9 @@ class SqlStore(Store, ABC):
     SCAN_TIMERS: str
     """The store's form of the template `SCAN_TIMERS`."""
 
+    CONTAINS: str
+    """The template of the condition that the bytes `{data}` contain the bytes `{part}`."""
+
     SKIP_LOCKED = ""
     """The clause that makes a subquery lock its rows, and leave out those that are locked."""
 

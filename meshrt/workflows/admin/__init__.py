@@ -1,0 +1,7 @@
+"""The operations of `meshc workflows`. They use the store without joining the cluster.
+
+runs        counts, lists and selections of runs
+details     the journal, the signals and the children of one run
+
+Every function that takes a store raises `StoreError`.
+"""

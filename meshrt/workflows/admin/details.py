@@ -1,0 +1,133 @@
+"""The journal, the signals and the children of one run. Damaged rows are reported, not hidden."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.entities.store.interface import Address, JournalRow, StoreUnavailable
+from meshrt.entities.store.tables import SqlStore
+from meshrt.workflows import queries
+from meshrt.workflows.admin.runs import StoredRun, find_run
+from meshrt.workflows.rules.journal import Entry
+from meshrt.workflows.rules.record import Record
+
+# The number of times that a run is read again because a tail call has replaced its journal.
+_MAX_READS: Final = 20
+
+
+class UnreadSignal(NamedTuple):
+    """A signal that a run has not received.
+
+    Attributes:
+        name: The `signal_name`.
+        data: The serialized value, or None if it is damaged.
+    """
+
+    name: str
+    data: bytes | None
+
+
+class Details(NamedTuple):
+    """A run and its rows. Its record has the pending operation, the parent and the result.
+
+    Attributes:
+        input: The entry with the arguments. Like the other entries, it is None if it is damaged.
+        entries: A part of the journal, by number. The first operation has the number 1.
+        length: The number of operations in the whole journal.
+        signals: The oldest unread signals. `Record.signals` counts all of them.
+        children: The first unfinished runs that this one has started, by workflow and id.
+    """
+
+    run: StoredRun
+    input: Entry | None
+    entries: dict[int, Entry | None]
+    length: int
+    signals: list[UnreadSignal]
+    children: list[queries.IndexedRun]
+
+
+async def read_details(
+    store: SqlStore, address: Address, limit: int, first: int | None = None
+) -> Details | None:
+    """Return a run with at most `limit` entries, signals and children, or None if there is none.
+
+    The entries start at the number `first`. By default, they are the latest ones.
+    """
+    run = await find_run(store, address)
+    for _ in range(_MAX_READS):
+        if run is None or (record := run.record) is None:
+            return run and Details(run, None, {}, 0, [], [])
+        length = record.position - record.base - 1
+        start = max(length - limit + 1, 1) if first is None else first
+        numbers = range(start, min(start + limit, length + 1))
+        (input,) = (await _entries(store, address, record, range(1))).values()
+        entries = await _entries(store, address, record, numbers)
+        if input is None or None in entries.values():
+            latest = await find_run(store, address)
+            if not has_same_journal(run, latest):
+                run = latest
+                continue
+        signals = await unread_signals(store, address, record, limit)
+        children = await _children(store, record, limit)
+        return Details(run, input, entries, length, signals, children)
+    raise StoreUnavailable("the run restarts faster than its journal can be read. Try again")
+
+
+def has_same_journal(earlier: StoredRun, later: StoredRun | None) -> bool:
+    """Return whether no tail call or deletion has removed entries between two reads of a run."""
+    old, new = earlier.record, later and later.record
+    return old is not None and new is not None and (old.uid, old.base) == (new.uid, new.base)
+
+
+async def unread_signals(
+    store: SqlStore, address: Address, record: Record, limit: int
+) -> list[UnreadSignal]:
+    """Return the oldest `limit` unread signals of a run, in the order of their arrival."""
+    rows: list[tuple[JournalRow, str]] = []
+    for name, count in record.signals:
+        stream = record.signal_stream(name)
+        rows += [(row, name) for row in await _rows(store, address, stream, 0, min(count, limit))]
+        rows = sorted(rows, key=lambda pair: pair[0].position)[:limit]
+    return [UnreadSignal(name, _data(row)) for row, name in rows]
+
+
+async def _entries(
+    store: SqlStore, address: Address, record: Record, numbers: range
+) -> dict[int, Entry | None]:
+    entries: dict[int, Entry | None] = dict.fromkeys(numbers)
+    for row in await _rows(store, address, record.uid, record.base + numbers.start, len(numbers)):
+        if (number := row.position - record.base) in numbers:
+            with suppress(UnreadableState):
+                entries[number] = Entry.decode(queries.data_of(row))
+    return entries
+
+
+async def _rows(
+    store: SqlStore, address: Address, stream: str, start: int, limit: int
+) -> list[JournalRow]:
+    rows: list[JournalRow] = []
+    while len(rows) < limit:
+        size = min(limit - len(rows), queries.JOURNAL_PAGE_SIZE)
+        if not (page := await store.read_journal(*address, stream, start, size)):
+            break
+        rows += page
+        start = page[-1].position + 1
+    return rows
+
+
+def _data(row: JournalRow) -> bytes | None:
+    try:
+        return queries.data_of(row)
+    except UnreadableState:
+        return None
+
+
+async def _children(store: SqlStore, record: Record, limit: int) -> list[queries.IndexedRun]:
+    children: list[queries.IndexedRun] = []
+    after = "", b""
+    while len(children) < limit and (page := await queries.children(store, record.uid, after)):
+        children += page
+        after = page[-1].type, page[-1].key
+    return children[:limit]
