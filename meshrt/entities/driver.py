@@ -42,6 +42,7 @@ from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
+from meshrt.system.wall_clock import wall_clock
 
 _T = TypeVar("_T")
 
@@ -66,7 +67,7 @@ _STILL_RUNNING: Final = "a Python call, file access or SQL statement of its last
 
 
 class SystemClock:
-    """The clocks of the operating system."""
+    """The program's clocks."""
 
     def now(self) -> float:
         """Return the monotonic time in seconds."""
@@ -74,7 +75,7 @@ class SystemClock:
 
     def wall(self) -> int:
         """Return the milliseconds since the Unix epoch."""
-        return int(time.time() * 1000)
+        return wall_clock.now()
 
 
 class Driver:

@@ -27,9 +27,10 @@ from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
-from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.settings import InvalidSetting
+from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
 
 TYPES: Final[dict[str, Behaviour]] = {}
@@ -45,24 +46,22 @@ _START_DELAY: Final = 1.0
 _CENSUS_TIMEOUT: Final = 2.0
 
 
-class Sandbox(SystemClock):
-    """The in-memory store of a test, and a wall clock that only `Entity.advance` moves.
+class Sandbox:
+    """The in-memory store of a test. Creating it stops the wall clock until the test is over.
 
     Attributes:
         stubs: The function values that replace steps, by the name of the step.
     """
 
     def __init__(self) -> None:
-        self.time = super().wall()
-        self.store = memory_store(self.wall)
+        wall_clock.stop()
+        self.store = memory_store(wall_clock.now)
         self.stubs: dict[str, Callable[..., Any]] = {}
-
-    def wall(self) -> int:
-        return self.time
 
 
 _driver: Final[RunLocal[Driver]] = RunLocal()
 _sandbox: Final[RunLocal[Sandbox]] = RunLocal()
+per_run(wall_clock)
 
 
 def register(behaviour: Behaviour) -> None:
@@ -94,8 +93,7 @@ def current_driver() -> Driver:
         scheduler.before_shutdown(_drain)
         scheduler.at_shutdown(_leave)
     defer_until_commit.value = defer_effect
-    clock = sandbox() if entity_hooks.is_testing else SystemClock()
-    driver = _driver.value = Driver(TYPES, settings, store, clock)
+    driver = _driver.value = Driver(TYPES, settings, store, SystemClock())
     _announce_start()
     return driver
 
@@ -106,7 +104,7 @@ def _announce_start() -> None:
 
 
 def sandbox() -> Sandbox:
-    """Return the store and the clock of the running test."""
+    """Return the sandbox of the running test."""
     if _sandbox.value is None:
         _sandbox.value = Sandbox()
     return _sandbox.value
@@ -165,6 +163,7 @@ def _reset_test() -> None:
         if driver := running_driver():
             driver.stop()
         _sandbox.clear()
+        wall_clock.clear()
 
 
 @collector

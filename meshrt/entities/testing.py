@@ -5,36 +5,64 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any, Final
 
+from meshrt.calendar.civil import LAST
 from meshrt.entities import runtime
+from meshrt.entities.driver import Driver
 from meshrt.entities.rules.turn import RUNNING
+from meshrt.entities.store.opening import MemoryStore
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
+from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
 
-# Stored times have 64 bits, and the runtime adds up to a day to the clock.
-_LAST_TIME: Final = 2**62
+MAX_ROUNDS: Final = 20_000
+"""The number of commits with stored messages after which `Entity.advance` gives up."""
 
 
 def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
-    """Move the test's clock, and wait until no stored message is due.
+    """Move the test's clock from one due timer to the next, until `ms` milliseconds have passed.
 
-    Panics if a stored message has failed since the last call. It has no caller that could notice.
+    Panics if a stored message has failed since the last call, because it has no caller that could
+    notice. Also panics after `MAX_ROUNDS`.
     """
     _require_test(me, "Entity.advance")
-    sandbox = runtime.sandbox()
-    if not 0 <= ms <= _LAST_TIME - sandbox.time:
+    store = runtime.sandbox().store
+    target = wall_clock.now() + ms
+    if ms < 0 or target > LAST:
         raise Panic(f"`Entity.advance` cannot move the clock by {ms} ms")
-    sandbox.time += ms
+    is_complete = True
     if runtime.TYPES:
-        driver = runtime.current_driver()
-        driver.host.inbox.scanner.restart()
-        yield from me.trio(
-            driver.until,
-            lambda: driver.host.inbox.is_idle and all(check() for check in driver.idle_checks),
-        )
-    errors, sandbox.store.errors = sandbox.store.errors, []
+        is_complete = yield from me.trio(_run_until, runtime.current_driver(), store, target)
+    else:
+        wall_clock.advance_to(target)
+    errors, store.errors = store.errors, []
     if errors:
         raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")
+    if not is_complete:
+        raise Panic(
+            f"`Entity.advance` gave up after {MAX_ROUNDS} rounds of casts and timers, with "
+            f"{target - wall_clock.now()} of {ms} ms left. The last one stored was "
+            f"{store.last_message.removeprefix('Main.')}. If it repeats, advance the clock by "
+            "less, or give it a longer delay"
+        )
+
+
+async def _run_until(driver: Driver, store: MemoryStore, target: int) -> bool:
+    """Handle the messages that are due up to `target`. Return False after `MAX_ROUNDS`."""
+    last_round = store.rounds + MAX_ROUNDS
+
+    def is_idle() -> bool:
+        return driver.host.inbox.is_idle and all(check() for check in driver.idle_checks)
+
+    while True:
+        driver.host.inbox.scanner.restart()
+        await driver.until(lambda: is_idle() or store.rounds > last_round)
+        if store.rounds > last_round:
+            return False
+        now = wall_clock.now()
+        if now >= target or driver.is_stopped:
+            return True
+        wall_clock.advance_to(await store.next_due(runtime.TYPES, now, target))
 
 
 def restart(me: Process) -> Generator[Any, Any, None]:

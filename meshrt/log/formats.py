@@ -10,6 +10,7 @@ from typing import Any, Final
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_string
 from meshrt.system.terminal import escape_controls
+from meshrt.system.wall_clock import wall_clock
 from meshrt.values.collections.chunked import convert_text
 
 __mesh_preemptible__ = True
@@ -55,7 +56,7 @@ def without_reserved_names(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _now() -> str:
-    seconds, ms = divmod(int(time.time() * 1000), 1000)
+    seconds, ms = divmod(wall_clock.now(), 1000)
     return f"{time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(seconds))}.{ms:03}Z"
 
 

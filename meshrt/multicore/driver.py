@@ -20,6 +20,7 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.cores import usable_cores
 from meshrt.system.descriptors import is_exhausted
+from meshrt.system.wall_clock import wall_clock
 
 if TYPE_CHECKING:
     from meshrt.multicore.fork_server import ForkServer, Worker
@@ -279,6 +280,11 @@ def program_cores() -> Cores:
     if _cores.value is None:
         _cores.value = Cores(available())
     return _cores.value
+
+
+def can_use_workers() -> bool:
+    """Return whether the program has workers, and they see the same time as this OS process."""
+    return bool(program_cores().count) and not wall_clock.is_stopped
 
 
 def available() -> int:

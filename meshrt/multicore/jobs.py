@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from meshrt.crash.report import WorkerPanic
 from meshrt.multicore.cost_model import MIN_SECONDS, SHORT_SECONDS, CostEstimate, cost_estimate_of
-from meshrt.multicore.driver import Cores, program_cores
+from meshrt.multicore.driver import Cores, can_use_workers, program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
 from meshrt.process.behaviours import job
@@ -30,9 +30,9 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
     """Start a job for `owner` that calls `function`, and return its pid."""
     if not is_portable(function) or cost_estimate_of(function).should_skip_model():
         return job.start(owner, function)
-    cores = program_cores()
-    if not cores.count:
+    if not can_use_workers():
         return job.start(owner, function)
+    cores = program_cores()
     cores.jobs += 1
     process = job.start(owner, _RUN_JOB, cores, function)
     process.at_exit(cores.on_job_exit)

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from meshrt.crash.report import WorkerPanic, report
 from meshrt.multicore.cost_model import MIN_SECONDS, SHORT_SECONDS, cost_estimate_of, is_blocked
-from meshrt.multicore.driver import program_cores
+from meshrt.multicore.driver import can_use_workers, program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
 from meshrt.process.behaviours import job
@@ -43,7 +43,7 @@ def map_jobs(
     me: Process, items: Iterable[Any], function: Callable[..., Any]
 ) -> Generator[Any, Any, List]:
     """Run one job for each item, and return the results in order."""
-    if not (is_portable(function) and program_cores().count):
+    if not (is_portable(function) and can_use_workers()):
         return (yield from job.map_jobs(me, items, function))
     return (yield from _Mapping(me, list(items), function).run())
 

@@ -22,6 +22,7 @@ from meshrt.calendar.civil import (
 from meshrt.calendar.iso8601 import format_instant, parse_instant
 from meshrt.library.functions import mesh
 from meshrt.system.descriptors import is_exhausted
+from meshrt.system.wall_clock import wall_clock
 from meshrt.values import NONE, Atom, Err, Ok, Panic, Some, Variant
 
 TYPE_CHECKING = False
@@ -52,11 +53,11 @@ _OUT_OF_RANGE = "unix timestamp out of range"
 def utc_now() -> int:
     """Return the current time, in whole milliseconds.
 
+    Once a test has used an entity or a workflow, only `Entity.advance` moves this clock.
+
     Example: DateTime.is_after(DateTime.utc_now(), DateTime.add(DateTime.utc_now(), -1, :day))
     """
-    from time import time_ns
-
-    return time_ns() // 1_000_000
+    return wall_clock.now()
 
 
 @mesh("DateTime.from_iso8601", "(String) -> Result<DateTime, String>")

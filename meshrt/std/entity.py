@@ -69,11 +69,12 @@ def cancel(timer: str) -> None:
 
 @mesh("Entity.advance", "(Int) -> ()", suspends=True)
 def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
-    """Advance the clock of entity timers by `ms` milliseconds, in a test.
+    """Advance the clock of a test, for timers and `DateTime.utc_now`, by `ms` milliseconds.
 
-    Returns when all stored casts and all timers that are due have run, so `Entity.advance(0)` waits
-    for the casts between entities. Panics if the handler of a stored cast or timer has failed since
-    the last call. Also panics outside of a test, or if `ms` is negative.
+    The clock stops at each due timer until all stored casts, due timers and running workflows are
+    done, so `Entity.advance(0)` waits for the casts between entities. Panics if the handler of a
+    stored cast or timer has failed since the last call, and after 20,000 rounds of casts and
+    timers. Also panics outside of a test, or if `ms` is negative.
 
     Example: Entity.advance(60000) == ()
     """

@@ -5,6 +5,7 @@ unknown_variables  warnings about misspelt `MESH_` variables
 run_mode           whether Mesh runs standalone, in a Python host or under the launcher
 crash_mode         the level of detail of crash reports
 muting             silences the output of a workflow during a replay
+wall_clock         the time of day, which a test of entities stops
 stdio              standard output and standard error
 line_reader        buffered line input for `IO` and the debugger
 stalled_output     keeps an unread standard stream from blocking a shutdown

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import socket
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from ipaddress import ip_address
 from stat import S_ISLNK
@@ -49,17 +49,36 @@ def configured_store() -> SqlStore:
 
 
 class MemoryStore(SqliteStore):
-    """The store of a test. `errors` collects the errors of the stored messages that have failed."""
+    """The store of a test.
+
+    Attributes:
+        errors: The errors of the stored messages that have failed.
+        rounds: The number of commits that have consumed or postponed a stored message.
+        last_message: The entity type and the handler of the message that was stored last.
+    """
 
     def __init__(self, clock: Callable[[], int] | None) -> None:
         super().__init__(MEMORY, clock=clock)
         self.errors: list[str] = []
+        self.rounds = 0
+        self.last_message = ""
 
     async def commit(self, commit: Commit) -> Receipt | None:
         receipt = await super().commit(commit)
         if receipt is not None:
             self.errors += [retry.error for retry in commit.retries]
+            self.rounds += bool(commit.consumed or commit.retries)
+            for message in commit.messages[-1:]:
+                self.last_message = f"{message.type}.{message.handler}"
         return receipt
+
+    async def next_due(self, types: Iterable[str], after: int, limit: int) -> int:
+        """Return the first time after `after` at which a timer of `types` is due, or `limit`."""
+        sql = """
+            SELECT due FROM _mesh_store_messages WHERE type = $1 AND due > $2 AND due > 0
+            ORDER BY due LIMIT 1"""
+        rows = [row for name in types for row in await self.select(sql, name, after)]
+        return min([limit, *[due for (due,) in rows]])
 
 
 def memory_store(clock: Callable[[], int] | None = None) -> MemoryStore:
