@@ -314,3 +314,42 @@ def test_turn_whose_job_needs_a_stopped_service_is_redirected(
         return count, (yield from job.wait(me, job.start(me, call_service)))
 
     assert outcome_during_shutdown(counter, monkeypatch, delegate) == (protocol.REDIRECTED, None)
+
+
+def test_query_is_retried_and_leaves_nothing_behind(counter: EntityType) -> None:
+    async def flaky(store: Any) -> Any:
+        if failures:
+            raise failures.pop()
+        return await store.select("SELECT 7")
+
+    async def unavailable(_store: Any) -> None:
+        main.send("attempted")
+        raise StoreUnavailable("the row is locked")
+
+    def wait_for_stop(me: Process) -> Steps:
+        with pytest.raises(StoreUnavailable, match="has stopped"):
+            yield from runtime.current_driver().query(me, unavailable, 600)
+        main.send("stopped")
+
+    def body(me: Process) -> Steps:
+        nonlocal main
+        main, driver = me, runtime.current_driver()
+        with pytest.raises(KeyError):
+            yield from driver.query(me, flaky, 600)
+        assert (yield from driver.query(me, flaky, 600)) == [(7,)]
+        caller = spawn(driver.query, unavailable, 600)
+        yield from me.receive()
+        caller.interrupt(KILLED)
+        yield from me.trio(driver.until, lambda: not driver.writer.queries)
+        with pytest.raises(StoreUnavailable):
+            yield from driver.query(me, unavailable, 0)
+        assert not driver.writer.queries
+        spawn(wait_for_stop)
+        yield from me.trio(driver.until, lambda: driver.writer.queries)
+        driver.stop()
+        while (yield from me.receive()) != "stopped":
+            pass
+
+    main: Any = None
+    failures = [StoreUnavailable("the connection was lost"), KeyError("a bug")]
+    result_of(body)

@@ -395,3 +395,15 @@ def test_read_only_call_is_refused_if_it_changes_anything(
     status, text = ask(caller, *request_, is_read_only=True)
     assert status == OK if is_read else (status, "so use a cast" in text) == (REFUSED, True)
     assert (rows(cluster), cluster.messages()) == (before, [])
+
+
+def test_overlapping_timers_do_not_wait_for_a_regular_poll(node: Node) -> None:
+    node.configure(lease=5.0)
+    delays = (300, 420, 540)
+    for delay in delays:
+        node.call(BOX, "schedule", delay, None, delay)
+    node.cluster.until(node.cluster.messages)
+    for count, (due,) in enumerate(node.cluster.messages("due"), 1):
+        node.cluster.until(lambda count=count: node.cluster.stored(BOX) == delays[:count])
+        # The poll, the scan, the fetch and the commit take a few ticks of virtual time.
+        assert 0 <= node.wall() - due < 100

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.entities.rules.scanner import Scanner
+from meshrt.entities.rules.scanner import MAX_TIMER_POLLS, Scanner
 from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
 
 CASTS, TIMERS = Queue("Box", False), Queue("Box", True)
@@ -71,3 +71,14 @@ def test_queues_take_turns_and_a_full_type_is_skipped() -> None:
     assert scanner.next_page(lambda name: name != "Box") == (other, None)
     scanner.postpone(CASTS)
     assert next_page(scanner) == (other, None)
+
+
+def test_only_the_earliest_timers_get_polls_and_close_ones_share_them() -> None:
+    scanner = Scanner()
+    for due in range(MAX_TIMER_POLLS + 9, 0, -1):
+        scanner.expect_timer(due + 0.001)
+        scanner.expect_timer(due + 0.002)
+    scanner.begin_poll(MAX_TIMER_POLLS - 0.5, 60)
+    assert scanner.poll_at == pytest.approx(MAX_TIMER_POLLS + 0.005)
+    scanner.begin_poll(MAX_TIMER_POLLS + 0.5, 60)
+    assert scanner.poll_at == MAX_TIMER_POLLS + 60.5
