@@ -48,6 +48,7 @@ class Effects:
         portable: The units that can run in another OS process. Empty if the program has no jobs.
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
+        uses_store: Whether the program defines an entity or a workflow.
         uses_system_messages: Whether a process of the program can be sent a system message.
         uses_typed_monitors: Whether such a message can represent a message of the program's own.
         modules: The typed modules of the program, by name.
@@ -64,6 +65,7 @@ class Effects:
     portable: set[Unit] = field(default_factory=set)
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
+    uses_store: bool = False
     uses_system_messages: bool = False
     uses_typed_monitors: bool = False
     modules: dict[str, TypedModule] = field(default_factory=dict)
@@ -101,6 +103,7 @@ def analyse(modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = N
     program = _collect(modules, facts)
     effects = Effects(
         uses_processes=program.uses_processes,
+        uses_store=program.uses_store,
         uses_system_messages=not program.library_names.isdisjoint(_SUBSCRIBING),
         uses_typed_monitors=not program.library_names.isdisjoint(TYPED_MONITORS),
         modules={module.name: module for module in modules},

@@ -90,6 +90,7 @@ class ProgramFacts:
         values: The arity of each unit that is used as a value.
         library_values: The suspending standard library functions that are used as values.
         uses_jobs: Whether the program uses `Job`.
+        uses_store: Whether the program defines an entity or a workflow.
         library_names: The names of the library functions that the program mentions.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
@@ -102,6 +103,7 @@ class ProgramFacts:
     handlers: list[tree.Handler] = field(default_factory=list)
     uses_processes: bool = False
     uses_jobs: bool = False
+    uses_store: bool = False
     library_names: set[str] = field(default_factory=set)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
@@ -169,6 +171,13 @@ class Collector:
             facts = self.facts((module.name, function.name, function.arity))
             for definition in function.clauses:
                 self.visit_all(children(definition.clause), facts, {})
+            if function.kind:
+                # The runtime waits for the journal around each call, whatever the body does.
+                facts.suspends = facts.is_slow = facts.is_local = True
+                self.needs_processes(facts)
+        self.program.uses_store = bool(module.workflows) or any(
+            service.entity for service in module.services
+        )
         for impl in module.impls:
             for passed in impl.passed.values():
                 self.add_values(passed, Facts())
@@ -436,6 +445,8 @@ class Collector:
 
     def value(self, node: tree.Node, facts: Facts, local: dict[str, tree.FunctionDef]) -> None:
         """Record a name outside callee position, which may be called indirectly elsewhere."""
+        if node in self.module.durable_names:
+            return
         ref = self.module.refs.get(node)
         program = self.program
         self.pass_dictionaries(node, facts)

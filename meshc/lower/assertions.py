@@ -64,6 +64,8 @@ class Assertions:
         self._patterns: dict[tree.Node, list[tree.Pattern]] = {}
         # The type of a converted expression may be that before or after its conversion.
         self._unchecked: set[tree.Node] = set(typed.coercions)
+        # These names have function types, but denote definitions.
+        self._unchecked |= typed.durable_names
         for node in descendants(typed.tree):
             match node:
                 case tree.Let(pattern=pattern):

@@ -292,6 +292,8 @@ class Lowerer:
         self.refs = module.typed.refs
         self.env: dict[str, Local] = {}
         self.tail: Tail | None = None
+        # In the body of a workflow, that workflow. Its tail calls are not jumps.
+        self.workflow: FunctionRef | None = None
         self.in_python_loop = False
         self.rebinds = False
         self.void = False

@@ -19,6 +19,7 @@ from meshc.lower.core import (
 from meshc.lower.definitions.services import service
 from meshc.lower.definitions.supervisors import supervisor
 from meshc.lower.definitions.types import struct, sum_type
+from meshc.lower.definitions.workflows import durable_definitions
 from meshc.lower.dictionaries.dispatch_tables import claim_tables, impls
 from meshc.lower.dictionaries.dynamic_dispatch import methods_table
 from meshc.lower.dictionaries.references import (
@@ -112,6 +113,7 @@ def lower(
     functions = [*typed.functions, *typed.methods]
     for function_ in sorted(functions, key=lambda definition: definition.clauses[0].span):
         body.append(function(module, function_))
+    body += durable_definitions(module)
     for actor_ in typed.actors:
         body.append(actor(module, actor_))
     for cycle in module.cycles:
@@ -193,6 +195,9 @@ def _cycles(module: ModuleContext) -> list[Cycle]:
     bodies: dict[FunctionRef | ActorRef, list[tree.Block]] = {}
     called: dict[FunctionRef | ActorRef, str] = {}
     for function_ in (*typed.functions, *typed.methods):
+        # A jump into a workflow or a step would bypass the journal.
+        if function_.kind:
+            continue
         ref = FunctionRef(typed.name, function_.name, function_.arity)
         bodies[ref] = [definition.clause.body for definition in function_.clauses]
         called[ref] = names["fn", function_.name, function_.arity]
@@ -418,10 +423,8 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
             imported = module.names.import_name(package, name, name + "_module")
             init = py.attribute(py.name(imported), "__mesh_init__")
         inits.append(py.expression(py.call(init, [])))
-    if inits and any(
-        service.entity for other in effects.modules.values() for service in other.services
-    ):
-        # A stored timer must not run a handler that reads a `let` before it is initialized.
+    if inits and effects.uses_store:
+        # A stored timer or run must not read a `let` before it is initialized.
         flag = module.runtime("meshrt.loader", "EVALUATING_LETS")
         begin = py.call(py.attribute(py.name(flag), "append"), [py.constant(None)])
         finish = py.call(py.attribute(py.name(flag), "pop"), [])

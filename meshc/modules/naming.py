@@ -28,6 +28,12 @@ def without_package(module: str) -> str:
     return module.partition(".")[2] if module[0].islower() or module[0] == "_" else module
 
 
+def stored_name(module: str, name: str) -> str:
+    """Return the name under which the store knows an entity, a workflow or a step of `module`."""
+    # A new module of the same name adds the package, and the stored data must remain reachable.
+    return f"{without_package(module)}.{name}"
+
+
 @cache
 def python_name(mesh_name: str) -> str:
     """Return the name of the Python module that a Mesh module compiles to.

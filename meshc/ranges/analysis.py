@@ -93,6 +93,8 @@ class _Analysis:
         self._interpreter = Interpreter(module, self)
         self._unknowns = Unknowns()
         self._clauses = {(f.name, f.arity): f.clauses for f in module.functions}
+        # The journal or a stub can supply any result for a workflow or a step.
+        self._followed = {(f.name, f.arity) for f in module.functions if not f.kind}
         self._functions: dict[Key, _Function] = {}
         used, calls = self._uses()
         for function in module.functions:
@@ -179,7 +181,7 @@ class _Analysis:
         ref = target_of(ref)
         if isinstance(ref, FunctionRef) and ref.module == self.module.name:
             key = (ref.name, ref.arity)
-            return key if key in self._clauses else None
+            return key if key in self._followed else None
         return None
 
     # -- solving

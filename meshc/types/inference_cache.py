@@ -44,7 +44,7 @@ _TABLES = (
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
     "coercions",
 )
-_SETS = ("open_sends", "timed_calls")
+_SETS = ("open_sends", "timed_calls", "durable_names")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
 
 Subject = Overload | ActorInfo | ServiceInfo
@@ -294,7 +294,8 @@ def _type_fingerprint(subject: Subject) -> object:
     if isinstance(subject, ServiceInfo):
         definition = subject.definition
         requests = [definition.is_entity, *(handler.kind for handler in definition.handlers)]
-    return f"{names}{texts}{dictionaries}{requests}"
+    kind = subject.kind if isinstance(subject, Overload) else ""
+    return f"{names}{texts}{dictionaries}{requests}{kind}"
 
 
 def _cache_entry(

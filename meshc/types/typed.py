@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Literal
 
-from meshc.source import Source
+from meshc.source import Source, Span
 from meshc.syntax import tree as syntax
 from meshc.types.environment.declarations import ClusteredRoute, EntityInfo, Interface
 from meshc.types.environment.refs import (
@@ -51,7 +51,43 @@ class Function:
     @property
     def is_private(self) -> bool:
         """Whether the function is reachable only through its own module."""
-        return not (self.public or self.clauses[0].cluster is not None or self.name == "main")
+        is_registered = self.clauses[0].cluster is not None or bool(self.kind)
+        return not (self.public or is_registered or self.name == "main")
+
+    @property
+    def kind(self) -> str:
+        """`"workflow"`, `"step"`, or `""` for an ordinary function."""
+        return self.clauses[0].kind
+
+
+OptionValue = int | bool | str | None
+"""The value of an option of `@workflow` or `@step`. None is `:infinity`."""
+
+
+@dataclass(slots=True, eq=False)
+class DurableFunction:
+    """A checked workflow or step. It is also one of the module's `functions`.
+
+    Attributes:
+        stored_name: The name in the store, such as `Main.checkout`.
+        options: The options that the source specifies.
+        definition: The first clause.
+    """
+
+    ref: FunctionRef
+    stored_name: str
+    type: TFun
+    options: dict[str, OptionValue]
+    definition: syntax.FunctionDef
+
+
+@dataclass(slots=True, eq=False)
+class SignalDeclaration:
+    """A call `Signal.of("text")` with a literal text, whose values have the known `type`."""
+
+    text: str
+    type: Type
+    span: Span
 
 
 @dataclass(slots=True, eq=False)
@@ -139,6 +175,8 @@ class TypedModule:
     Attributes:
         interface: The declarations needed to check importing modules.
         globals: The top-level `let` bindings, in order.
+        workflows, steps: The `@workflow` and `@step` functions.
+        signals: The signals that the module creates, in source order.
         types: The type of every expression and pattern node.
         refs: The target of every Name, Field, PName, PConstructor, PStruct and StructLiteral node.
             A PName without an entry is a binding. A Field without an entry is a struct field
@@ -163,6 +201,8 @@ class TypedModule:
             cannot go to another node.
         timed_calls: The callees of requests that have options, such as `timeout:`.
         stored_casts: The callees of casts to entities that are directly in an entity's handler.
+        durable_names: The arguments of `Workflow.start`, `Workflow.handle` and `Test.stub` that
+            name a workflow or a step. They denote its definition, and are not function values.
         coercions: The implicit conversion of each expression or final `let` that needs code.
             `types` has the type before the conversion.
         instances: The type arguments at each use of a generic function.
@@ -181,6 +221,9 @@ class TypedModule:
     globals: list[syntax.Let] = field(default_factory=list)
     services: list[Service] = field(default_factory=list)
     supervisors: list[syntax.SupervisorDef] = field(default_factory=list)
+    workflows: list[DurableFunction] = field(default_factory=list)
+    steps: list[DurableFunction] = field(default_factory=list)
+    signals: list[SignalDeclaration] = field(default_factory=list)
     types: dict[syntax.Node, Type] = field(default_factory=dict)
     refs: dict[syntax.Node, Ref] = field(default_factory=dict)
     nested: dict[syntax.FunctionDef, Function] = field(default_factory=dict)
@@ -204,6 +247,7 @@ class TypedModule:
     near_sends: dict[syntax.Send, str] = field(default_factory=dict)
     timed_calls: set[syntax.Expr] = field(default_factory=set)
     stored_casts: set[syntax.Expr] = field(default_factory=set)
+    durable_names: set[syntax.Expr] = field(default_factory=set)
     coercions: dict[syntax.Node, Coercion] = field(default_factory=dict)
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)

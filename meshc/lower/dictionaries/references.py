@@ -69,6 +69,8 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     if isinstance(ref, TraitRef):
         return method_value(f, ref)
     value = target(f, ref)
+    if node in f.module.typed.durable_names:
+        return value
     if isinstance(ref, ClientRef) and service_of(f, ref).is_keyless:
         py = f.py
         names = [f.names.claim(name) for name in ("process", *["argument"] * ref.arity)]

@@ -125,6 +125,8 @@ def _deliver(
     f: Lowerer, callee: tree.Expr, value: ast.expr, dest: Destination, out: Statements
 ) -> None:
     """Deliver the result of a call. An actor's tail call to another actor is always returned."""
+    if _restarts(f, callee):
+        return
     if dest is RETURN and isinstance(f.ref(callee), ActorRef):
         out.append(f.py.return_(value))
     else:
@@ -189,6 +191,18 @@ def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
     out.append(f.py.continue_())
 
 
+def _restarts(f: Lowerer, callee: tree.Expr) -> bool:
+    """Return whether a workflow calls itself. The type checker allows this only as a tail call."""
+    return f.workflow is not None and f.ref(callee) == f.workflow
+
+
+def _restart(f: Lowerer, values: list[ast.expr], out: Statements) -> ast.expr:
+    """Return the next arguments to the executor, which starts an empty journal for them."""
+    tail_call = f.runtime("meshrt.workflows.definition", "TailCall")
+    out.append(f.py.return_(f.py.call(tail_call, [f.py.tuple_(values)])))
+    return f.py.constant(None)
+
+
 # ---------------------------------------------------------------- ordinary calls
 
 
@@ -233,8 +247,10 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if isinstance(ref, ClientRef) and service_of(f, ref).entity is not None:
         return _entity_request(f, callee, ref, args, keywords, out)
     if callee in f.module.typed.timed_calls:
-        assert isinstance(ref, ClientRef)
-        return _call_with_timeout(f, ref, args, keywords[0].value, out)
+        if isinstance(ref, ClientRef):
+            return _call_with_timeout(f, ref, args, keywords[0].value, out)
+        # The only option of `Workflow.signal` is the last parameter of its implementation.
+        args, keywords = [*args, keywords[0].value], ()
     if isinstance(ref, LibraryRef) and ref.function.name.startswith(_SERVERS):
         f.module.server_callbacks.update(args)
     if isinstance(ref, LibraryRef) and ref.function.name in _TEST_RUNNERS:
@@ -242,6 +258,8 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
             arg: END_TEST for arg in args if isinstance(arg, tree.Closure)
         }
     values = _arguments(f, args, keywords, out)
+    if _restarts(f, callee):
+        return _restart(f, values, out)
     if isinstance(ref, GlobalRef):
         return _call_value(f, target(f, ref), values, out, dictionaries_of(f, callee))
     if isinstance(ref, StaticRef):

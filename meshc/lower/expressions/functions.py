@@ -65,7 +65,8 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     unit = (module.typed.name, definition.name, definition.arity)
     suspends = unit in module.effects.suspending
     f = Lowerer(module, Locals(module.names, None), unit, suspends)
-    name = module.own_exports.names[("fn", definition.name, definition.arity)]
+    role = "body" if definition.kind else "fn"
+    name = module.own_exports.names[(role, definition.name, definition.arity)]
     ref = FunctionRef(*unit)
     f.rebinds = module.in_cycle(ref)
     clauses = [d.clause for d in definition.clauses]
@@ -75,7 +76,9 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
         # The result of `main` is unused, but an `Err` must still be reported.
         f.void = any(_ends_in_branches(clause) for clause in clauses)
     dictionary_params = declare_dictionaries(f, definition.dictionaries)
-    result = _define(f, name, clauses, ref, title)
+    if definition.kind == "workflow":
+        f.workflow = ref
+    result = _define(f, name, clauses, None if f.workflow else ref, title)
     add_dictionaries(f, result.args, dictionary_params)
     _record_portable(module, unit, result)
     f.py.back(before)

@@ -28,6 +28,8 @@ def entry_points(
     for info in typed.interface.supervisors.values():
         signatures[info.ref] = info.type
     for function in typed.functions:
+        if function.kind == "workflow":
+            continue
         ref = FunctionRef(typed.name, function.name, function.arity)
         needs_dictionaries = any(dictionary.method for dictionary in function.dictionaries)
         if (function.public or ref in started) and not needs_dictionaries:

@@ -20,6 +20,7 @@ Key = tuple[str, ...] | tuple[str, str, int]
 """The key of a top-level definition.
 
     ("fn", name, arity)            a function, or a method under its qualified name
+    ("body", name, arity)          the code of a workflow or a step
     ("actor", name), ("struct", name), ("let", name), ("supervisor", name)
     ("variant", sum, name)         a variant's class, or its singleton if it has no payload
     ("class", sum, name)           the class of a variant without a payload
@@ -142,6 +143,10 @@ def plan(module: TypedModule) -> Exports:
         if arities[function.name] > 1:
             name = f"{name}_{function.arity}"
         out[("fn", function.name, function.arity)] = names.claim(name)
+    for function in module.functions:
+        if function.kind:
+            name = out[("fn", function.name, function.arity)]
+            out[("body", function.name, function.arity)] = names.claim(f"{name}_body")
     for actor in module.actors:
         out[("actor", actor.definition.name)] = names.claim(mangle(actor.definition.name))
     for supervisor in module.supervisors:

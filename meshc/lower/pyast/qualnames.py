@@ -49,7 +49,7 @@ def _titles(module: TypedModule) -> dict[str, str]:
     titles: dict[str, str] = {}
     for key, name in plan(module).names.items():
         match key:
-            case ("fn", str(mesh_name), int()):
+            case ("fn" | "body", str(mesh_name), int()):
                 title = mesh_name.rpartition(" for ")[2]
             case ("actor" | "supervisor", title):
                 pass

@@ -101,8 +101,12 @@ def _definitions(
             yield _hint(analysis, name, "name")
         elif symbol.kind == "function":
             function = functions.get(name.span)
+            # A schedule or a stored run needs a workflow that no code mentions.
             is_entry = function is not None and (
-                function.public or function.cluster is not None or function.name == "main"
+                function.public
+                or function.cluster is not None
+                or function.kind == "workflow"
+                or function.name == "main"
             )
             if not is_entry and not is_test_file(analysis.source.path):
                 yield _hint(analysis, name, "function")

@@ -356,7 +356,7 @@ class Session:
             # Errors in unrelated project modules must not block this input.
             analysis = self._analyse_files([*used, *files])
         typed = next(module for module in analysis.modules if module.name == name)
-        _reject_entities(typed)
+        _reject_stored_definitions(typed)
         return _CheckedInput(name, file, analysis, typed)
 
     def _analyse_files(self, files: list[InputFile]) -> Analysis:
@@ -430,20 +430,25 @@ def _shown_type(type_: Scheme | Type) -> str:
     return re.sub(r"\bRepl\d+\.", "", show_scheme(type_))
 
 
-def _reject_entities(typed: TypedModule) -> None:
-    """Raise CompilationFailed if an input defines an entity.
+def _reject_stored_definitions(typed: TypedModule) -> None:
+    """Raise CompilationFailed if an input defines an entity or a workflow.
 
     The module name of an input depends on its position in the session, so the stored names of the
-    entity and its types would not be stable.
+    definition and its types would not be stable.
     """
-    for service in typed.services:
-        if service.entity is not None:
+    entities = [service.definition for service in typed.services if service.entity is not None]
+    workflows = [workflow.definition for workflow in typed.workflows]
+    for code, subject, data, definitions in (
+        ("E0056", "an entity", "states", entities),
+        ("E0074", "a workflow", "runs", workflows),
+    ):
+        if definitions:
             diagnostic = Diagnostic(
-                "E0056",
-                "an entity cannot be defined in the REPL",
+                code,
+                f"{subject} cannot be defined in the REPL",
                 typed.source,
-                service.definition.name_span,
-                "its states would outlive this definition",
+                definitions[0].name_span,
+                f"its {data} would outlive this definition",
                 helps=["define it in a module of the project, and import that module"],
             )
             raise CompilationFailed([diagnostic])

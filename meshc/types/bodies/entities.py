@@ -13,12 +13,12 @@ from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
+from meshc.types.declarations.stored_types import check_stored
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import tail_span
 from meshc.types.expressions.functions import declare_signature, function_frame, infer_bodies
-from meshc.types.resolution.sendable import find_unstorable
-from meshc.types.terms.print import show, show_annotation, show_stored
+from meshc.types.terms.print import show, show_stored
 from meshc.types.terms.term import (
     ERROR,
     INT,
@@ -28,7 +28,6 @@ from meshc.types.terms.term import (
     free_variables,
     list_of,
     option_of,
-    prune,
     resolve,
 )
 
@@ -156,18 +155,5 @@ def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first:
 
 
 def _check_stored(cx: Context, subject: str, type_: Type, span: Span, annotation: str) -> bool:
-    """Report a type that cannot be stored, and return whether the type is valid.
-
-    `annotation` is a template that shows how to declare the type.
-    """
-    problem = find_unstorable(cx.world, type_)
-    if problem is None and not free_variables([type_]):
-        return True
-    if problem is None:
-        message = f"the type of {subject} is not fully known"
-        help_ = f"write the complete type: `{annotation.format(show_annotation(type_))}`"
-    else:
-        message = f"{subject} cannot be stored, because it contains {problem}"
-        help_ = "entities store their states and requests; use plain data, such as a key or a name"
-    cx.error("E0057", message, span, label=f"this has type {show(prune(type_))}", helps=[help_])
-    return False
+    advice = "entities store their states and requests; use plain data, such as a key or a name"
+    return check_stored(cx, "E0057", subject, type_, span, annotation, advice)

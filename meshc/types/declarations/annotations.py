@@ -50,6 +50,9 @@ _NAMED: dict[str, TCon] = {
     name: TCon(name) for name, type_ in LIBRARY_TYPES.items() if not type_.parameters
 } | {UNINHABITED.name: UNINHABITED, DECLARED_JSON.name: DECLARED_JSON}
 
+# Services with these common names take priority over the library's types.
+_SERVICE_NAMES = frozenset({"Name", "Group", "Run", "RunState", "RunStatus", "Signal"})
+
 
 def type_params(names: Iterable[str]) -> dict[str, TVar]:
     """Return a new quantified variable for each name, keyed by name."""
@@ -138,8 +141,7 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
         module = cx.scope.module_of(expr.path[-2], name)
         places = [] if module is None or find_type(cx, expr.path) else [(module, name)]
     elif _is_unknown_name(cx, expr, params) or (
-        # These common names of services take priority over the library's types.
-        name in ("Name", "Group") and name not in params and find_type(cx, expr.path) is None
+        name in _SERVICE_NAMES and name not in params and find_type(cx, expr.path) is None
     ):
         # The order is the precedence of `declare_services`, which runs after types are declared.
         places = [(cx.scope.name, name), cx.scope.names.get(name, (cx.scope.name, name))]

@@ -25,6 +25,9 @@ _EFFECTS = {
     "Entity.delete": "deletes the entity",
     "Entity.cancel": "cancels a timer",
     "Group.publish": "publishes a message",
+    "Workflow.start": "starts a run",
+    "Workflow.signal": "sends a signal",
+    "Workflow.cancel": "cancels a run",
 }
 _BRANCHES = (tree.If, tree.Case, tree.For, tree.While, tree.Try, tree.Closure, tree.FunctionDef)
 
@@ -152,7 +155,8 @@ def _check_operations(cx: Context, roots: Iterable[tree.Node], entity: str | Non
         if not isinstance(node, tree.Call) or node.callee not in cx.typed.timed_calls:
             continue
         ref = cx.refs[node.callee]
-        assert isinstance(ref, ClientRef)
+        if not isinstance(ref, ClientRef):
+            continue
         for keyword in node.keywords:
             if keyword.name == "timer" and (ref.module, ref.service) != (cx.scope.name, entity):
                 cx.error(

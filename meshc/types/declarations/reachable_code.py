@@ -38,7 +38,7 @@ from meshc.types.typed import TypedModule
 # A library function that needs a process hands its callbacks to another process, except for these.
 _RUNS_CALLBACKS = frozenset(
     {
-        *("Entity.attempt", "Service.attempt", "Trace.span", "Trace.resume"),
+        *("Entity.attempt", "Service.attempt", "Trace.span", "Trace.resume", "Workflow.attempt"),
         *("Pg.query_as", "Pool.query_as", "Pg.transaction", "Repo.transaction"),
     }
 )
@@ -204,7 +204,8 @@ class _Search:
         node, module, path = site
         ref = module.target(node)
         if isinstance(node, tree.Closure | tree.FunctionDef) or _names_function(node, ref):
-            if self._with_values:
+            # A workflow that the code starts runs in another process.
+            if self._with_values and node not in module.durable_names:
                 self._stack.append(_Call(site))
             return None
         if isinstance(node, tree.Call | tree.Pipe):

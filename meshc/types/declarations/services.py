@@ -8,7 +8,7 @@ has a key, it has the function `keys` instead.
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.modules.naming import without_package
+from meshc.modules.naming import stored_name
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
@@ -58,11 +58,10 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
         start = ClientRef(module, item.name, "start", arity)
         service.clients["start"] = ClientInfo(start, cx.fresh(), span)
     else:
-        # A new module of the same name adds the package, and the states must remain reachable.
-        stored_name = item.stored_name or f"{without_package(module)}.{item.name}"
+        name = item.stored_name or stored_name(module, item.name)
         # `EntityChecking` replaces the types.
         key = ERROR if arity else None
-        service.entity = EntityInfo(stored_name, key, ERROR, _upgrades(cx, item))
+        service.entity = EntityInfo(name, key, ERROR, _upgrades(cx, item))
         if arity:
             keys = ClientRef(module, item.name, "keys", 2)
             service.clients["keys"] = ClientInfo(keys, cx.fresh(), span)

@@ -33,6 +33,7 @@ from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
     FunctionRef,
+    LibraryRef,
     LocalFunction,
     PartialRef,
     Passed,
@@ -291,6 +292,9 @@ def require_known(cx: Context, node: tree.Node, type_: Type, trait: str = "FromJ
     subject, example = "to decode", "let value :: List<Int>!String = …"
     if trait == CONCRETE:
         subject, example = "of the messages for this name or group", "let news :: Group<Int> = …"
+        ref = cx.refs.get(node)
+        if isinstance(ref, LibraryRef) and ref.function.name == "Signal.of":
+            subject, example = "of the values of this signal", "let approval :: Signal<Bool> = …"
     for variable in free_variables([type_]):
 
         def resume(resolved: Type) -> None:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
@@ -409,6 +410,14 @@ def _built_in_sums() -> dict[str, SumInfo]:
 BUILT_IN_SUMS: dict[str, SumInfo] = _built_in_sums()
 LIBRARY_SUMS = frozenset(BUILT_IN_SUMS) - {"Option", "Result", "Ordering"}
 """The sum types of library modules. Their variants have common names, which programs also use."""
+SHARED_VARIANTS = frozenset(
+    name
+    for name, count in Counter(
+        name for sum_ in BUILT_IN_SUMS.values() for name in sum_.variants
+    ).items()
+    if count > 1
+)
+"""The variant names that several built-in types have, such as `Timeout`."""
 
 
 def _built_in_struct(name: str, fields: dict[str, Type]) -> StructInfo:

@@ -41,6 +41,11 @@ class Overload:
     outer: Overload | None = None
     level: int = 0
 
+    @property
+    def kind(self) -> str:
+        """The function's `tree.FunctionDef.kind`, or `""` if it has no clause."""
+        return self.clauses[0].kind if self.clauses else ""
+
 
 @dataclass(slots=True, eq=False)
 class Functions:

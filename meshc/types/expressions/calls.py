@@ -15,7 +15,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import library_function
-from meshc.types.environment.declarations import VariantInfo
+from meshc.types.environment.declarations import LibraryInfo, VariantInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.environment.scopes import Env
@@ -28,6 +28,7 @@ from meshc.types.expressions.clustered_routes import (
 from meshc.types.expressions.remote import check_remote_start, remote_operation, unknown_result
 from meshc.types.expressions.request_options import take_options
 from meshc.types.expressions.structs import access_field
+from meshc.types.expressions.workflows import START, check_durable_operation, durable_operation
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.method_calls import call_method
 from meshc.types.resolution.names import (
@@ -107,6 +108,9 @@ def apply(
         cx.types[callee] = type_
     else:
         type_ = infer(cx, env, callee)
+    operation = durable_operation(cx, callee)
+    if operation is not None:
+        return check_durable_operation(cx, env, callee, operation, arguments)
     return check_arguments(cx, env, callee, type_, take_options(cx, env, callee, arguments))
 
 
@@ -265,6 +269,8 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return arity if arity in value.overloads else max(value.overloads)
         if isinstance(value, VariantInfo):
             return len(value.payload)
+        if isinstance(value, LibraryInfo) and value.function.name == START:
+            return arity
         if value is not None and hasattr(value, "type"):
             return _arity(cx.instance(value.type))
         return None
@@ -276,6 +282,8 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return arity
         errors = len(cx.diagnostics)
         type_ = member(cx, callee, None, arity)
+        if durable_operation(cx, callee) == START:
+            return arity
         return _arity(type_) if len(cx.diagnostics) == errors else None
     return None
 

@@ -30,7 +30,17 @@ from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
 from meshc.types.terms.subtypes import with_json
-from meshc.types.terms.term import ERROR, JSON, TFun, TVar, Type, pid_of, prune
+from meshc.types.terms.term import (
+    ERROR,
+    JSON,
+    UNIT,
+    TFun,
+    TVar,
+    Type,
+    free_variables,
+    pid_of,
+    prune,
+)
 
 
 def parameter_types(
@@ -231,8 +241,18 @@ class FunctionState:
     def generalise(self, cx: Context) -> None:
         if isinstance(self.subject, Overload):
             check_type_parameters(cx, self.frame, self.subject.clauses[0])
+            if self.subject.kind:
+                self._default_result(cx, self.subject.clauses[0])
             self.subject.because = reasons(self.type)
         else:
             # The message type is inferred, even if a message is passed to a declared Json.
             self.type = TFun(self.type.params, with_json(self.type.result, JSON))
         self.subject.type = cx.generalise(self.type)
+
+    def _default_result(self, cx: Context, first: tree.FunctionDef) -> None:
+        """Give an endless workflow or step the result `()`, because a stored type must be known."""
+        result = prune(self.type.result)
+        if first.type_params or not isinstance(result, TVar) or result.level <= cx.level:
+            return
+        if result not in free_variables(self.type.params):
+            cx.unify(result, UNIT, first.name_span)

@@ -220,13 +220,16 @@ def _expect_type(
 def _help_lines(expected: Type, actual: Type) -> list[str]:
     """Return help on changing a pattern of type `actual` to match a value of type `expected`."""
     value, pattern = prune(expected), prune(actual)
-    if (value, pattern) == (TCon("CallError"), TCon("EntityError")):
-        return ["if an earlier pattern is `Overloaded`, write it as `EntityError.Overloaded`"]
+    sums = [type_.built_in for type_ in (value, pattern) if isinstance(type_, TCon)]
+    if len(sums) == 2 and LIBRARY_SUMS.issuperset(sums):
+        for name in BUILT_IN_SUMS[sums[0]].variants:
+            if name in BUILT_IN_SUMS[sums[1]].variants:
+                return [f"if an earlier pattern is `{name}`, write it as `{sums[1]}.{name}`"]
     if isinstance(value, TCon) and value.built_in in ("Option", "Result") and value.args:
         inner = prune(value.args[0])
         if isinstance(inner, TCon) and isinstance(pattern, TCon) and inner.name == pattern.name:
             return [f"match it inside `{'Some' if value.name == 'Option' else 'Ok'}(…)`"]
-    if pattern in (TCon("EntityError"), TCon("NameError")):
+    if isinstance(pattern, TCon) and pattern.built_in in LIBRARY_SUMS - {"CallError"}:
         return ["this name is a built-in variant; to bind a variable, write it in lowercase"]
     return []
 

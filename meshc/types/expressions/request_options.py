@@ -3,6 +3,8 @@
 A service call accepts `timeout`, in milliseconds or `:infinity`. A request to an entity also
 accepts `id`, and a cast to an entity accepts `after` and `timer`. If the handler still has an
 unfilled parameter, the keyword arguments are passed to it as a map instead.
+
+`Workflow.signal` accepts `id` in the same way.
 """
 
 from __future__ import annotations
@@ -12,7 +14,7 @@ from collections.abc import Sequence
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import ClientRef
+from meshc.types.environment.refs import ClientRef, LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import Argument
 from meshc.types.terms.term import INT, STRING, TCon, TFun, Type, prune
@@ -30,6 +32,8 @@ def take_options(
 ) -> Sequence[Argument]:
     """Check the options of a request, if any, and return the remaining arguments."""
     ref = cx.refs.get(callee)
+    if isinstance(ref, LibraryRef) and ref.function.name == "Workflow.signal":
+        return _take_signal_options(cx, env, callee, arguments)
     if not isinstance(ref, ClientRef):
         return arguments
     service = cx.world.service(ref)
@@ -47,8 +51,24 @@ def take_options(
             cx.typed.stored_casts.add(callee)
         if not keywords or (len(arguments) == ref.arity and _ends_with_map(cx.types[callee])):
             return arguments
-        _check_names(cx, handler, keywords, is_stored=is_stored)
-    for keyword in keywords:
+        _check_entity_options(cx, handler, keywords, is_stored=is_stored)
+    return _take(cx, env, callee, arguments)
+
+
+def _take_signal_options(
+    cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
+) -> Sequence[Argument]:
+    # In the place of the value, the keyword arguments are a map.
+    if len(arguments) <= 3 or not arguments[-1].keywords:
+        return arguments
+    _check_names(cx, "`Workflow.signal`", ("id",), arguments[-1].keywords)
+    return _take(cx, env, callee, arguments)
+
+
+def _take(
+    cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
+) -> Sequence[Argument]:
+    for keyword in arguments[-1].keywords:
         _check_value(cx, env, keyword)
     cx.typed.timed_calls.add(callee)
     return arguments[:-1]
@@ -65,13 +85,23 @@ def _ends_with_map(client: Type) -> bool:
     return isinstance(last, TCon) and last.built_in == "Map"
 
 
-def _check_names(
+def _check_entity_options(
     cx: Context, handler: tree.Handler, keywords: Sequence[tree.FieldInit], *, is_stored: bool
 ) -> None:
     subject, allowed = f"a {handler.kind} to an entity", entity_options(handler)
     if is_stored:
         subject, allowed = "a cast from an entity's handler", ("after", "timer")
     parameters = [getattr(param.pattern, "name", "") for param in handler.params]
+    _check_names(cx, subject, allowed, keywords, parameters)
+
+
+def _check_names(
+    cx: Context,
+    subject: str,
+    allowed: Sequence[str],
+    keywords: Sequence[tree.FieldInit],
+    parameters: Sequence[str] = (),
+) -> None:
     names = [keyword.name for keyword in keywords]
     for index, keyword in enumerate(keywords):
         name = keyword.name

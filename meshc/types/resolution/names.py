@@ -42,6 +42,7 @@ from meshc.types.dictionaries.passing import (
     when_type_known,
 )
 from meshc.types.environment.declarations import (
+    SHARED_VARIANTS,
     ActorInfo,
     AliasInfo,
     ClientInfo,
@@ -82,6 +83,9 @@ _OPERATIONS = frozenset({*(f"{t}.{t.lower()}" for t in ARITHMETIC.values()), "Ne
 # These functions have their own typing rule, because their parameters depend on the target.
 _ONLY_CALLED = frozenset(f"Node.{operation}" for operation in get_args(RemoteOperation))
 
+# A call of one of these functions has its own typing rule (`meshc.types.expressions.workflows`).
+_NEVER_VALUES = frozenset({"Workflow.start", "Workflow.handle", "Test.stub"})
+
 _BYTES = TCon("Bytes")
 
 _DEFAULT = "default"
@@ -112,7 +116,7 @@ def value_of_name(
     value = global_value(cx, name)
     if isinstance(value, VariantInfo):
         variant = variant_for(cx, value, hint if arity is None else cx.result_hints.get(node))
-        if variant is None or (value.of.module is None and name == "Overloaded"):
+        if variant is None or (value.of.module is None and name in SHARED_VARIANTS):
             return defer_variant(cx, node, value, partial(use, cx, node))
         value = variant
     if value is None:
@@ -187,8 +191,8 @@ def use(
         cx.refs[node] = value.ref
         return cx.instance_at(node, value.scheme)[0]
     if isinstance(value, LibraryInfo):
-        if value.function.name in _ONLY_CALLED:
-            name = value.function.name
+        name = value.function.name
+        if name in _ONLY_CALLED or (name in _NEVER_VALUES and arity is None):
             cx.unavailable(
                 f"uses of `{name}` as a value",
                 node.span,

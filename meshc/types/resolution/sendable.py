@@ -226,7 +226,7 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
 
 
 def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
-    """Describe a part of `type_` that an entity cannot store, or return None.
+    """Describe a part of `type_` that cannot be stored, or return None.
 
     Unlike `find_unsendable`, this rejects pids, and it inspects the payload of every variant. Type
     variables in `type_` itself are ignored.
@@ -246,7 +246,7 @@ def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
             problem = _UNSTORABLE.get(at.built_in) or (library_type and library_type.unsendable)
             if problem:
                 return f"{problem}{place}"
-            if at.built_in in ("Name", "Group"):
+            if is_address(at):
                 # These values hold only the name of their type argument.
                 continue
         elif isinstance(at, TCon) and (at.module, at.name) not in entered:

@@ -7,14 +7,14 @@ imported variants make it ambiguous (E0071).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 
 from meshc.modules.ambiguity import ambiguous_name
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.declarations.declarations import expected_variant, qualified_variant
-from meshc.types.environment.declarations import SumInfo, VariantInfo
+from meshc.types.environment.declarations import SHARED_VARIANTS, SumInfo, VariantInfo
 from meshc.types.resolution.ambiguous_names import qualified_spelling
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
 
@@ -94,14 +94,24 @@ def defer_variant(
 
 def narrow_by_patterns(cx: Context, subject: Type, patterns: Iterable[tree.Pattern]) -> None:
     """Determine an unknown type from the first of `patterns` that names an unambiguous variant."""
-    for pattern in patterns:
-        if not cx.shared_variants or not isinstance(prune(subject), TVar):
+    alternatives = [*_alternatives(patterns)]
+    names = (getattr(pattern, "name", "") for pattern in alternatives)
+    if not cx.shared_variants and SHARED_VARIANTS.isdisjoint(names):
+        return
+    for pattern in alternatives:
+        if not isinstance(prune(subject), TVar):
             return
-        if isinstance(pattern, tree.POr):
-            narrow_by_patterns(cx, subject, pattern.alternatives)
-        elif (sum_ := _sum_of(cx, pattern)) is not None:
+        if (sum_ := _sum_of(cx, pattern)) is not None:
             arguments = tuple(cx.fresh() for _ in sum_.variables)
             cx.unify(subject, TCon(sum_.name, arguments, sum_.module), pattern.span)
+
+
+def _alternatives(patterns: Iterable[tree.Pattern]) -> Iterator[tree.Pattern]:
+    for pattern in patterns:
+        if isinstance(pattern, tree.POr):
+            yield from _alternatives(pattern.alternatives)
+        else:
+            yield pattern
 
 
 def _sum_of(cx: Context, pattern: tree.Pattern) -> SumInfo | None:
@@ -113,4 +123,6 @@ def _sum_of(cx: Context, pattern: tree.Pattern) -> SumInfo | None:
     else:
         default = cx.values.get(pattern.name)
         variant = variant_for(cx, default, None) if isinstance(default, VariantInfo) else None
+        if variant is not None and variant.of.module is None and pattern.name in SHARED_VARIANTS:
+            return None
     return variant.of if variant is not None else None

@@ -255,8 +255,8 @@ def is_open_address(con: TCon) -> bool:
 
 
 def is_address(con: TCon) -> bool:
-    """Return whether values of a type refer to processes, and so do not contain its argument."""
-    return con.built_in in ("Pid", "Name", "Group")
+    """Return whether values of a type are addresses, and so do not contain its argument."""
+    return con.built_in in ("Pid", "Name", "Group", "Run", "Signal")
 
 
 def prune(type_: Type) -> Type:

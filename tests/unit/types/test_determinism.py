@@ -241,7 +241,8 @@ def complete(text: str) -> str:
 
 def program(body: str, definitions: str) -> str:
     return complete(
-        f"{definitions}\nfn run() do\n {body}\nend\n@workflow fn flow() do\n let _ = run()\nend"
+        f"{definitions}\nfn run() do\n {body}\nend\n"
+        "@workflow fn flow() do\n let _ = run()\n ()\nend"
     )
 
 

@@ -1,0 +1,41 @@
+"""Lowering of workflows and steps.
+
+The code of such a function becomes its *body*. The function's own name is bound to the runtime's
+object for it, so no call can bypass the journal:
+
+    def charge_body(me, cents): …
+    charge = define_step("Main.charge", charge_body, "(Int)", "String", retries=5)
+"""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.core import ModuleContext
+from meshc.types.terms.print import show_result, show_signature
+from meshc.types.typed import DurableFunction
+
+
+def durable_definitions(module: ModuleContext) -> list[ast.stmt]:
+    """Return the statements that define the module's steps and workflows from their bodies."""
+    typed = module.typed
+    return [
+        *(_define(module, "define_step", step) for step in typed.steps),
+        *(_define(module, "define_workflow", workflow) for workflow in typed.workflows),
+    ]
+
+
+def _define(module: ModuleContext, constructor: str, function: DurableFunction) -> ast.stmt:
+    py, names, ref = module.python, module.own_exports.names, function.ref
+    before = py.at(function.definition.name_span)
+    arguments = [
+        py.constant(function.stored_name),
+        py.name(names["body", ref.name, ref.arity]),
+        py.constant(show_signature(function.type)),
+        py.constant(show_result(function.type)),
+    ]
+    options = [(name, py.constant(value)) for name, value in function.options.items()]
+    call = py.call(module.runtime("meshrt.workflows.definition", constructor), arguments, options)
+    result = py.assign(names["fn", ref.name, ref.arity], call)
+    py.back(before)
+    return result

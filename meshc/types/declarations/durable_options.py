@@ -1,0 +1,140 @@
+"""The options of `@step` and `@workflow` (E0073 and E0077).
+
+An option is evaluated at compile time. Its value is a literal, integer arithmetic, or a top-level
+`let` of the module that is bound to such a value.
+"""
+
+from __future__ import annotations
+
+import operator
+from typing import NamedTuple
+
+from meshc.diagnostics.suggest import did_you_mean
+from meshc.syntax import tree
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.refs import GlobalRef
+from meshc.types.expressions.request_options import is_infinity
+from meshc.types.typed import OptionValue
+
+# As milliseconds, this is 31 years, so a deadline stays far within the range of an Int.
+_MAX_NUMBER = 10**12
+_ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul}
+
+
+class _Option(NamedTuple):
+    """The values of an option: their class, a description and, for an integer, the minimum."""
+
+    value_class: type
+    description: str
+    example: str
+    minimum: int = 0
+
+
+OPTIONS = {
+    "step": {
+        "retries": _Option(int, "a number of retries", "5"),
+        "timeout": _Option(int, "a number of milliseconds or `:infinity`", "30000", 1),
+        "concurrency": _Option(int, "a number of running steps", "4", 1),
+        "rate": _Option(int, "a whole number of starts per second", "20", 1),
+        "interruptible": _Option(bool, "`true` or `false`", "true"),
+    },
+    "workflow": {
+        "cron": _Option(str, "a cron expression in a string", '"0 14 * * *"'),
+        "zone": _Option(str, "the name of a time zone in a string", '"Europe/Berlin"'),
+    },
+}
+"""The options of each decorator."""
+
+
+def check_options(cx: Context, decorator: tree.Durable) -> dict[str, OptionValue]:
+    """Report the invalid options of a decorator, and return the values of the others."""
+    allowed = OPTIONS[decorator.kind]
+    options: dict[str, tree.FieldInit] = {}
+    values: dict[str, OptionValue] = {}
+    for option in decorator.options:
+        name = option.name
+        if name not in allowed:
+            _report_unknown(cx, decorator.kind, option)
+        elif options.setdefault(name, option) is not option:
+            _report_name(cx, option, f"the option `{name}:` is repeated", "remove one of them")
+        elif name == "timeout" and is_infinity(option.value):
+            values[name] = None
+        elif (value := _check_value(cx, option, allowed[name])) is not None:
+            values[name] = value
+    if "zone" in options and "cron" not in options:
+        help_ = 'add the schedule, as in `cron: "0 14 * * *"`'
+        _report_name(cx, options["zone"], "`zone:` needs `cron:`", help_)
+    if "cron" in values:
+        _check_schedule(cx, options, str(values["cron"]), str(values.get("zone", "UTC")))
+    return values
+
+
+def _report_name(cx: Context, option: tree.FieldInit, message: str, *helps: str) -> None:
+    cx.error("E0073", message, option.name_span, label="not allowed here", helps=helps)
+
+
+def _report_unknown(cx: Context, kind: str, option: tree.FieldInit) -> None:
+    name = option.name
+    helps = [f"`{name}:` is an option of `@{other}`" for other in OPTIONS if name in OPTIONS[other]]
+    listing = "the options are " + ", ".join(f"`{other}:`" for other in OPTIONS[kind])
+    helps = helps or did_you_mean(name, OPTIONS[kind]) or [listing]
+    _report_name(cx, option, f"`@{kind}` has no option `{name}:`", *helps)
+
+
+def _check_value(cx: Context, option: tree.FieldInit, rule: _Option) -> OptionValue:
+    """Return the value of an option, or None after an error."""
+    value = _constant(cx, option.value, frozenset())
+    help_ = f"write `{option.name}: {rule.example}`, for example"
+    if value is None and not isinstance(option.value, tree.Float | tree.Atom):
+        message, label = "must be a constant", "the compiler cannot evaluate this"
+        help_ = "write a literal, or the name of a top-level `let` that is bound to a literal"
+    elif type(value) is not rule.value_class:
+        message, label = f"must be {rule.description}", "invalid value"
+    elif type(value) is int and value < rule.minimum:
+        message, label = f"must be at least {rule.minimum}", f"this is {value}"
+    elif type(value) is int and value > _MAX_NUMBER:
+        message, label = f"must be at most {_MAX_NUMBER}", f"this is {value}"
+    else:
+        return value
+    cx.error("E0073", f"`{option.name}:` {message}", option.value.span, label=label, helps=[help_])
+    return None
+
+
+def _constant(cx: Context, node: tree.Node, entered: frozenset[str]) -> OptionValue:
+    """Return the value of a constant expression, or None. `entered` are the enclosing `let`s."""
+    match node:
+        case tree.Int(value=value) | tree.String(value=value) | tree.Bool(value=value):
+            return value
+        case tree.Unary(op="-"):
+            operand = _constant(cx, node.operand, entered)
+            return -operand if type(operand) is int else None
+        case tree.Binary(op=op) if op in _ARITHMETIC:
+            left, right = (_constant(cx, side, entered) for side in (node.left, node.right))
+            return _ARITHMETIC[op](left, right) if type(left) is type(right) is int else None
+        case tree.Name(name=name) if name not in entered:
+            for let in cx.typed.globals:
+                if isinstance(let.pattern, tree.PName) and let.pattern.name == name:
+                    cx.refs[node] = GlobalRef(cx.scope.name, name)
+                    return _constant(cx, let.value, entered | {name})
+    return None
+
+
+def _check_schedule(
+    cx: Context, options: dict[str, tree.FieldInit], expression: str, zone: str
+) -> None:
+    # Imported lazily, because few programs have a schedule.
+    from meshrt.calendar import cron, zones
+
+    try:
+        cron.check(expression, zone)
+    except cron.CronError as error:
+        if error.option == "zone":
+            message, label = str(error), "not in the time zone database"
+            helps = did_you_mean(zone, zones.names()) or ['write a name such as "Europe/Berlin"']
+        else:
+            message, label = f"invalid cron expression: {error}", "invalid schedule"
+            helps = [
+                "the fields are minute, hour, day of the month, month and day of the week; "
+                '"0 14 * * *" is every day at 14:00'
+            ]
+        cx.error("E0077", message, options[error.option].value.span, label=label, helps=helps)

@@ -1,0 +1,134 @@
+"""Typing rules for `Workflow.start`, `Workflow.handle` and `Test.stub`.
+
+The runtime identifies a workflow or a step by its definition, so these functions take its name and
+not a function value. Their other parameters depend on that definition, as with `spawn`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.functions import Functions, Overload
+from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.scopes import Env
+from meshc.types.resolution.arguments import (
+    Argument,
+    check_argument,
+    check_arguments,
+    infer_all,
+    infer_argument,
+)
+from meshc.types.resolution.names import definition_named, use
+from meshc.types.terms.print import show
+from meshc.types.terms.term import ERROR, STRING, UNIT, TCon, TFun, Type, prune
+
+START = "Workflow.start"
+_STUB = "Test.stub"
+
+
+class _Form(NamedTuple):
+    """The arguments of a function: the one at `position` names a definition with `@kind`."""
+
+    kind: str
+    position: int
+    usage: str
+
+
+_FORMS = {
+    START: _Form("workflow", 1, '"id", workflow, arguments…'),
+    "Workflow.handle": _Form("workflow", 1, '"id", workflow'),
+    _STUB: _Form("step", 0, "step, fake"),
+}
+
+
+def durable_operation(cx: Context, callee: tree.Expr) -> str | None:
+    """Return the name of the resolved `callee` if this module has its typing rule, or None."""
+    ref = cx.refs.get(callee)
+    name = ref.function.name if isinstance(ref, LibraryRef) else None
+    return name if name in _FORMS else None
+
+
+def check_durable_operation(
+    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
+) -> Type:
+    """Check a call of the library function `name`, and return its result type."""
+    form = _FORMS[name]
+    if len(arguments) < 2 or (len(arguments) > 2 and name != START):
+        _report_count(cx, env, callee, name, arguments)
+        return ERROR
+    if name != _STUB:
+        check_argument(cx, env, callee, 0, arguments[0], STRING)
+    target = arguments[form.position]
+    signature = _check_target(cx, env, name, target)
+    if signature is None:
+        infer_all(cx, env, arguments)
+        return ERROR
+    if name == _STUB:
+        cx.types[callee] = type_ = TFun((signature, signature), UNIT)
+        check_argument(cx, env, callee, 1, arguments[1], signature)
+        return type_.result
+    params = signature.params if name == START else ()
+    if name == START:
+        assert target.node is not None
+        check_arguments(cx, env, target.node, signature, arguments[2:])
+    cx.types[callee] = type_ = TFun((STRING, signature, *params), TCon("Run", (signature.result,)))
+    return type_.result
+
+
+def _report_count(
+    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
+) -> None:
+    infer_all(cx, env, arguments)
+    # A workflow among the arguments is not a second error.
+    cx.typed.durable_names.update(argument.node for argument in arguments if argument.node)
+    cx.error(
+        "E0003",
+        f"expected {'at least ' * (name == START)}2 arguments, found {len(arguments)}",
+        callee.span,
+        label="wrong number of arguments",
+        helps=[f"write `{name}({_FORMS[name].usage})`"],
+    )
+
+
+def _check_target(cx: Context, env: Env, name: str, target: Argument) -> TFun | None:
+    """Resolve the name of a workflow or step, and return its type, or None after an error."""
+    kind, node = _FORMS[name].kind, target.node
+    functions = definition_named(cx, env, node) if node is not None else None
+    overloads = [*functions.overloads.values()] if isinstance(functions, Functions) else []
+    overload = next((overload for overload in overloads if overload.kind == kind), None)
+    if node is not None:
+        cx.typed.durable_names.add(node)
+    if overload is None:
+        _report_target(cx, env, name, target, overloads[0] if overloads else None)
+        return None
+    assert isinstance(node, tree.Name | tree.Field)
+    selected = Functions(overload.ref.name, {overload.ref.arity: overload})
+    cx.types[node] = target.type = use(cx, node, selected)
+    signature = prune(target.type)
+    return signature if isinstance(signature, TFun) else None
+
+
+def _report_target(
+    cx: Context, env: Env, name: str, target: Argument, function: Overload | None
+) -> None:
+    errors, kind = cx.errors, _FORMS[name].kind
+    type_ = infer_argument(cx, env, target, None)
+    if cx.errors != errors or prune(type_) is ERROR:
+        return
+    label, labels = f"this is a value of type {show(type_)}", []
+    help_ = f"write `{name}({_FORMS[name].usage})`, with the {kind}'s name"
+    if function is not None:
+        first = function.clauses[0]
+        label = f"this is {f'a {function.kind}' if function.kind else 'an ordinary function'}"
+        labels = [Label(first.name_span, "defined here", function.source)]
+        help_ = f"write `@{kind}` before the definition of `{first.name}`"
+        if function.kind == "step":
+            help_ = f"define a `@workflow` function that calls `{first.name}`, and use its name"
+        elif function.kind == "workflow":
+            help_ = f"replace the steps that `{first.name}` calls"
+    message = f"`{name}` needs the name of a `@{kind}` function"
+    cx.error("E0076", message, target.span, label=label, labels=labels, helps=[help_])
