@@ -7,7 +7,8 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.entities.cluster import Cluster, Store, running_cluster
+from tests.cluster.store_cluster import Store
+from tests.entities.cluster import Cluster
 from tests.support.conda_forge import Missing
 from tests.support.postgres.replication import replicated_pair
 from tests.support.postgres.server import temporary_server
@@ -49,7 +50,7 @@ def _start(
             pytest.skip(f"no PostgreSQL: {reason}")
     folder = folders.mktemp("cluster")
     return resources.enter_context(
-        running_cluster(folder, server, LEASE, **_ENVIRONMENT | environment)
+        Cluster.running(folder, server, LEASE, **_ENVIRONMENT | environment)
     )
 
 

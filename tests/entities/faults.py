@@ -6,7 +6,6 @@ other calls must not notice more than a delay. `store_faults` and `message_fault
 
 from __future__ import annotations
 
-import os
 import signal
 import time
 from collections.abc import Callable, Collection, Iterator
@@ -14,7 +13,8 @@ from contextlib import ExitStack, contextmanager
 from itertools import pairwise
 from typing import NamedTuple
 
-from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
+from tests.cluster.store_cluster import Node, wait_until
+from tests.entities.cluster import ACCOUNTS, Cluster
 from tests.entities.history import Call
 
 
@@ -76,7 +76,7 @@ def check(
     """
     for repeats in range(ATTEMPTS):
         for node in cluster.nodes[size:]:
-            drain(node)
+            node.drain()
         cluster.grow(size)
         history = cluster.history
         calls, steps, evictions = len(history.calls), len(history.steps), len(history.evictions)
@@ -248,10 +248,10 @@ def stray_node(cluster: Cluster) -> None:
     leaver = busiest_node(cluster)
     (stray,) = cluster.grow(len(cluster.nodes) + 1, COOKIE="the cookie of another cluster")
     _wait_until_unreachable(stray)
-    drain(leaver)
+    leaver.drain()
     write_all(cluster.others(stray))
     assert stray.name not in {node for node, _ in cluster.shards().values()}
-    drain(stray)
+    stray.drain()
 
 
 def _wait_until_unreachable(node: Node) -> None:
@@ -275,30 +275,15 @@ def wrong_clocks(cluster: Cluster) -> None:
         cluster.settle()
         keys += [f"{prefix}{direction[0]}{number}" for number in range(20)]
         pay()
-        drain(skewed)
+        skewed.drain()
         pay()
-
-
-def crash_store(cluster: Cluster) -> None:
-    """Crash PostgreSQL for longer than a lease, or kill the SQLite process of each node."""
-    if cluster.server is None:
-        for node in cluster.nodes:
-            os.kill(int(node.ask("report", "child")), signal.SIGKILL)
-    else:
-        cluster.server.crash()
-        time.sleep(1.2 * cluster.lease)
-        cluster.server.start()
 
 
 def terminate(cluster: Cluster) -> None:
     """Stop a node with SIGTERM. Its own calls must not fail, and it must not need an eviction."""
     node = busiest_node(cluster)
-    drain(node)
+    node.drain()
     wait_until(lambda: node.name not in cluster.members(), "the node is no longer a member")
-
-
-def drain(node: Node) -> None:
-    assert node.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
 def join(cluster: Cluster) -> None:
@@ -349,6 +334,6 @@ def _roll(cluster: Cluster, build: str) -> None:
     cluster.build = build
     nodes = cluster.nodes
     for node in nodes:
-        drain(node)
+        node.drain()
         (successor,) = cluster.grow(len(nodes))
         cluster.start_load(successor)

@@ -14,7 +14,8 @@ from meshrt.entities.rules.inbox import MAX_BUSY
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.store.interface import encode_key
-from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
+from tests.cluster.store_cluster import Node, wait_until
+from tests.entities.cluster import ACCOUNTS, Cluster
 from tests.entities.faults import Harm, join, write_all
 
 _NEIGHBOURS = 40

@@ -11,7 +11,8 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from tests.entities.cluster import Cluster, wait_until
+from tests.cluster.store_cluster import wait_until
+from tests.entities.cluster import Cluster
 
 _BATCH = 10_000
 

@@ -8,8 +8,9 @@ import time
 from contextlib import ExitStack
 
 from meshrt.entities.store.interface import encode_key
-from tests.entities.cluster import ACCOUNTS, Cluster, Node, wait_until
-from tests.entities.faults import Harm, busiest_node, drain, write_all
+from tests.cluster.store_cluster import Node, wait_until
+from tests.entities.cluster import ACCOUNTS, Cluster
+from tests.entities.faults import Harm, busiest_node, write_all
 from tests.support.postgres import databases
 from tests.support.postgres.gate import Gate
 
@@ -55,7 +56,7 @@ def silence_store(cluster: Cluster) -> Harm:
         cluster.settle()
         gate.swallow(requests=False)
         _wait_for_recovery(victim)
-        drain(victim)
+        victim.drain()
     return Harm([victim])
 
 

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.entities.cluster import Cluster, Node, wait_until
+from tests.cluster.store_cluster import Node, wait_until
+from tests.entities.cluster import Cluster
 from tests.entities.faults import ATTEMPTS
 from tests.support import forking
 

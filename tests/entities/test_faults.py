@@ -21,7 +21,7 @@ def test_node_without_the_store_is_replaced_and_rejoins(shared_cluster: Cluster)
 
 
 def test_crash_of_the_store_evicts_no_node(shared_cluster: Cluster) -> None:
-    faults.check(shared_cluster, faults.crash_store)
+    faults.check(shared_cluster, Cluster.crash_store)
 
 
 def test_commit_whose_answer_is_lost_takes_effect_once(shared_cluster: Cluster) -> None:

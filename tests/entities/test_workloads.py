@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import os
 
+from tests.cluster.store_cluster import wait_until
 from tests.entities import scenarios
-from tests.entities.cluster import Cluster, wait_until
+from tests.entities.cluster import Cluster
 from tests.support import forking
 
 

@@ -18,7 +18,7 @@ from meshc.cli.dashboard import monitor
 from meshc.cli.dashboard.server import Server
 from meshrt.observe import runtime_metrics as metrics
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
-from tests.entities.cluster import wait_until
+from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import reserved_ports
 from tests.web.browser import Page, running_browser
 from tests.web.dashboard import running_dashboard

@@ -18,7 +18,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 from statistics import median
@@ -35,6 +35,7 @@ from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.mesh import main as run_program
 from scripts.benchmarks.remote.sides import Failed
 from tests.support.conda_forge import Missing
+from tests.support.cpu_time import cpu_seconds
 from tests.support.postgres import databases
 from tests.support.postgres.server import temporary_server
 
@@ -97,18 +98,6 @@ class Result(NamedTuple):
 
     rate: float
     cpu: float
-
-
-def cpu_seconds(*pids: int) -> float:
-    """Return the CPU time of processes and their running descendants, or 0 without `/proc`."""
-    total = 0.0
-    for pid in pids:
-        with suppress(OSError):
-            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-            total += (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-            for children in Path(f"/proc/{pid}/task").glob("*/children"):
-                total += cpu_seconds(*map(int, children.read_text().split()))
-    return total
 
 
 @contextmanager

@@ -24,13 +24,14 @@ import psycopg
 from meshrt.entities.rules.placement import SHARDS, shard_of, shards_of
 from meshrt.entities.store.interface import encode_key
 from meshrt.node.placement import rank_nodes
-from scripts.benchmarks.entities.__main__ import DURABLE, cpu_seconds
+from scripts.benchmarks.entities.__main__ import DURABLE
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import Failed
 from tests.cluster.mesh_programs import Program
-from tests.entities.cluster import wait_until
+from tests.cluster.store_cluster import wait_until
 from tests.support.conda_forge import Missing
+from tests.support.cpu_time import cpu_seconds
 from tests.support.postgres import databases
 from tests.support.postgres.server import Server, temporary_server
 
