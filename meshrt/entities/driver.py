@@ -28,7 +28,7 @@ from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.store.interface import Store, StoreError, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
-from meshrt.entities.writer import Clock, Writer
+from meshrt.entities.writer import Clock, Query, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
@@ -122,7 +122,7 @@ class Driver:
         self._scope = trio.CancelScope()
         self._sleep: trio.CancelScope | None = None
         self._wake_at = inf
-        self._open_queries: dict[trio.Event, None] = {}
+        self._open_queries: dict[Query, Process] = {}
         self._stepped = trio.lowlevel.ParkingLot()
         self.synchronize()
         scheduler.nursery.start_soon(self._run, name="entities")
@@ -243,40 +243,35 @@ class Driver:
     def query(
         self, me: Process, function: Callable[[SqlStore], Awaitable[_T]], timeout: float
     ) -> Generator[Any, Any, _T]:
-        """Suspend `me` until `run_query` has a result."""
-        return me.trio(self.run_query, function, timeout)
-
-    async def run_query(self, function: Callable[[SqlStore], Awaitable[_T]], timeout: float) -> _T:
         """Run `await function(store)` between the writer's other operations, and return its result.
 
-        The function must only read, because it is called again after a `StoreError`. Its other
-        exceptions are raised in the caller. Raises `StoreUnavailable` after `timeout` seconds, and
-        when the driver stops.
+        Callers resume in the order of their queries. The function must only read, because it is
+        called again after a `StoreError`. Its other exceptions are raised in the caller. Raises
+        `StoreUnavailable` after `timeout` seconds, and when the driver stops.
         """
-        results: list[outcome.Outcome[_T]] = []
-        is_done = trio.Event()
 
         async def attempt(_store: Store) -> bool:
-            try:
-                results.append(outcome.Value(await function(self._store)))
-            except StoreError:
-                raise
-            except Exception as failure:
-                results.append(outcome.Error(failure))
-            is_done.set()
+            result = await outcome.acapture(function, self._store)
+            if isinstance(result, outcome.Error) and not _is_for_caller(result.error):
+                result.unwrap()
+            me.resume(attempt, result)
             return True
 
-        # `until` would wake every caller after each of the other callers' queries.
-        self.writer.queries[attempt] = self._open_queries[is_done] = None
-        try:
-            self.wake()
-            with trio.move_on_after(0 if self.is_stopped else max(timeout, 0)):
-                await is_done.wait()
-        finally:
-            self.writer.queries.pop(attempt, None)
-            del self._open_queries[is_done]
-        if results:
-            return results[0].unwrap()
+        result: outcome.Outcome[_T] | None = None
+        if not self.is_stopped:
+            due = time.monotonic() + timeout
+            timer = scheduler.timers.start(due, lambda _: me.resume(attempt, None), awaited=True)
+            self.writer.queries[attempt], self._open_queries[attempt] = None, me
+            me.awaiting = attempt
+            try:
+                self.wake()
+                result = yield
+            finally:
+                scheduler.timers.cancel(timer)
+                self.writer.queries.pop(attempt, None)
+                del self._open_queries[attempt]
+        if result is not None:
+            return result.unwrap()
         text = self.writer.error or "the store did not answer in time"
         raise StoreUnavailable(_STOPPED if self.is_stopped else text)
 
@@ -487,11 +482,16 @@ class Driver:
         self._flush()
         self.writer.discard(_STOPPED)
         self.host.fail_calls(protocol.UNAVAILABLE, _STOPPED)
-        for is_done in self._open_queries:
-            is_done.set()
+        for query, process in self._open_queries.items():
+            process.resume(query, None)
         self._expire_at(inf)
         self._drive()
         self.notify()
+
+
+def _is_for_caller(failure: BaseException) -> bool:
+    """Return whether the exception of a query is neither the store's nor a cancellation."""
+    return isinstance(failure, Exception) and not isinstance(failure, StoreError)
 
 
 def _run_inline(turn: Turn) -> None:

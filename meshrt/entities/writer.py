@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
+from itertools import islice
 from math import inf
 from typing import Final, Protocol
 
@@ -26,6 +27,10 @@ from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
 
 # The shortest interval between two views, in seconds.
 _VIEW_INTERVAL: Final = 0.02
+
+# The number of queries, and their seconds, after which the other operations get their turn.
+_QUERIES: Final = 64
+_QUERY_TIME: Final = 0.005
 
 _PURGE_INTERVAL: Final = 15.0
 _TOMBSTONE_LIFETIME: Final = 2 * RETRY_WINDOW
@@ -439,10 +444,15 @@ class Writer:
         scanner.on_scanned(queue, scan, clock.now(), wall)
 
     async def _query(self) -> None:
-        query = next(iter(self.queries))
-        self.queries[query] = self.queries.pop(query)
-        if await query(self._store):
-            self.queries.pop(query, None)
+        # With one query for each commit, a burst of runs would wait for hundreds of commits.
+        until = self._clock.now() + _QUERY_TIME
+        for query in list(islice(self.queries, _QUERIES)):
+            if query in self.queries:
+                self.queries[query] = self.queries.pop(query)
+                if await query(self._store):
+                    self.queries.pop(query, None)
+                if self._clock.now() >= until:
+                    break
 
 
 def _duplicate_name(node: str) -> str:
