@@ -95,7 +95,9 @@ async def extend_journal(
     Raises `UnreadableState` if an entry is damaged or missing, as it also is after a tail call.
     """
     start = record.base + len(entries)
-    limit = min(record.position - start, JOURNAL_PAGE_SIZE)
+    if not (limit := min(record.position - start, JOURNAL_PAGE_SIZE)):
+        # A query may have completed after its caller's timeout.
+        return True
     rows = await store.read_journal(type, key, record.uid, start, limit)
     if [row.position for row in rows] != [*range(start, start + max(len(rows), 1))]:
         raise UnreadableState("an entry is missing")
