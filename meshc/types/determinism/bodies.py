@@ -10,12 +10,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use
 from meshc.types.determinism.effects import Effect, class_of, effect_of
 from meshc.types.determinism.placement import report_misplaced
-from meshc.types.determinism.possible_code import (
-    PossibleCode,
-    durable_kind,
-    initializers,
-    is_checked,
-)
+from meshc.types.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.determinism.top_level_values import startup_effects
 from meshc.types.environment.refs import GlobalRef
 from meshc.types.typed import Function, TypedModule
@@ -63,9 +58,7 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
 
 
 def _workflows(module: TypedModule) -> list[Function]:
-    return [
-        function for function in module.functions if durable_kind(function.clauses) == "workflow"
-    ]
+    return [function for function in module.functions if function.clauses[0].kind == "workflow"]
 
 
 def _violations(

@@ -16,7 +16,6 @@ from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, uses
 from meshc.types.determinism.effects import class_of, name_of
-from meshc.types.determinism.possible_code import durable_kind
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
@@ -38,7 +37,7 @@ def uses_workflows(cx: Context) -> bool:
     """Return the value of `Interface.uses_workflows` for the module."""
     others = cx.world.others
     return (
-        any(durable_kind(function.clauses) == "workflow" for function in cx.typed.functions)
+        bool(cx.typed.workflows)
         or any(others[name].uses_workflows for name in cx.world.current.imports if name in others)
         or any(
             ref.__class__ is LibraryRef and ref.function.name.startswith("Workflow.")
@@ -90,17 +89,17 @@ def _place_for(use: Use) -> str:
 
 
 def _is_ordinary(definitions: Sequence[tree.FunctionDef]) -> bool:
-    return durable_kind(definitions) is None
+    return not any(definition.kind for definition in definitions)
 
 
 def _entry_points(module: TypedModule) -> Iterator[tuple[str, list[tree.Node], bool]]:
     """Yield the name and the code of each definition outside of bodies, and if it is a step."""
     for function in module.functions:
         clauses: list[tree.Node] = [definition.clause for definition in function.clauses]
-        kind = durable_kind(function.clauses)
+        kind = function.clauses[0].kind
         if kind == "step":
             yield f"step `{function.name}`", clauses + _callbacks(module, clauses), True
-        elif kind is None and (function.name, function.arity) == ("main", 0):
+        elif (function.name, function.arity) == ("main", 0):
             place = "a test" if is_test_file(module.source.path) else "`main`"
             yield place, clauses + _callbacks(module, clauses), False
     for item in module.tree.items:

@@ -156,7 +156,7 @@ class PossibleCode:
         if isinstance(ref, FunctionRef) and is_checked(self._modules, ref.module):
             owner = self._modules[ref.module]
             definitions = definitions_of(owner, ref)
-            if durable_kind(definitions) is None:
+            if not definitions[0].kind:
                 for definition in definitions:
                     self.add(definition.clause, owner, (*path, Step(node, ref.name, module, verb)))
         elif isinstance(ref, GlobalRef) and is_checked(self._modules, ref.module):
@@ -294,11 +294,6 @@ def parts_of(
 def is_checked(modules: Modules, name: str) -> bool:
     """Return whether a module's code can be followed. If it has errors, no program is built."""
     return name in modules and not modules[name].errors
-
-
-def durable_kind(definitions: Iterable[tree.FunctionDef]) -> str | None:
-    """Return "workflow" or "step" for the clauses of such a function, or else None."""
-    return next((clause.durable.kind for clause in definitions if clause.durable), None)
 
 
 def initializers(module: TypedModule, ref: GlobalRef) -> list[tree.Let]:

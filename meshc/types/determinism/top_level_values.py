@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from meshc.syntax import tree
 from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
 from meshc.types.determinism.effects import Effect, class_of, name_of
-from meshc.types.determinism.possible_code import PossibleCode, durable_kind, is_checked, parts_of
+from meshc.types.determinism.possible_code import PossibleCode, is_checked, parts_of
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import (
     ClientRef,
@@ -65,7 +65,7 @@ def _recorded_operation(modules: Modules, use: Use) -> str | None:
     """Return the name of the step, entity handler or `Workflow` function that a use refers to."""
     ref = use.ref
     if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):
-        is_step = durable_kind(definitions_of(modules[ref.module], ref)) == "step"
+        is_step = definitions_of(modules[ref.module], ref)[0].kind == "step"
         return ref.name if is_step else None
     return name_of(use) if isinstance(ref, ClientRef) or class_of(use) in _NEED_A_JOURNAL else None
 

@@ -67,6 +67,7 @@ HIDDEN_EFFECTS = {
     "spawn": ("spawn(idle)", "", "starts a process"),
     "spawn_link": ("spawn_link(idle)", "", "uses processes"),
     "remote call": ('Node.call("a", far)', "pub fn far() -> Int = 1", "uses processes"),
+    "send": ('send(Process.whereis("a"), 1)', "", "`send` sends a message"),
     "service": ("Counter.start()", "", "`Counter.start` uses a service"),
     "keys of an entity": ("Till.keys(None, 1)", "", "`Till.keys` reads the store"),
     "python": ("pid()", '@python("os.getpid") fn pid() -> Int', "runs Python code"),
@@ -170,6 +171,13 @@ HIDDEN_EFFECTS = {
         DEFAULT + "fn make<T>() -> T where T: Default = default()",
         RANDOM,
     ),
+    "static method in a default method": (
+        f"let (f, _) = (fn x -> x.renew() end, 1)\n f({DIE})",
+        "interface Fresh do\n fn make() -> Self\n"
+        " fn renew(self) -> Int do\n let _ = Self.make()\n 1\n end\nend\n"
+        + impl("Fresh", "make() -> Die = Die { sides: roll() }"),
+        RANDOM,
+    ),
     "key in the default of a field": (
         "Bag {}",
         HASH + f"struct Bag do\n dice :: Set<Die> = Set.from_list([{DIE}])\nend",
@@ -212,6 +220,15 @@ ACCEPTED = {
         + "fn size<T>(x :: T) where T: Shape = x.area()",
     ),
     "default of a built-in type": ("let n :: Int = default()\n n", ""),
+    "child runs": (
+        'Workflow.await(Workflow.start("a", child), 1)',
+        "@workflow fn child() = Workflow.sleep(charge(1))\n"
+        'fn main() do\n Workflow.start("b", child)\nend',
+    ),
+    "stub of a step": (
+        "charge(1)",
+        "fn main() = Test.stub(charge, fn _ -> Workflow.idempotency_key().length() end)",
+    ),
     "functions of a step": (
         "send_once()",
         "fn key() = Workflow.id() <> Workflow.idempotency_key()\n"
