@@ -18,16 +18,25 @@ from meshrt.node.placement import rank_nodes
 SHARDS: Final = 256
 """The number of shards of each entity type. Stored rows depend on it."""
 
+WORKFLOW_PREFIX: Final = "@workflow "
+"""The start of the name of the entity type that has the runs of a workflow.
+
+Such a type has a quarter of the shards. A program may have dozens of workflows, and each member
+reads all claims whenever one changes.
+"""
+
 
 @cache
 def shards_of(type_name: str) -> tuple[str, ...]:
     """Return the names of the claims of an entity type."""
-    return tuple(f"shard:{type_name}:{number}" for number in range(SHARDS))
+    count = SHARDS // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDS
+    return tuple(f"shard:{type_name}:{number}" for number in range(count))
 
 
 def shard_of(type_name: str, key: bytes) -> str:
     """Return the name of the claim that covers an entity."""
-    return shards_of(type_name)[crc32(key) % SHARDS]
+    shards = shards_of(type_name)
+    return shards[crc32(key) % len(shards)]
 
 
 def pin_of(address: Address) -> int:
@@ -43,7 +52,7 @@ def is_pinned(membership: Membership, address: Address) -> bool:
 @lru_cache(maxsize=1024)
 def _homes(type_name: str, nodes: tuple[str, ...]) -> tuple[str, ...]:
     if len(nodes) == 1:
-        return nodes * SHARDS
+        return nodes * len(shards_of(type_name))
     return tuple(rank_nodes(shard, nodes)[0] for shard in shards_of(type_name))
 
 

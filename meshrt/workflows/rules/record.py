@@ -10,10 +10,11 @@ from dataclasses import dataclass, fields
 from operator import attrgetter
 from typing import Any, Final
 
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.serialization import UnreadableState
 from meshrt.workflows.rules.journal import Operation
 
-TYPE_PREFIX: Final = "@workflow "
+TYPE_PREFIX: Final = WORKFLOW_PREFIX
 """The start of the name of a workflow's entity type. The key is the id of the run."""
 
 STATE_TYPE: Final = "WorkflowRun"
