@@ -16,7 +16,7 @@ from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
 
 MAX_ROUNDS: Final = 20_000
-"""The number of commits with stored messages after which `Entity.advance` gives up."""
+"""The limit on the stops of one `Entity.advance`, and on its commits with stored messages."""
 
 
 def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
@@ -54,7 +54,7 @@ async def _run_until(driver: Driver, store: MemoryStore, target: int) -> bool:
     def is_idle() -> bool:
         return driver.host.inbox.is_idle and all(check() for check in driver.idle_checks)
 
-    while True:
+    for _ in range(MAX_ROUNDS):
         driver.host.inbox.scanner.restart()
         await driver.until(lambda: is_idle() or store.rounds > last_round)
         if store.rounds > last_round:
@@ -62,7 +62,9 @@ async def _run_until(driver: Driver, store: MemoryStore, target: int) -> bool:
         now = wall_clock.now()
         if now >= target or driver.is_stopped:
             return True
-        wall_clock.advance_to(await store.next_due(runtime.TYPES, now, target))
+        limit = int(min([target, *[due_time() for due_time in driver.due_times]]))
+        wall_clock.advance_to(await store.next_due(runtime.TYPES, now, limit))
+    return False
 
 
 def restart(me: Process) -> Generator[Any, Any, None]:

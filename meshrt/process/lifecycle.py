@@ -141,6 +141,8 @@ class _Program:
                 _report_exit_signal(main.exit_reason)
             self.stop(1)
         elif (self.halt or not scheduler.is_held) and scheduler.is_quiescent():
+            if not self.finished.is_set():
+                entity_hooks.program_finished()
             self.stop(0)
 
     def stop(self, status: int) -> None:

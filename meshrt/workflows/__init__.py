@@ -13,6 +13,7 @@
     dispatcher   the choice of the runs that this node executes
     records      the entity types that store runs
     limiters     the entity type that enforces the limits of steps
+    schedules    the entity type that starts the runs of cron schedules
     queries      the SQL that finds runs
     admin        the operations of `meshc workflows`
 

@@ -31,6 +31,11 @@ def define_workflow(
     records.host(workflow)
     if limits.TYPE not in runtime.TYPES:
         limiters.host()
+    if workflow.cron:
+        # Only these programs load the cron library and the time zones.
+        from meshrt.workflows import schedules
+
+        schedules.host()
     return workflow
 
 

@@ -180,9 +180,7 @@ def _report_use(cx: Context, node: tree.Node, workflow: Overload) -> None:
     if workflow.ref.module == cx.scope.name and any(
         clause.span.start <= node.span.start < clause.span.end for clause in workflow.clauses
     ):
-        helps.append(
-            "a workflow can call itself only to return that result, and not in a loop"
-        )
+        helps.append("a workflow can call itself only to return that result, and not in a loop")
     cx.error(
         "E0076",
         f"workflow `{workflow.ref.name}` cannot be used as a function",

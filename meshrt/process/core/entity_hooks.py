@@ -25,6 +25,7 @@ class EntityHooks:
         node: The program's `Node`, once it exists.
         is_testing: Whether entities use an in-memory store and a clock that tests control.
         program_started, node_started: Called after the start.
+        program_finished: Called when the program stops because it has nothing left to do.
         node_stopping: Awaited before the node closes its connections.
         connections_changed: Called after a connection to a node has opened or closed.
         received: Called with a message for `ENTITY_RECEIVER`.
@@ -37,6 +38,7 @@ class EntityHooks:
         self.node: RunLocal[Any] = RunLocal()
         self.is_testing = False
         self.program_started: Callable[[], None] = _nothing
+        self.program_finished: Callable[[], None] = _nothing
         self.node_started: Callable[[], None] = _nothing
         self.node_stopping: Callable[[], Awaitable[None]] | None = None
         self.connections_changed: Callable[[], None] = _nothing

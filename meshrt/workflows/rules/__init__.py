@@ -4,5 +4,6 @@ journal     operations, their recorded outcomes, and replay
 record      the stored record of a run
 lifecycle   the transitions of a record
 limits      the queue and the permits of a step with `concurrency:` or `rate:`
+schedule    the times of a cron schedule that get a run
 slots       the limit on the runs that one node executes
 """

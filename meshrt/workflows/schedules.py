@@ -1,0 +1,169 @@
+"""Cron schedules: the entity type that starts their runs, and each node's requests to it.
+
+Each node whose build has a schedule calls the schedule's entity once it has joined, and then at
+each slot. The turn applies `rules.schedule` by its owner's clock, starts the run with a stored
+cast, and replies with the delay until the next slot.
+
+No timer is stored, so a schedule is in effect exactly while a running build has it. A stored timer
+would stay due forever after a build without workflows was deployed. During a rolling upgrade, its
+owner could not tell a schedule that was removed from one that was just added.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from math import inf
+from time import monotonic
+from typing import Any, Final
+
+from meshrt import log
+from meshrt.calendar.cron import CronError
+from meshrt.calendar.iso8601 import format_instant
+from meshrt.entities import runtime
+from meshrt.entities.definition import EntityType
+from meshrt.entities.driver import Driver
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.entities.rules.turn import Refusal, current_turn
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.timers import Timer
+from meshrt.system.run_mode import RUN_MODE
+from meshrt.workflows import client
+from meshrt.workflows.registry import WORKFLOWS, Workflow
+from meshrt.workflows.rules import schedule
+from meshrt.workflows.rules.record import TYPE_PREFIX, State
+
+# The first and the longest pause before a failed request is repeated, in milliseconds.
+_FIRST_PAUSE: Final = 100
+_MAX_PAUSE: Final = 5000
+
+
+def _fire(_me: Process, state: State, arguments: tuple[Any, ...]) -> tuple[State, int]:
+    # The request describes the workflow, because the owner's build may not have it.
+    parameters, result_type, cron, zone, age = arguments
+    turn, now = current_turn("Workflow"), runtime.current_driver().clock.wall()
+    try:
+        decision = schedule.decide(state, cron, zone, now - age, now)
+    except CronError as error:
+        raise Refusal(f"its schedule is invalid: {error}") from None
+    if (slot := decision.slot) is not None:
+        address = f"{TYPE_PREFIX}{turn.key}", format_instant(slot)
+        client.cast(turn, address, "start", (parameters, result_type, encode_term((slot,)), (), ""))
+    return state if decision.state == state else decision.state, decision.next_slot - now
+
+
+class _Alarm:
+    """This node's requests for one scheduled workflow.
+
+    Attributes:
+        due: The wall-clock time of the next request, or `inf` while one is open.
+    """
+
+    def __init__(self, driver: Driver, workflow: Workflow) -> None:
+        self._driver = driver
+        self._workflow = workflow
+        self._since = driver.clock.wall()
+        self.due: float = self._since
+        self._pause = _FIRST_PAUSE
+        self._timer: Timer | None = None
+        # The timer is punctual, but misses a step of the wall clock.
+        driver.after_step.append(self._ring_if_due)
+        driver.idle_checks.append(self._is_idle)
+        driver.due_times.append(lambda: self.due if self._is_enabled else inf)
+
+    @property
+    def _is_enabled(self) -> bool:
+        driver, host = self._driver, self._driver.host
+        is_stopping = driver.is_draining or driver.is_stopped or scheduler.draining
+        # An open request would keep a program alive that cannot reach the store.
+        is_ready = bool(host.membership.me.id) and not (host.inbox.is_paused or driver.writer.error)
+        # The REPL can replace a workflow.
+        return is_ready and not is_stopping and WORKFLOWS[self._workflow.type] is self._workflow
+
+    def _is_idle(self) -> bool:
+        return not self._is_enabled or self._driver.clock.wall() < self.due < inf
+
+    def _ring_if_due(self, _timer: Timer | None = None) -> None:
+        if self._driver.clock.wall() >= self.due and self._is_enabled:
+            self.due = inf
+            spawn(self._request)
+
+    def _request(self, me: Process) -> Generator[Any, Any, None]:
+        driver, workflow = self._driver, self._workflow
+        sent_at, delay = driver.clock.wall(), self._pause
+        self._pause = min(2 * self._pause, _MAX_PAUSE)
+        types, age = (workflow.parameters, workflow.result_type), max(sent_at - self._since, 0)
+        arguments = *types, workflow.cron, workflow.zone, age
+        try:
+            address = schedule.TYPE, workflow.name
+            delay = yield from client.request(me, driver, address, "fire", arguments)
+            self._pause = _FIRST_PAUSE
+        except EntityCallFailed as failure:
+            if not client.is_transient(failure, driver):
+                text = f"cannot start the scheduled workflow {_title(workflow)}: {failure.text}"
+                driver.host.log(text)
+        finally:
+            # This is early by the time that the request took to its turn. An early request only
+            # returns the remaining delay.
+            self._set_due(sent_at + delay)
+
+    def _set_due(self, due: int) -> None:
+        self.due = due
+        if self._timer is not None:
+            scheduler.timers.cancel(self._timer)
+        seconds = (due - self._driver.clock.wall() + 1) / 1000
+        self._timer = scheduler.timers.start(monotonic() + seconds, self._ring_if_due)
+        self._driver.notify()
+
+
+# The current driver, and the workflows for which it has an alarm.
+_alarms: Final[RunLocal[tuple[Driver, list[Workflow]]]] = RunLocal()
+
+
+def _scheduled_workflows() -> list[Workflow]:
+    return [workflow for workflow in WORKFLOWS.values() if workflow.cron]
+
+
+def _title(workflow: Workflow) -> str:
+    return workflow.name.removeprefix("Main.")
+
+
+def _set_alarms() -> None:
+    driver = runtime.current_driver()
+    if _alarms.value is None or _alarms.value[0] is not driver:
+        _alarms.value = driver, []
+    workflows = _alarms.value[1]
+    for workflow in _scheduled_workflows():
+        if workflow not in workflows:
+            workflows.append(workflow)
+            _Alarm(driver, workflow)
+
+
+def _warn_of_exit() -> None:
+    node = entity_hooks.node.value
+    is_node = node is not None and node.cluster.is_started
+    names = ", ".join(map(_title, _scheduled_workflows()))
+    if names and RUN_MODE.is_standalone and not (is_node or entity_hooks.is_testing):
+        text = (
+            f"workflows: the schedules of {names} will not run, because `main` has returned and "
+            "the program exits. To keep it running, start a node or a server in `main`, or wait "
+            "there with `Timer.sleep` in a loop"
+        )
+        log.write("warning", text, logger="mesh.workflows")
+
+
+def host() -> None:
+    """Make this program host schedules, unless it already does."""
+    if schedule.TYPE not in runtime.TYPES:
+        schedules = EntityType(
+            schedule.TYPE, lambda _me, _key: (), key_type="String", state_type="WorkflowSchedule"
+        )
+        schedules.call("fire", _fire)
+
+
+runtime.ON_START.append(_set_alarms)
+entity_hooks.program_finished = _warn_of_exit

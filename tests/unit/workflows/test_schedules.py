@@ -1,0 +1,123 @@
+"""Cron schedules across downtime and deployments."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from meshrt.entities import runtime
+from meshrt.process import Process
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.std import entity
+from meshrt.system import wall_clock
+from meshrt.system.run_mode import RUN_MODE
+from meshrt.workflows import schedules
+from meshrt.workflows.definition import define_workflow
+from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.rules.schedule import decide
+from tests.unit.entities.driving import Steps, result_of
+
+HOUR = 3_600_000
+MIDNIGHT = 20_000 * 24 * HOUR
+AT_9, AT_14, AT_9_AND_14 = "0 9 * * *", "0 14 * * *", "0 9,14 * * *"
+
+
+def hours_of_runs(*requests: tuple[str, float, float]) -> list[float]:
+    """Decide requests of an expression, the hour at which its node started, and the hour."""
+    state: Any = ()
+    hours = []
+    for cron, since, now in requests:
+        times = [MIDNIGHT + int(hour * HOUR) for hour in (since, now)]
+        state, slot, next_slot = decide(state, cron, "UTC", *times)
+        assert next_slot > times[1]
+        hours += [] if slot is None else [(slot - MIDNIGHT) / HOUR]
+    return hours
+
+
+def test_first_deployment_runs_only_later_slots() -> None:
+    assert hours_of_runs((AT_9, 9, 10)) == []
+    assert hours_of_runs((AT_9, 8.9, 9.1)) == [9]
+
+
+def test_slot_runs_once_even_if_a_clock_goes_back() -> None:
+    requests = [(AT_9, 0, now) for now in (0, 9, 9, 8, 9, 33)]
+    assert hours_of_runs(*requests) == [9, 33]
+
+
+def test_changed_schedule_runs_a_past_slot_only_if_the_old_one_missed_it() -> None:
+    assert hours_of_runs((AT_14, 0, 0), (AT_9, 12, 12), (AT_9, 12, 33)) == [33]
+    assert hours_of_runs((AT_9, 0, 0), (AT_9_AND_14, 12, 12)) == [9]
+
+
+def test_two_builds_share_a_slot_during_a_rolling_upgrade() -> None:
+    old, new = (AT_14, 0), (AT_9_AND_14, 1)
+    assert hours_of_runs((*old, 0), (*new, 1), (*new, 9), (*old, 14), (*new, 14)) == [9, 14]
+
+
+@pytest.fixture
+def empty_program(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(runtime, "TYPES", {})
+    monkeypatch.setattr(wall_clock, "time", SimpleNamespace(time=lambda: MIDNIGHT / 1000))
+    yield
+    WORKFLOWS.clear()
+
+
+@pytest.mark.usefixtures("empty_program")
+def test_schedule_follows_the_running_build() -> None:
+    def record(_me: Process, due: int) -> None:
+        hours.append((due - MIDNIGHT) // HOUR)
+
+    def run_build(me: Process, cron: str, start: int, end: int) -> Steps:
+        """Run a build with this schedule between two hours."""
+        runtime.sandbox()
+        wall_clock.wall_clock.advance_to(MIDNIGHT + start * HOUR)
+        runtime.TYPES.clear()
+        define_workflow("Main.report", record, "(DateTime)", "()", cron=cron)
+        yield from entity.advance(me, (end - start) * HOUR)
+        yield from entity.restart(me)
+
+    def body(me: Process) -> Steps:
+        yield from run_build(me, AT_9, 10, 34)
+        yield from run_build(me, AT_9, 82, 83)
+        yield from run_build(me, AT_14, 88, 111)
+        yield from run_build(me, "", 112, 400)
+        return (yield from me.trio(runtime.sandbox().store.count_messages, 0, 0))
+
+    hours: list[int] = []
+    assert result_of(body) == []
+    assert hours == [33, 81, 110]
+
+
+@pytest.mark.usefixtures("empty_program")
+def test_failed_request_is_repeated(
+    monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    def fail_once(*_arguments: Any) -> None:
+        monkeypatch.setattr(schedules.schedule, "decide", decide)
+        raise schedules.CronError("zone", "unknown time zone")
+
+    slots: list[int] = []
+    monkeypatch.setattr(schedules.schedule, "decide", fail_once)
+    define_workflow(
+        "Main.report", lambda _me, due: slots.append(due), "(DateTime)", "()", cron=AT_9
+    )
+    result_of(lambda me: entity.advance(me, 10 * HOUR))
+    assert slots == [MIDNIGHT + 9 * HOUR]
+    assert "cannot start the scheduled workflow report" in capfd.readouterr().err
+
+
+@pytest.mark.usefixtures("empty_program")
+def test_exit_of_a_program_with_schedules_is_logged(
+    monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(entity_hooks, "is_testing", False)
+    monkeypatch.setattr(RUN_MODE, "is_standalone", True)
+    define_workflow("Main.report", lambda _me, _due: None, "(DateTime)", "()", cron=AT_9)
+    # The runtime must not start, because it would create a store.
+    runtime.TYPES.clear()
+    result_of(lambda me: me.sleep(0))
+    assert capfd.readouterr().err.count("the schedules of report will not run") == 1
