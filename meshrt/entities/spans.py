@@ -1,12 +1,17 @@
-"""The spans of entity calls.
+"""The spans of entity calls and stored messages.
 
 The caller's CLIENT span includes routing, retries and the commit. The SERVER span covers the turn.
 Between nodes, the hint `trace NUMBER CONTEXT` precedes a request, and untraced nodes ignore it.
-Stored messages have no field for a context, so their turns are not traced.
+
+A stored message has the context of the span that cast it, and a CONSUMER span covers each of its
+attempts. A trace ends after `MAX_HOPS` stored messages in a row, because a timer may set itself
+forever. The count is the entry `mesh` of the `tracestate`, so it also survives a loop that passes
+through calls, jobs or other systems.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from functools import partial
 from typing import Final
@@ -15,9 +20,11 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
 from meshrt.entities.rules.protocol import Item, Request
-from meshrt.entities.rules.turn import Turn
+from meshrt.entities.rules.turn import Cast, Turn
+from meshrt.entities.store.interface import Message
 from meshrt.observe.tracing.spans import (
     CLIENT,
+    CONSUMER,
     CURRENT,
     SERVER,
     Span,
@@ -27,7 +34,17 @@ from meshrt.observe.tracing.spans import (
 )
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
 from meshrt.values.preemption_marks import preemptible_in_callback
+
+MAX_HOPS: Final = 32
+"""The number of stored messages in a row, and of the attempts of each, that a trace follows."""
+
+_HOPS: Final = re.compile(r"(?:^|,) *mesh=([0-9]{1,9}) *(?:,|$)")
+
+# The limits of a `tracestate`, beyond which a receiver discards all of it.
+_MAX_STATE_ENTRIES: Final = 32
+_MAX_STATE_LENGTH: Final = 512
 
 _HINT: Final = "trace "
 
@@ -80,20 +97,22 @@ class _Tracer(EntityInstrument):
             _hints[node] = hint
 
     def turn_started(self, turn: Turn, run: Callable[[Pid], Steps]) -> Callable[[Pid], Steps]:
-        request = turn.request
-        if not isinstance(request, _TracedRequest):
+        # A turn without a parent needs this too, because its handler may start a trace.
+        turn.before_cast = _with_current_context
+        parent = _parent_span(turn)
+        if parent is None:
             return run
 
         @preemptible_in_callback
         def run_in_span(me: Pid) -> Steps:
-            yield from run_in(_turn_span(request), run, me)
+            yield from run_in(_start_turn_span(turn, parent), run, me)
 
         return run_in_span
 
     def inline_turn_started(self, turn: Turn, run: Callable[[], None]) -> Callable[[], None]:
-        if not isinstance(turn.request, _TracedRequest):
-            return run
-        return partial(call_in, _turn_span(turn.request), run)
+        turn.before_cast = _with_current_context
+        parent = _parent_span(turn)
+        return run if parent is None else partial(call_in, _start_turn_span(turn, parent), run)
 
 
 def _name(entity: str, handler: str) -> str:
@@ -106,5 +125,36 @@ def _with_parent_span(request: Request, parent: Span) -> Request:
     return traced
 
 
-def _turn_span(request: _TracedRequest) -> Span:
-    return Span(request.parent, _name(request.type, request.handler), SERVER)
+def _parent_span(turn: Turn) -> Span | None:
+    if (message := turn.message) is not None:
+        is_traced = message.trace and message.attempts < MAX_HOPS
+        return parse_context(message.trace) if is_traced else None
+    return turn.request.parent if isinstance(turn.request, _TracedRequest) else None
+
+
+def _start_turn_span(turn: Turn, parent: Span) -> Span:
+    kind = SERVER if turn.message is None else CONSUMER
+    span = Span(parent, _name(turn.request.type, turn.request.handler), kind)
+    if turn.casts:
+        # The owner itself has cast the message of a request with `after:`.
+        turn.casts = [Cast(_with_context(message, span), delay) for message, delay in turn.casts]
+    return span
+
+
+def _with_current_context(message: Message) -> Message:
+    span = CURRENT.get(scheduler.running)
+    return message if span is None else _with_context(message, span)
+
+
+def _with_context(message: Message, span: Span) -> Message:
+    """Return `message` with the context of `span` and one more hop, unless that is too many."""
+    traceparent, _, state = span.context.partition(" ")
+    hops = int(match[1]) if (match := _HOPS.search(state)) else 0
+    if hops >= MAX_HOPS:
+        return message
+    # W3C Trace Context puts a changed entry first, and drops entries from the end.
+    others = [entry for entry in map(str.strip, state.split(",")) if entry]
+    entries = [f"mesh={hops + 1}", *(entry for entry in others if not entry.startswith("mesh="))]
+    while len(entries) > _MAX_STATE_ENTRIES or len(",".join(entries)) > _MAX_STATE_LENGTH:
+        entries.pop()
+    return message._replace(trace=f"{traceparent} {','.join(entries)}")

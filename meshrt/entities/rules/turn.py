@@ -200,6 +200,7 @@ class Turn:
         crash_site: The position and node of the handler's panic, or "".
         value: The reply as a value, if `has_value` is set.
         casts: The messages to store, except for named timers.
+        before_cast: An instrument's function that returns the message to store for a cast, or None.
         write_bytes: The size of the casts, the timers and `rows`.
         timers: The named timers to set, or to cancel if the value is None.
         rows: The changes to the journal, the run row and retained requests, or None.
@@ -213,7 +214,7 @@ class Turn:
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
         *("crash_site", "crashes", "request", "rows", "size", "status", "timers", "value"),
-        "write_bytes",
+        *("before_cast", "write_bytes"),
     )
 
     handler: Handler
@@ -242,6 +243,7 @@ class Turn:
         self.casts: tuple[Cast, ...] | list[Cast] = ()
         self.timers: dict[bytes, Cast | None] | None = None
         self.rows: RowChanges | None = None
+        self.before_cast: Callable[[Message], Message] | None = None
         self.effects: list[Callable[[], None]] | None = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
 
@@ -425,7 +427,10 @@ class Turn:
 
         Panics if it is a named timer of another entity, or if the turn has cast too much.
         """
-        self._count_write(len(message.key) + len(message.arguments), "casts and timers")
+        if self.before_cast is not None:
+            message = self.before_cast(message)
+        size = len(message.key) + len(message.arguments) + len(message.trace)
+        self._count_write(size, "casts and timers")
         if message.timer is None:
             if not isinstance(self.casts, list):
                 self.casts = []
