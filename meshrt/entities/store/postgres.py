@@ -129,9 +129,15 @@ _FIND_MESSAGES: Final = _LIMITED.format(
     order="n, due, id",
 )
 
+# The position below which a stream has only deleted rows. See `_journal_changes`.
+_STREAM_START: Final = """coalesce((
+    SELECT start FROM _mesh_store_trims WHERE type = {} AND key = {} AND stream = {}), 0)"""
 _READ_JOURNAL: Final = _LIMITED.format(
     columns=tables.JOURNAL_COLUMNS,
-    rows=tables.READ_JOURNAL.format(columns=tables.JOURNAL_COLUMNS),
+    rows=tables.READ_JOURNAL.format(
+        columns=tables.JOURNAL_COLUMNS,
+        start=f"greatest($4, {_STREAM_START.format('$1', '$2', '$3')})",
+    ),
     window="ORDER BY position",
     order="position",
 )
@@ -145,10 +151,8 @@ _ROWS_OF: Final = """ctid = ANY(ARRAY(
 
 # As in `tables.CASTS_OF`, this form keeps the planner on the index that starts with the key.
 _CLEARED: Final = "key BETWEEN wanted.key AND wanted.key ORDER BY key"
-_TRIMMED: Final = """key = wanted.key AND stream = wanted.stream AND position < wanted.before
-AND position >= coalesce((
-    SELECT start FROM _mesh_store_trims
-    WHERE type = wanted.type AND key = wanted.key AND stream = wanted.stream), 0)"""
+_TRIMMED: Final = f"""key = wanted.key AND stream = wanted.stream AND position < wanted.before
+AND position >= {_STREAM_START.format("wanted.type", "wanted.key", "wanted.stream")}"""
 _RECORD_TRIMS: Final = """
 INSERT INTO _mesh_store_trims
 SELECT type, key, stream, max(position) + 1 FROM trimmed GROUP BY type, key, stream
@@ -451,7 +455,7 @@ def _journal_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     """Return the parts that change journals and run rows.
 
     A deleted row keeps its index entry until the next vacuum. Each trim therefore records where
-    the stream now starts, so that the next one does not read past the rows of all earlier ones.
+    the stream now starts, so that later trims and reads do not pass all of those entries.
     """
     parts = {}
 

@@ -287,7 +287,7 @@ class SqliteStore(SqlStore):
         self, type: str, key: bytes, stream: str, start: int, limit: int
     ) -> Sequence[JournalRow]:
         await self._verify()
-        sql = tables.READ_JOURNAL.format(columns=_cast_columns(JournalRow))
+        sql = tables.READ_JOURNAL.format(columns=_cast_columns(JournalRow), start="$4")
         step = sql, [(type, key, stream, start, limit)]
         (rows,) = await self._run(False, step, max_bytes=READ_BYTES)
         return self.records(JournalRow, [row[:-1] for row in _decode_rows(JournalRow, rows)])

@@ -119,7 +119,7 @@ ON CONFLICT (type, key) DO UPDATE SET
     member = excluded.member, parent = excluded.parent"""
 READ_JOURNAL: Final = """
 SELECT {columns}, length(data) AS size FROM _mesh_store_journal
-WHERE type = $1 AND key = $2 AND stream = $3 AND position >= $4 ORDER BY position LIMIT $5"""
+WHERE type = $1 AND key = $2 AND stream = $3 AND position >= {start} ORDER BY position LIMIT $5"""
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}

@@ -258,7 +258,7 @@ def test_work_does_not_grow_with_journals_and_runs(store: SqlStore, statistics: 
     assert_constant(small, large)
 
 
-def test_trim_does_not_read_past_the_rows_of_earlier_trims(store: SqlStore) -> None:
+def test_trim_and_read_skip_the_rows_of_earlier_trims(store: SqlStore) -> None:
     size = 10 if isinstance(store, SqliteStore) else 10_000
 
     async def main() -> list[dict[str, list[int]]]:
@@ -268,9 +268,11 @@ def test_trim_does_not_read_past_the_rows_of_earlier_trims(store: SqlStore) -> N
             await node.commit(trims=[("Cart", b"k", "steps", start)])
             await node.commit(journal=[entry(n) for n in range(start, end)])
             await node.commit(trims=[("Cart", b"k", "steps", end - 1)])
-            async with counting(store) as work:
+            async with counting(store) as reading:
+                assert await node.positions() == [end - 1]
+            async with counting(store) as trimming:
                 await node.commit(trims=[("Cart", b"k", "steps", end)])
-            counts.append({"trim": work})
+            counts.append({"read": reading, "trim": trimming})
         return counts
 
     assert_constant(*trio.run(main))
