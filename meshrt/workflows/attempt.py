@@ -254,7 +254,7 @@ class Attempt:
             watcher = spawn(self._interrupt_on_cancel, process)
             process.at_exit(lambda _process: watcher.interrupt(KILLED))
         outcome = yield from job.wait(me, process, step.timeout)
-        if process.alive:
+        if process.alive and outcome.__class__ is not Ok:
             text = f"it did not finish within {step.timeout} ms"
             process.interrupt(Reason("killed", text))
             outcome = yield from job.wait(me, process)

@@ -6,7 +6,7 @@ store, where the dispatcher finds it through the index of runs:
 * It reads a page of a lane when there is room, and only if it knows that the lane has runs. It
   learns that from its own commits, and from a *survey* when it has acquired shards.
 * A survey also finds the runs whose executors were evicted. Such a step has been killed one lease
-  time later, like the body of a lease, and the run then gets a new attempt.
+  time after its last commit, like the body of a lease, and the run then gets a new attempt.
 * In a cluster, it looks for the runs that other builds cannot replay once a second.
 
 The cost of all this is independent of the number of runs that wait for anything else.
@@ -218,10 +218,11 @@ class Dispatcher:
             if type_ in WORKFLOWS:
                 self._backlog((type_, state)).rewind((-1, b""))
         runs = yield from client.query(me, driver, queries.lost_runs)
-        now = monotonic()
+        # An eviction follows the last commit by at least `disconnected_lease`.
+        now, grace = monotonic(), lease - driver.host.settings.disconnected_lease
         self._evicted = {run.member: self._evicted.get(run.member, now) for run in runs}
         for run in runs:
-            if (due := self._evicted[run.member] + lease) > now:
+            if (due := self._evicted[run.member] + grace) > now:
                 self._survey_at = min(self._survey_at, due)
             elif driver.host.owner.serves((run.type, run.key)):
                 spawn(self._report_loss, run)

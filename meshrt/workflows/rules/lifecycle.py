@@ -195,7 +195,7 @@ class Lifecycle:
         return self._is_current(member, attempt)
 
     def lose(self, member: int) -> None:
-        """Give up the attempt of a member that was evicted at least one lease time ago."""
+        """Give up the attempt of an evicted member whose last commit is one lease time old."""
         record = self._record
         if record.state == RUNNING and record.member == member:
             self._release_permit()
