@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import Any
 
@@ -16,7 +15,6 @@ from meshrt.system import wall_clock
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.workflows import schedules
 from meshrt.workflows.definition import define_workflow
-from meshrt.workflows.registry import WORKFLOWS
 from meshrt.workflows.rules.schedule import decide
 from tests.unit.entities.driving import Steps, result_of
 
@@ -58,15 +56,11 @@ def test_two_builds_share_a_slot_during_a_rolling_upgrade() -> None:
 
 
 @pytest.fixture
-def empty_program(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
-    monkeypatch.setattr(runtime, "TYPES", {})
+def at_midnight(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(wall_clock, "time", SimpleNamespace(time=lambda: MIDNIGHT / 1000))
-    yield
-    WORKFLOWS.clear()
 
 
-@pytest.mark.usefixtures("empty_program")
+@pytest.mark.usefixtures("at_midnight")
 def test_schedule_follows_the_running_build() -> None:
     def record(_me: Process, due: int) -> None:
         hours.append((due - MIDNIGHT) // HOUR)
@@ -92,7 +86,7 @@ def test_schedule_follows_the_running_build() -> None:
     assert hours == [33, 81, 110]
 
 
-@pytest.mark.usefixtures("empty_program")
+@pytest.mark.usefixtures("at_midnight")
 def test_failed_request_is_repeated(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
@@ -110,7 +104,7 @@ def test_failed_request_is_repeated(
     assert "cannot start the scheduled workflow report" in capfd.readouterr().err
 
 
-@pytest.mark.usefixtures("empty_program")
+@pytest.mark.usefixtures("at_midnight")
 def test_exit_of_a_program_with_schedules_is_logged(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:

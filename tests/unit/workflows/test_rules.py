@@ -1,0 +1,189 @@
+"""The rules of slots, limiters and records, one at a time."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.workflows.rules import lifecycle, limits
+from meshrt.workflows.rules import record as states
+from meshrt.workflows.rules.lifecycle import PROCEED, STOPPED, Lifecycle, Progress
+from meshrt.workflows.rules.limits import Limiter, Waiter
+from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT
+from meshrt.workflows.rules.slots import Lane, Slot, Slots
+
+A, B = ("a", READY), ("b", READY)
+
+
+def fill(slots: Slots, lane: Lane) -> list[Slot]:
+    taken = []
+    while slots.has_room(lane):
+        taken.append(slots.take(lane))
+    return taken
+
+
+def test_one_workflow_leaves_a_slot_for_each_idle_one() -> None:
+    slots = Slots(16, ["a", "b"], [], lambda: None)
+    assert (len(fill(slots, A)), len(fill(slots, B))) == (15, 1)
+
+
+def test_free_slot_goes_to_the_workflow_with_the_fewest() -> None:
+    waiting: list[Lane] = []
+    slots = Slots(4, ["a", "b"], waiting, lambda: None)
+    first, second, *_ = fill(slots, A)
+    assert not first.is_unfair
+    waiting += [A, B]
+    assert first.is_unfair
+    first.release()
+    assert (slots.next_lane(), slots.admits(A), second.is_unfair) == (B, False, False)
+
+
+def test_suspects_run_in_smaller_groups() -> None:
+    slots = Slots(100, ["a"], [], lambda: None)
+    suspects = fill(slots, ("a", SUSPECT))
+    assert len(suspects) == 16
+    for slot in suspects:
+        assert not slots.has_room(("a", ISOLATED))
+        slot.clear_suspicion()
+    assert (len(fill(slots, ("a", ISOLATED))), slots.used) == (1, 17)
+
+
+class Queue:
+    """A limiter with its surroundings. `granted` has the tickets in the order of their grants."""
+
+    def __init__(self) -> None:
+        self.state: tuple[Any, ...] = limits.EMPTY
+        self.now = 0
+        self.granted: list[str] = []
+        self.pages: dict[int, tuple[Waiter, ...]] = {}
+        self.requested: list[int] = []
+
+    def grant(self, waiter: Waiter) -> None:
+        self.granted.append(waiter[0])
+
+    def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
+        self.pages[number] = waiters
+
+    def request_page(self, number: int) -> None:
+        self.requested.append(number)
+
+    def set_timer(self, ms: int) -> None:
+        self.due = self.now + ms
+
+    def apply(self, method: Callable[..., None], *arguments: Any) -> None:
+        limiter = Limiter(self.state, self.now, self)
+        method(limiter, *arguments)
+        self.state = limiter.finish()
+        if self.requested:
+            self.apply(Limiter.refill, self.pages.pop(self.requested.pop()))
+
+    def fill(self, count: int, concurrency: int, rate: int) -> list[str]:
+        tickets = [str(number) for number in range(count)]
+        for ticket in tickets:
+            self.apply(Limiter.acquire, (ticket, "type", ticket), concurrency, rate)
+        return tickets
+
+
+def test_long_queue_keeps_its_order_in_a_small_state() -> None:
+    queue = Queue()
+    tickets = queue.fill(1000, 3, 0)
+    assert len(encode_term(queue.state)) < 3000
+    for count, ticket in enumerate(tickets):
+        assert queue.granted == tickets[: count + 3]
+        queue.apply(Limiter.release, ticket)
+    assert not queue.pages
+
+
+def test_rate_counts_from_the_start_of_a_step() -> None:
+    queue = Queue()
+    queue.fill(2, 0, 1)
+    queue.now = 5000
+    queue.apply(Limiter.start, "0")
+    assert (queue.granted, queue.due) == (["0"], 6000)
+    queue.now = 6000
+    queue.apply(Limiter.tick)
+    assert queue.granted == ["0", "1"]
+
+
+def test_holder_that_may_have_been_deleted_gets_its_grant_again() -> None:
+    queue = Queue()
+    queue.fill(2, 1, 0)
+    queue.now = queue.due
+    queue.apply(Limiter.tick)
+    assert queue.granted == ["0", "0"]
+
+
+class Owner:
+    """A `lifecycle.Context` for the member 1, which always has a slot."""
+
+    type, id, now, member, node, retention = "type", "id", 0, 1, "first", 1000
+
+    def __init__(self, hosts: Sequence[int] = (1,)) -> None:
+        self._hosts = hosts
+        self.lanes: list[str] = []
+        self.rows: list[bytes] = []
+        self.released: list[bytes] = []
+        self.record = lifecycle.start(self, None, "()", "()", b"\x90", (), "")
+        self.rules = Lifecycle(self.record, self)
+
+    def hosts(self) -> Sequence[int]:
+        return self._hosts
+
+    def new_uid(self) -> str:
+        return "uid"
+
+    def admit(self, lane: str) -> int:
+        self.lanes.append(lane)
+        return len(self.lanes)
+
+    def append(self, stream: str, position: int, data: bytes) -> None:
+        self.rows.append(data)
+
+    def release_request(self, type: str, key: bytes, id: bytes) -> None:
+        self.released.append(id)
+
+    def progress(self, *entries: bytes) -> Progress:
+        return Progress(self.record.member, self.record.attempt, self.record.position, entries)
+
+    def begin(self, progress: Progress) -> str:
+        return self.rules.advance(progress, "begin", (("step", "a", "", b""), 0, 0, False, False))
+
+
+def test_superseded_attempt_cannot_append() -> None:
+    owner = Owner()
+    superseded = owner.progress(b"entry")
+    owner.rules.lose(1)
+    assert (owner.begin(superseded), owner.rows[1:]) == (STOPPED, [])
+
+
+def test_repeated_advance_appends_once() -> None:
+    owner = Owner()
+    progress = owner.progress(b"entry")
+    assert [owner.begin(progress), owner.begin(progress)] == [PROCEED, STOPPED]
+    assert (owner.rows[1:], owner.record.state) == ([b"entry"], states.RUNNING)
+
+
+def test_reply_is_retained_until_its_entry_is_appended() -> None:
+    owner = Owner()
+    owner.begin(owner.progress(b"entry")._replace(request=("type", b"key", b"id")))
+    assert owner.released == [b"id"]
+
+
+def test_fourth_crash_at_one_operation_blocks_the_run() -> None:
+    owner = Owner()
+    owner.rules.lose(1)
+    owner.begin(owner.progress(b"entry"))
+    for _ in range(4):
+        owner.rules.lose(1)
+    assert owner.lanes == [READY, READY, READY, SUSPECT, ISOLATED]
+    assert owner.record.state == states.BLOCKED
+
+
+def test_refused_run_is_offered_to_each_other_host_before_it_blocks() -> None:
+    owner = Owner(hosts=(1, 2))
+    owner.rules.advance(owner.progress(), "refuse", ("a mismatch",))
+    assert owner.record.state == states.OFFERED
+    assert [owner.rules.claim(1, "first", 7), owner.rules.claim(2, "second", 7)] == [False, True]
+    owner.rules.advance(owner.progress(), "refuse", ("a mismatch",))
+    assert (owner.record.state, owner.record.error) == (states.BLOCKED, "a mismatch")
