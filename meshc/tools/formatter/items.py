@@ -19,6 +19,8 @@ from meshc.tools.formatter.document import (
     Line,
     Part,
     Raw,
+    ends_in_comment,
+    is_hard,
     row,
 )
 from meshc.tools.formatter.lists import (
@@ -32,6 +34,7 @@ from meshc.tools.formatter.lists import (
 OFF, ON, SKIP = "# fmt: off", "# fmt: on", "# fmt: skip"
 _IMPORTS = frozenset(("import", "from_import"))
 _FOREIGN = frozenset(("python_fn", "python_type"))
+_HEADER_SPACING = "___..___"
 _ONE_LINERS = frozenset(("field", "signature", "associated", "associated_type"))
 
 
@@ -75,7 +78,30 @@ def _definition(
     return cx.with_spaces(row(head, inside, SPREAD, cx.token(end.start)), *rest)
 
 
-@rule("params", "signature_params")
+@rule("fn_def")
+def _fn_def(cx: Formatter, n: Node) -> Part:
+    """Lay out a function. A decorator with options gets its own line if the first is too wide."""
+    decorators, *header, body = n.children
+    if not decorators.children:
+        return cx.join_with_spacing([*header, body], f"{_HEADER_SPACING}_")
+    is_commented = decorators.end in cx.comments.above
+    head = cx.join_with_spacing([decorators], "_")
+    signature, rest = cx.join_with_spacing(header, _HEADER_SPACING), cx.part(body)
+    if is_commented or ends_in_comment(head):
+        return row(head, HARD, row(signature, " ", rest))
+    if not _has_options(decorators):
+        return row(head, " ", signature, " ", rest)
+    if is_hard(rest):
+        return row(Group(row(head, Line(" "), signature), reserve=len(" do")), " ", rest)
+    return Group(row(head, Line(" "), row(signature, " ", rest)))
+
+
+def _has_options(decorators: Node) -> bool:
+    arguments = decorators.children[0].children[2].children
+    return bool(arguments) and arguments[0].expr.name == "decorator_options"
+
+
+@rule("params", "signature_params", "decorator_options")
 def _params(cx: Formatter, n: Node) -> Part:
     return format_list(cx, n, shape=ARGUMENTS)
 
@@ -106,12 +132,13 @@ def _python_code(cx: Formatter, n: Node) -> Part:
 
 @rule("python_fn", "python_type")
 def _python_fn(cx: Formatter, n: Node) -> Part:
-    """Lay out a `@python` declaration, and break after the decorator if it is too wide."""
-    count = 2 if n.expr.name == "python_fn" else 1
-    decorators, function = n.children[:count], n.children[count:]
-    head = cx.join_with_spacing(decorators, "_" * count)
+    """Lay out a `@python` declaration, and break after each decorator if it is too wide."""
+    is_function = n.expr.name == "python_fn"
+    code, *function = n.children[is_function:]
+    decorators = [*n.children[0].children, code] if is_function else [code]
+    head = [part for decorator in decorators for part in (cx.part(decorator), Line(" "))]
     spacing = "___.._."[: len(function)]
-    return Group(row(head, Line(" "), cx.join_with_spacing(function, spacing)))
+    return Group(row(*head, cx.join_with_spacing(function, spacing)))
 
 
 @rule("struct_def", "sum_def")

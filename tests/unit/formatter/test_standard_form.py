@@ -340,3 +340,38 @@ def test_entity_decorator_is_on_the_line_of_its_service() -> None:
     assert laid_out(text) == (
         '@entity("Old.A") service A do⏎  cast B() do |n|⏎    A.b(after: 5)⏎    n⏎  end⏎end⏎'
     )
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("@step( rate:5,retries : 1, )⏎fn f() = 1", "@step(rate: 5, retries: 1) fn f() = 1⏎"),
+        ("@workflow⏎pub fn f() = 1", "@workflow pub fn f() = 1⏎"),
+        (
+            "@step(rate: 5) fn f() = a_long_function(1)",
+            "@step(rate: 5)⏎fn f() = a_long_function(1)⏎",
+        ),
+        (
+            "@step(rate: 5) fn f(abcdefghijklmnop) do 1 end",
+            "@step(rate: 5) fn f(abcdefghijklmnop) do⏎  1⏎end⏎",
+        ),
+        (
+            "@step(rate: 5) fn f(abcdefghijklmnopq) do 1 end",
+            "@step(rate: 5)⏎fn f(abcdefghijklmnopq) do⏎  1⏎end⏎",
+        ),
+        (
+            "@step(rate: 5, retries: 1, timeout: :infinity) fn f() = 1",
+            "@step(⏎  rate: 5,⏎  retries: 1,⏎  timeout: :infinity⏎)⏎fn f() = 1⏎",
+        ),
+        (
+            "@step(rate: 5, # a⏎retries: 1) fn f() = 1",
+            "@step(⏎  rate: 5,  # a⏎  retries: 1⏎)⏎fn f() = 1⏎",
+        ),
+        ("@step # a⏎fn f() = 1", "@step  # a⏎fn f() = 1⏎"),
+        ("@step(rate: 5)⏎# a⏎fn f() = 1", "@step(rate: 5)⏎# a⏎fn f() = 1⏎"),
+        ('@step⏎@python("a")⏎fn f() -> Int', '@step @python("a") fn f() -> Int⏎'),
+        ('@step(rate: 5) @python("a") fn f() -> Int', '@step(rate: 5)⏎@python("a")⏎fn f() -> Int⏎'),
+    ],
+)
+def test_decorators_of_workflows_and_steps(text: str, expected: str) -> None:
+    assert laid_out(text, 40) == expected
