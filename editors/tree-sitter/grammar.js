@@ -82,8 +82,10 @@ module.exports = grammar({
         field("annotation", $.identifier),
         optional($.parentheses),
         repeat($._newline),
-        optional("pub"),
-        choice($.definition, alias($.declared, $.function)),
+        choice(
+          $.annotated,
+          seq(optional("pub"), choice($.definition, alias($.declared, $.function))),
+        ),
       ),
     // A declaration can have a return type without a parameter list: `fn pi -> Float`.
     declared: ($) =>

@@ -17,6 +17,10 @@ end deriving(Json, Eq)
   end
 end
 
+@step(retries: 2, timeout: :infinity) @python("math.sqrt") fn root(x :: Float) -> Float
+
+@workflow(cron: "0 14 * * *") fn report(_due :: DateTime) = root(2.0)
+
 fn half(x :: Float) -> Float ! String do
   Ok(x * 0.5e3 / 2.0)
 end

@@ -13,6 +13,8 @@ from meshc.syntax.tree import Durable
 
 _FUNCTION_DECORATORS = ("cluster", "step", "workflow")
 _DECORATED = {**dict.fromkeys(_FUNCTION_DECORATORS, "a function"), "entity": "a service"}
+DECORATORS = tuple(sorted((*_DECORATED, "python")))
+"""The names of all decorators."""
 _STORED_NAME = re.compile(r"\w+(\.\w+)*")
 # The count that `@cluster` has when no number is written.
 _DEFAULT_CLUSTER_COUNT = 2

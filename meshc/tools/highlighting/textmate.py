@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from meshc.syntax.builder.decorators import DECORATORS
 from meshc.syntax.literals import UNICODE_ESCAPE
 from meshc.tools.highlighting import token_classes
 
@@ -109,8 +110,11 @@ def _declarations() -> list[Rule]:
             "constant.numeric.integer",
             f"{group}.end",
         ),
-        _parts(r"(@)(entity)\b", "punctuation.definition.annotation", f"{annotation}.entity"),
-        _parts(r"(@)(python)\b", "punctuation.definition.annotation", f"{annotation}.python"),
+        *(
+            _parts(rf"(@)({word})\b", "punctuation.definition.annotation", f"{annotation}.{word}")
+            for word in DECORATORS
+            if word != "cluster"
+        ),
         # The lookahead excludes closures such as `fn row -> …`.
         _parts(
             r"\b(fn|def)\s+([a-z_]\w*)(?=\s*[(<=]|\s+do\b)",
