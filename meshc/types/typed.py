@@ -70,7 +70,7 @@ class DurableFunction:
 
     Attributes:
         stored_name: The name in the store, such as `Main.checkout`.
-        options: The options that the source specifies.
+        options: The options that the source specifies, except for `name:`.
         definition: The first clause.
     """
 

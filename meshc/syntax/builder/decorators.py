@@ -15,7 +15,8 @@ _FUNCTION_DECORATORS = ("cluster", "step", "workflow")
 _DECORATED = {**dict.fromkeys(_FUNCTION_DECORATORS, "a function"), "entity": "a service"}
 DECORATORS = tuple(sorted((*_DECORATED, "python")))
 """The names of all decorators."""
-_STORED_NAME = re.compile(r"\w+(\.\w+)*")
+STORED_NAME = re.compile(r"\w+(\.\w+)*")
+"""The form of the stored name of an entity, a workflow or a step."""
 # The count that `@cluster` has when no number is written.
 _DEFAULT_CLUSTER_COUNT = 2
 OPTION_EXAMPLES = {"step": "@step(retries: 3)", "workflow": '@workflow(cron: "0 14 * * *")'}
@@ -97,7 +98,7 @@ def build_stored_name(cx: TreeBuilder, decorator: Node) -> str | None:
         _report_misplaced(cx, name, "a service")
     elif value.children:
         at = value.start + 1
-        if cx.kinds[at] == CODE["STR"] and _STORED_NAME.fullmatch(cx.string_at(at)):
+        if cx.kinds[at] == CODE["STR"] and STORED_NAME.fullmatch(cx.string_at(at)):
             return cx.string_at(at)
         cx.problem_at(
             at,

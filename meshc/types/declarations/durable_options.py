@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
+from meshc.syntax.builder.decorators import STORED_NAME
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import GlobalRef
 from meshc.types.expressions.request_options import is_infinity
@@ -22,25 +23,73 @@ _ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul}
 
 
 class _Option(NamedTuple):
-    """The values of an option: their class, a description and, for an integer, the minimum."""
+    """An option. `description` is for errors about its value, and `doc` is for editors."""
 
     value_class: type
     description: str
     example: str
+    doc: str
     minimum: int = 0
 
 
+_NAME = _Option(
+    str,
+    "a string of dotted words",
+    '"Main.old_name"',
+    "The name in the store. It keeps the stored runs valid when the function is renamed or moved.",
+)
+
 OPTIONS = {
     "step": {
-        "retries": _Option(int, "a number of retries", "5"),
-        "timeout": _Option(int, "a number of milliseconds or `:infinity`", "30000", 1),
-        "concurrency": _Option(int, "a number of running steps", "4", 1),
-        "rate": _Option(int, "a whole number of starts per second", "20", 1),
-        "interruptible": _Option(bool, "`true` or `false`", "true"),
+        "retries": _Option(
+            int,
+            "a number of retries",
+            "5",
+            "The number of further attempts after a panic or a timeout. The default is 5.",
+        ),
+        "timeout": _Option(
+            int,
+            "a number of milliseconds or `:infinity`",
+            "30000",
+            "The milliseconds that an attempt may take, or `:infinity`. The default is 600000.",
+            1,
+        ),
+        "concurrency": _Option(
+            int,
+            "a number of running steps",
+            "4",
+            "The number of attempts that may run at once in the cluster.",
+            1,
+        ),
+        "rate": _Option(
+            int,
+            "a whole number of starts per second",
+            "20",
+            "The number of attempts that may start per second in the cluster.",
+            1,
+        ),
+        "interruptible": _Option(
+            bool,
+            "`true` or `false`",
+            "true",
+            "Whether a cancellation stops the step at once. By default, the step finishes first.",
+        ),
+        "name": _NAME,
     },
     "workflow": {
-        "cron": _Option(str, "a cron expression in a string", '"0 14 * * *"'),
-        "zone": _Option(str, "the name of a time zone in a string", '"Europe/Berlin"'),
+        "cron": _Option(
+            str,
+            "a cron expression in a string",
+            '"0 14 * * *"',
+            "The schedule: minute, hour, day of the month, month and day of the week.",
+        ),
+        "zone": _Option(
+            str,
+            "the name of a time zone in a string",
+            '"Europe/Berlin"',
+            "The time zone of the schedule. The default is UTC.",
+        ),
+        "name": _NAME,
     },
 }
 """The options of each decorator."""
@@ -88,7 +137,9 @@ def _check_value(cx: Context, option: tree.FieldInit, rule: _Option) -> OptionVa
     if value is None and not isinstance(option.value, tree.Float | tree.Atom):
         message, label = "must be a constant", "the compiler cannot evaluate this"
         help_ = "write a literal, or the name of a top-level `let` that is bound to a literal"
-    elif type(value) is not rule.value_class:
+    elif type(value) is not rule.value_class or (
+        rule is _NAME and not STORED_NAME.fullmatch(str(value))
+    ):
         message, label = f"must be {rule.description}", "invalid value"
     elif type(value) is int and value < rule.minimum:
         message, label = f"must be at least {rule.minimum}", f"this is {value}"

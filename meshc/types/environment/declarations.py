@@ -314,6 +314,7 @@ class Interface:
             The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
         process_callbacks: The functions that may use a mailbox because they run only as callbacks
             (`meshc.types.resolution.process_callbacks`).
+        stored_names: The name of each workflow and step, by its stored name.
         imports: The modules that the module imports.
         mentions_never: Whether the word `Never` occurs in the module's source.
         uses_workflows: Whether the module, or one that it imports, defines a workflow or uses a
@@ -334,6 +335,7 @@ class Interface:
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
     process_callbacks: set[str] = field(default_factory=set)
+    stored_names: dict[str, str] = field(default_factory=dict)
     imports: tuple[str, ...] = ()
     mentions_never: bool = False
     uses_workflows: bool = False
