@@ -10,7 +10,7 @@ type_hints         Mesh types as Python annotations
 context            the lowering context of a wrapper module
 conversions        conversions of arguments and results
 function_builder   builds one wrapper function
-definitions        functions, structs, variants, services and actors as Python source
+definitions        functions, types, workflows, services and actors as Python source
 modules            whole modules, and the package of a project
 stubs              `.pyi` files
 """

@@ -7,19 +7,31 @@ and return Python expressions as source strings.
 from __future__ import annotations
 
 from meshc.bindings.context import BindingContext
-from meshc.bindings.type_hints import hint
+from meshc.bindings.type_hints import WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
+from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import TCon, TFun, TVar, Type, free_variables, prune
+
+# The suffixes of the functions `from_…` and `to_…` in the module `WORKFLOWS`.
+_CONVERTERS = {
+    "RunState": "run_state",
+    "RunStatus": "run_status",
+    "WorkflowError": "workflow_error",
+}
 
 
 def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
     """Return the part of a type that cannot be converted, or None if all of it can."""
     variables = set(free_variables([type_]))
-    crossing = Marshalling(
-        variables, is_async=False, passed_to_python=variables, takes_functions=True
-    )
+    crossing = Marshalling(variables, is_async=False, passed_to_python=variables, is_inbound=True)
     return crossing.find_unmarshallable(type_, to_python=to_python)
+
+
+def _library_name(type_: Type) -> str:
+    """Return the name of a built-in type, or "" for any other type."""
+    type_ = prune(type_)
+    return type_.built_in if isinstance(type_, TCon) else ""
 
 
 class InboundConversions(Conversions):
@@ -31,10 +43,30 @@ class InboundConversions(Conversions):
 
     def to_python(self, type_: Type, value: str) -> str:
         """Return code that converts `value`, a side-effect-free expression, to a Python value."""
-        if isinstance(prune(type_), TVar):
+        type_ = prune(type_)
+        if isinstance(type_, TVar):
             plain = self.runtime("plain", "meshrt.python.dynamic_convert")
             return f"{plain}({self.copied(type_, value)})"
+        name = _library_name(type_)
+        if name in _CONVERTERS:
+            return f"{self.runtime(f'from_{_CONVERTERS[name]}', WORKFLOWS)}({value})"
+        if isinstance(type_, TCon) and name in ("Run", "Signal"):
+            return self._handle(type_, value)
         return super().to_python(type_, value)
+
+    def _handle(self, type_: TCon, value: str) -> str:
+        """Return code for the handle of a run or a signal, with the conversion of its values."""
+        module, part = self.f.module, self.f.names.claim("value")
+        assert isinstance(module, BindingContext)
+        if type_.built_in == "Run":
+            cls, converted = (
+                run_class(module, awaits=module.awaits),
+                self.result(type_.args[0], part),
+            )
+        else:
+            cls = self.runtime("SignalHandle", WORKFLOWS)
+            converted = self.from_python(type_.args[0], part)
+        return f"{cls}({value}, lambda {part}: {converted})"
 
     def from_python(self, type_: Type, value: str) -> str:
         """Return code that validates the variable `value` and converts it to a Mesh value."""
@@ -43,6 +75,12 @@ class InboundConversions(Conversions):
             return (
                 f"{self.runtime('to_mesh_collections', 'meshrt.python.dynamic_convert')}({value})"
             )
+        name = _library_name(type_)
+        if name in _CONVERTERS:
+            return f"{self.runtime(f'to_{_CONVERTERS[name]}', WORKFLOWS)}({value})"
+        if isinstance(type_, TCon) and name in ("Run", "Signal"):
+            printed = None if free_variables([type_]) else show_stored(type_.args[0])
+            return f"{self.runtime(f'to_{name.lower()}', WORKFLOWS)}({value}, {printed!r})"
         return (
             self._wrap_callable(type_, value)
             if isinstance(type_, TFun)
@@ -89,11 +127,16 @@ class InboundConversions(Conversions):
     def result(self, type_: Type, value: str) -> str:
         """Return code that converts the result in the variable `value` to a Python value.
 
-        The generated code raises `MeshError` for an `Err`.
+        The generated code raises `MeshError` for an `Err`, unless the error is a `WorkflowError`.
         """
         type_ = prune(type_)
         if not (isinstance(type_, TCon) and type_.built_in == "Result"):
             return self.to_python(type_, value)
+        if _library_name(type_.args[1]) == "WorkflowError":
+            # The value is the result of a workflow, which can be a `Result` itself.
+            inner = self.f.names.claim("value")
+            unwrapped = f"{self.runtime('unwrap_outcome', WORKFLOWS)}({value})"
+            return bind_early(inner, unwrapped, self.result(type_.args[0], inner))
         ok, error = (self.to_python(part, f"{value}._0") for part in type_.args)
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
         rejected = self.runtime("raise_mesh_error", "meshrt.python.exception_mapping")

@@ -1,4 +1,4 @@
-"""Generation of Python wrappers for functions, structs, variants, services, entities and actors.
+"""Generation of Python wrappers for functions, types, workflows, services, entities and actors.
 
     def total(order: Order) -> int:
         try:
@@ -26,14 +26,14 @@ from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import find_unmarshallable
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, name_parameters
 from meshc.bindings.names import Renaming, public_name
-from meshc.bindings.type_hints import hint
+from meshc.bindings.type_hints import WORKFLOWS, hint
 from meshc.effects import Unit
 from meshc.lower.foreign.conversions import or_default
 from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show
-from meshc.types.terms.term import Scheme, TFun, Type
+from meshc.types.terms.term import STRING, Scheme, TCon, TFun, Type
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 # Only an entity's own handlers can use `timer`.
@@ -47,14 +47,12 @@ class Definitions:
     Attributes:
         module: The context of the wrapper module.
         bound: The units that can run only in a process.
-        awaits: Whether the wrappers of those units are async.
         hidden: Aliases for the built-in names that the module shadows.
         left_out: The definitions that Python cannot call, each with the reason.
     """
 
     module: BindingContext
     bound: set[Unit]
-    awaits: bool
     hidden: dict[str, str]
     left_out: dict[str, str] = field(default_factory=dict)
 
@@ -75,6 +73,8 @@ class Definitions:
         parameters = name_parameters(
             [clause.clause.params for clause in function.clauses], type_.params
         )
+        if function.kind == "workflow":
+            return self._workflow(function, parameters, TCon("Run", (type_.result,)))
         routine = self._routine(name, parameters, crosses_threads=unit in self.bound)
         called = self._value(
             module.definition(module.typed.name, ("fn", name, function.arity)), unit
@@ -83,6 +83,29 @@ class Definitions:
         public = module.public(module.typed.name, ("fn", name, function.arity))
         result = hint(module, type_.result, "got")
         return routine.definition(public, result, body, self.hidden, function.clauses[0].doc)
+
+    def _workflow(self, function: Function, parameters: Parameters, run: Type) -> ast.stmt:
+        """Return a class whose methods `start` and `handle` return a handle of the type `run`."""
+        module, key = self.module, ("fn", function.name, function.arity)
+        workflow, result = module.definition(module.typed.name, key), hint(module, run, "got")
+        taken = {"id"}
+        parameters = [("id", STRING), *((_unique(name, taken), t) for name, t in parameters)]
+
+        routine = self._routine(function.name, parameters, crosses_threads=True)
+        run_id, *arguments = routine.arguments()
+        start = module.runtime("meshrt.workflows.api", "start")
+        called = f"{module.runtime('meshrt.process', 'Suspending')}({start})"
+        body = routine.call(run, called, [run_id, workflow, *arguments])
+        methods = [routine.definition("start", result, body, self.hidden, function.clauses[0].doc)]
+
+        routine = self._routine(function.name, parameters[:1])
+        handle = module.runtime("meshrt.workflows.api", "handle")
+        body = routine.call(run, handle, [*routine.arguments(), workflow])
+        methods.append(routine.definition("handle", result, body, self.hidden))
+
+        base = module.runtime(WORKFLOWS, "WorkflowClient")
+        lines = (f"@staticmethod\n{ast.unparse(method)}" for method in methods)
+        return self._named_class(f"{module.public(module.typed.name, key)}({base})", lines)
 
     def _routine(
         self, name: str, parameters: Parameters, *, first: str = "", crosses_threads: bool = False
@@ -93,7 +116,6 @@ class Definitions:
             parameters,
             first=first,
             crosses_threads=crosses_threads,
-            awaits=self.awaits,
         )
 
     def _is_convertible(self, name: str, type_: TFun) -> bool:
@@ -289,7 +311,6 @@ class Definitions:
                 client_name,
                 parameters,
                 crosses_threads=True,
-                awaits=self.awaits,
                 options=options,
             )
             request = module.runtime("meshrt.python.client", "entity_request")

@@ -38,8 +38,8 @@ class FunctionBuilder:
         function: The function's name in error messages.
         parameters: The parameters of the Mesh function.
         first: An extra first parameter, such as `self` or `cls`.
-        crosses_threads: Whether the Mesh function runs in a process.
-        awaits: Whether the wrapper is async. Applies only if `crosses_threads` is true.
+        crosses_threads: Whether the Mesh function runs in a process. The wrapper is then async in
+            an async module.
         options: The names and hints of keyword-only parameters, which default to None.
     """
 
@@ -51,7 +51,6 @@ class FunctionBuilder:
         *,
         first: str = "",
         crosses_threads: bool = False,
-        awaits: bool = False,
         options: Sequence[tuple[str, str]] = (),
     ) -> None:
         self.module = module
@@ -59,7 +58,7 @@ class FunctionBuilder:
         self.optional: set[str] = set()
         """The parameters that default to `...`."""
         self.crosses_threads = crosses_threads
-        self.awaits = awaits and crosses_threads
+        self.awaits = module.awaits and crosses_threads
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
         self.argument_names = [self.f.names.claim("given") for _ in parameters]

@@ -114,8 +114,8 @@ class _Module:
         no async wrapper are re-exported from that module.
         """
         typed, module = self.typed, self.module
-        awaits = plain is not None
-        make = Definitions(module, bound, awaits, self.hidden)
+        awaits = module.awaits = plain is not None
+        make = Definitions(module, bound, self.hidden)
         body: list[ast.stmt | None] = []
         if not awaits:
             body += map(make.struct, typed.structs)
@@ -174,6 +174,8 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
     """Yield the Python names of all parameters and struct fields in a module."""
     listed = [clause.clause.params for f in typed.functions for clause in f.clauses]
     listed += [actor.definition.params for actor in typed.actors]
+    if typed.workflows:
+        yield "id"
     for service in typed.services:
         if service.entity is not None:
             yield from ("key", "id", "timeout", "after", "limit")

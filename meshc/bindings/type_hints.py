@@ -20,12 +20,18 @@ _SCALARS = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "By
 _ABSTRACT = {"List": "Sequence", "Map": "Mapping", "Set": "Set"}
 _CONCRETE = {"List": "list", "Map": "dict", "Set": "set"}
 
+WORKFLOWS = "meshrt.workflows.python"
+"""The module with the Python classes of the types of workflows."""
+
 # The module and class name for each type. The module is empty for built-in classes.
 _OBJECTS = {
     "Atom": ("", "str"),
     "DateTime": ("datetime", "datetime"),
     "Decimal": ("decimal", "Decimal"),
     "Pid": ("meshrt.python.pid_handle", "PidHandle"),
+    "RunState": (WORKFLOWS, "RunState"),
+    "RunStatus": (WORKFLOWS, "RunStatus"),
+    "WorkflowError": ("meshrt.python.errors", "WorkflowError"),
 }
 _OBJECTS_INSIDE = {
     "Atom": ("meshrt.values", "Atom"),
@@ -77,11 +83,23 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
         return "None" if some == "None" else f"{some} | None"
     if name == "Result" and way == "got":
         return hint(module, type_.args[0], way)
+    if name == "Run" and way != "inside":
+        result = hint(module, type_.args[0], "got")
+        forms = (False, True) if way == "given" else (module.awaits,)
+        return " | ".join(f"{run_class(module, awaits=form)}[{result}]" for form in forms)
+    if name == "Signal" and way != "inside":
+        signal = module.names.import_name(WORKFLOWS, "SignalHandle")
+        return f"{signal}[{hint(module, type_.args[0], 'given')}]"
     class_path = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)
     if class_path is None:
         return _anything(module)
     source, cls = class_path
     return module.names.import_name(source, cls) if source else cls
+
+
+def run_class(module: BindingContext, *, awaits: bool) -> str:
+    """Import the blocking or the async handle of a run, and return its name."""
+    return module.names.import_name(WORKFLOWS, "AsyncRunHandle" if awaits else "RunHandle")
 
 
 def _anything(module: BindingContext) -> str:

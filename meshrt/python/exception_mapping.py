@@ -5,7 +5,14 @@ from __future__ import annotations
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
 from meshrt.crash.report import message_of
-from meshrt.python.errors import MeshCallError, MeshError, MeshPanic, Mismatch, WrappedException
+from meshrt.python.errors import (
+    MeshCallError,
+    MeshError,
+    MeshPanic,
+    Mismatch,
+    WorkflowError,
+    WrappedException,
+)
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
 from meshrt.values.panic import CallPanic
@@ -90,7 +97,9 @@ def error_of(failure: BaseException, function: str, caught: type | None = None) 
 
 def to_python_exception(failure: Exception) -> Exception:
     """Return the exception that a Python caller gets when `failure` leaves a Mesh function."""
-    if isinstance(failure, MeshError | Mismatch) or _is_from_signal_handler(failure):
+    if isinstance(failure, MeshError | Mismatch | WorkflowError) or _is_from_signal_handler(
+        failure
+    ):
         return failure
     panic = MeshPanic(message_of(failure))
     if isinstance(failure, CallPanic):

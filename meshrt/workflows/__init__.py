@@ -4,6 +4,7 @@
     definition   the functions by which generated code defines workflows and steps
     registry     the workflows and steps of the program
     api          the implementation of the `Workflow` module
+    python       the handles through which Python code uses runs and signals
     client       requests to runs, from any process
     outcomes     the results of `Workflow.await` and `Workflow.status`
     execution    one pass through a body: replay, cancellation and compensation

@@ -15,6 +15,9 @@ CONVERTIBLE = frozenset(
 )
 """The standard library types that can be converted."""
 
+WORKFLOW_TYPES = frozenset({"Run", "Signal", "RunStatus", "RunState", "WorkflowError"})
+"""The further types that can be converted when Python calls Mesh."""
+
 NO_TYPE = "the parameter needs a type annotation"
 NO_ORIGIN = "this type parameter must also occur in a value that is passed to Python"
 FUNCTION_RESULT = "declare a `@python` type for the callable, and a function that calls it"
@@ -42,13 +45,13 @@ class Marshalling:
         declared: The declared type parameters.
         is_async: Whether the Python code is async.
         passed_to_python: The type parameters whose values are passed to Python.
-        takes_functions: Whether Python may return functions.
+        is_inbound: Whether Python calls Mesh. It can then pass functions and `WORKFLOW_TYPES`.
     """
 
     declared: set[TVar]
     is_async: bool
     passed_to_python: set[TVar]
-    takes_functions: bool = False
+    is_inbound: bool = False
 
     def find_unmarshallable(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
         """Return the part of `type_` that cannot be converted in this direction, or None."""
@@ -64,7 +67,7 @@ class Marshalling:
                 else Unmarshallable(type_, NO_ORIGIN)
             )
         if isinstance(type_, TFun):
-            if not to_python and not self.takes_functions:
+            if not to_python and not self.is_inbound:
                 return Unmarshallable(type_, FUNCTION_RESULT)
             if to_python and self.is_async:
                 return Unmarshallable(type_, ASYNC_FUNCTION)
@@ -75,6 +78,9 @@ class Marshalling:
         if type_.module is not None or type_.built_in == "Result":
             # A user-defined type is passed as an object, regardless of its contents.
             return None
+        if self.is_inbound and type_.built_in in WORKFLOW_TYPES:
+            # Python reads the result of a run, and supplies the values of a signal.
+            return self.first(type_.args, to_python=type_.built_in == "Run")
         reason = self._of_library(type_, to_python)
         if reason:
             return Unmarshallable(type_, reason)

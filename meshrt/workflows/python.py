@@ -1,0 +1,257 @@
+"""The Python interface of workflows: handles of runs and signals, and the status of a run.
+
+    run = shop.checkout.start("order-17", 60000)
+    run.signal(shop.approval(), True)
+    parcel = run.result(10000)
+
+The bindings of a project create the handles. All of them can be used from any thread.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any, Generic, Never, Self, TypeVar
+
+from meshrt.process.core.suspending import Suspending
+from meshrt.python.convert import to_int, to_str, wrong
+from meshrt.python.errors import Mismatch, WorkflowError
+from meshrt.python.inbound_calls import in_process, in_process_async
+from meshrt.python.thread_copy import copy_for_thread
+from meshrt.values import Ok, Variant, workflow_error, workflow_state
+from meshrt.values.structs import workflows as values
+from meshrt.workflows import api
+
+S = TypeVar("S")
+T_co = TypeVar("T_co", covariant=True)
+
+# The arguments of `in_process`: the conversion of the result, the function and its arguments.
+_Request = tuple[Any, ...]
+
+
+class RunState(StrEnum):
+    """The state of a run. Each value is the name of a variant of Mesh's `RunState`."""
+
+    QUEUED = "Queued"
+    RUNNING = "Running"
+    WAITING = "Waiting"
+    BLOCKED = "Blocked"
+    COMPLETED = "Completed"
+    CANCELLED = "Cancelled"
+
+
+@dataclass(frozen=True, slots=True)
+class RunStatus:
+    """The state of a run, its current operation, its last error or "", and its attempts."""
+
+    state: RunState
+    operation: str
+    error: str
+    attempts: int
+
+
+class WorkflowClient:
+    """The base class of the Python client for a workflow, which has `start` and `handle`."""
+
+    def __init__(self, use_start_instead: Never) -> None:
+        """Make type checkers reject a call, as `__new__` does at run time."""
+
+    def __new__(cls, *_arguments: object, **_keywords: object) -> Self:
+        name = cls.__name__
+        raise TypeError(f"a plain call of `{name}` would not be durable; use `{name}.start(id, …)`")
+
+
+@dataclass(frozen=True, slots=True, eq=False, repr=False)
+class SignalHandle(Generic[S]):
+    """A `Signal<S>`. `convert` checks a Python value, and converts it to the signal's type."""
+
+    signal: values.Signal
+    convert: Callable[[S], Any]
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, SignalHandle) and other.signal == self.signal
+
+    def __hash__(self) -> int:
+        return hash(self.signal)
+
+    def __repr__(self) -> str:
+        return str(self.signal)
+
+
+class _Handle(Generic[T_co]):
+    """A `Run<T>`. `convert` turns its result into a Python value, or raises its error."""
+
+    __slots__ = ("_convert", "run")
+
+    def __init__(self, run: values.Run, convert: Callable[[Any], T_co]) -> None:
+        self.run = run
+        self._convert = convert
+
+    @property
+    def id(self) -> str:
+        """The id of the run."""
+        return self.run.id
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _Handle) and other.run == self.run
+
+    def __hash__(self) -> int:
+        return hash(self.run)
+
+    def __repr__(self) -> str:
+        return str(self.run)
+
+    def _result(self, timeout: int) -> _Request:
+        def convert(outcome: Any) -> T_co:
+            return self._convert(unwrap_outcome(outcome))
+
+        return convert, Suspending(api.await_run), self.run, to_int(timeout)
+
+    def _status(self) -> _Request:
+        def convert(outcome: Any) -> RunStatus:
+            return from_run_status(unwrap_outcome(outcome))
+
+        return convert, Suspending(api.status), self.run
+
+    def _signal(self, signal: SignalHandle[S], value: S, id: str | None) -> _Request:
+        if not isinstance(signal, SignalHandle):
+            wrong(signal, "Signal")
+        arguments = signal.signal, copy_for_thread(signal.convert(value))
+        request_id = None if id is None else to_str(id)
+        return _discard, Suspending(api.signal), self.run, *arguments, request_id
+
+    def _cancel(self) -> _Request:
+        return _discard, Suspending(api.cancel), self.run
+
+
+class RunHandle(_Handle[T_co]):
+    """A reference to a run, whose methods block the calling thread."""
+
+    __slots__ = ()
+
+    def result(self, timeout: int) -> T_co:
+        """Wait up to `timeout` milliseconds for the run, and return its result.
+
+        Raises:
+            MeshError: The workflow returned `Err`.
+            WorkflowError: The time is up, or the run is missing, cancelled or blocked.
+        """
+        result: T_co = in_process(*self._result(timeout))
+        return result
+
+    def status(self) -> RunStatus:
+        """Return the status of the run. Raises `WorkflowError` if it is missing or unreachable."""
+        status: RunStatus = in_process(*self._status())
+        return status
+
+    def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
+        """Send `value` to the run. A repeated call with the same `id` has no effect.
+
+        Raises:
+            Mismatch: The value does not have the type of the signal.
+            MeshPanic: The run does not exist.
+        """
+        in_process(*self._signal(signal, value, id))
+
+    def cancel(self) -> None:
+        """Request the cancellation of the run. Raises `MeshPanic` if it does not exist."""
+        in_process(*self._cancel())
+
+
+class AsyncRunHandle(_Handle[T_co]):
+    """A reference to a run, for asyncio and Trio. Cancelling a wait does not cancel the run."""
+
+    __slots__ = ()
+
+    async def result(self, timeout: int) -> T_co:
+        """Return the result of the run, like `RunHandle.result`."""
+        result: T_co = await in_process_async(*self._result(timeout))
+        return result
+
+    async def status(self) -> RunStatus:
+        """Return the status of the run, like `RunHandle.status`."""
+        status: RunStatus = await in_process_async(*self._status())
+        return status
+
+    async def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
+        """Send `value` to the run, like `RunHandle.signal`."""
+        await in_process_async(*self._signal(signal, value, id))
+
+    async def cancel(self) -> None:
+        """Request the cancellation of the run, like `RunHandle.cancel`."""
+        await in_process_async(*self._cancel())
+
+
+def _discard(_result: object) -> None:
+    return None
+
+
+# ---------------------------------------------------------------- conversions for generated code
+
+
+def unwrap_outcome(outcome: Any) -> Any:
+    """Return the value of a `Result<T, WorkflowError>`, or raise its error."""
+    if outcome.__class__ is not Ok:
+        raise from_workflow_error(outcome._0)
+    return outcome._0
+
+
+def from_workflow_error(error: Any) -> WorkflowError:
+    """Convert Mesh's `WorkflowError` to the exception."""
+    return WorkflowError(error.mesh_name, getattr(error, "_0", ""))
+
+
+def from_run_state(state: Variant) -> RunState:
+    """Convert Mesh's `RunState` to the enumeration."""
+    return RunState(state.mesh_name)
+
+
+def from_run_status(status: values.RunStatus) -> RunStatus:
+    """Convert Mesh's `RunStatus` to the data class."""
+    return RunStatus(from_run_state(status.state), status.operation, status.error, status.attempts)
+
+
+def to_workflow_error(value: Any) -> Any:
+    """Invert `from_workflow_error`. Raises `Mismatch` for any other value."""
+    kind = value.kind if isinstance(value, WorkflowError) else None
+    if kind == "Blocked":
+        return workflow_error.Blocked(to_str(value.reason))
+    if kind not in ("Timeout", "NotFound", "Cancelled"):
+        wrong(value, "WorkflowError")
+    return getattr(workflow_error, kind)
+
+
+def to_run_state(value: Any) -> Any:
+    """Invert `from_run_state`. Raises `Mismatch` for any other value."""
+    if not isinstance(value, RunState):
+        wrong(value, "RunState")
+    return getattr(workflow_state, value)
+
+
+def to_run_status(value: Any) -> values.RunStatus:
+    """Invert `from_run_status`. Raises `Mismatch` for any other value."""
+    if not isinstance(value, RunStatus):
+        wrong(value, "RunStatus")
+    texts = to_str(value.operation), to_str(value.error)
+    return values.RunStatus(to_run_state(value.state), *texts, to_int(value.attempts))
+
+
+def to_run(value: Any, result_type: str | None) -> Any:
+    """Return the `Run` of a handle. Raises `Mismatch` unless it has `result_type`, if specified."""
+    return _checked(value.run if isinstance(value, _Handle) else value, values.Run, result_type)
+
+
+def to_signal(value: Any, value_type: str | None) -> Any:
+    """Return the `Signal` of a handle, and check its type like `to_run`."""
+    signal = value.signal if isinstance(value, SignalHandle) else value
+    return _checked(signal, values.Signal, value_type)
+
+
+def _checked(value: Any, cls: type[values.Run | values.Signal], type_: str | None) -> Any:
+    name = cls.mesh_name
+    if not isinstance(value, cls):
+        wrong(value, name)
+    if type_ not in (None, value.type):
+        raise Mismatch(f"expected {name}<{type_}>, found {name}<{value.type}>")
+    return value

@@ -1,0 +1,78 @@
+"""A caller of the workflows in this project. It must run without errors, and pass mypy."""
+
+import asyncio
+import pickle
+from collections.abc import Callable
+from typing import TypeVar, assert_type
+
+import saga
+import trio
+from saga import aio
+
+from meshrt.python import MeshError, MeshPanic, Mismatch, WorkflowError
+from meshrt.workflows.python import AsyncRunHandle, RunHandle, RunState
+
+E = TypeVar("E", bound=Exception)
+LONG = 60000
+
+
+def failure(cls: type[E], call: Callable[[], object]) -> E:
+    try:
+        call()
+    except cls as error:
+        return error
+    raise AssertionError(f"no {cls.__name__}")
+
+
+run = assert_type(saga.checkout.start("a", id_="tea", cents=(1, 2)), RunHandle[list[str]])
+assert failure(WorkflowError, lambda: run.result(1)).kind == "Timeout"
+assert "expected Bool" in str(failure(Mismatch, lambda: run.signal(saga.approval(), [1])))  # type: ignore[misc]
+run.signal(saga.approval(), [True], id="once")
+assert run.result(LONG) == saga.wait(run) == ["tea: 2", "tea: 3"]
+assert [run] == saga.latest() == [saga.checkout.handle(run.id)]
+assert saga.latest()[0].status().state is RunState.COMPLETED
+assert repr(run) == 'Run<Result<List<String>, String>>(Main.checkout, "a")'
+assert "other arguments" in str(failure(MeshPanic, lambda: saga.checkout.start("a", "tea", [])))
+
+refused = saga.checkout.start("b", "tea", [])
+refused.signal(saga.approval(), [False])
+assert failure(MeshError, lambda: refused.result(LONG)).error == "not approved"
+assert failure(MeshError, lambda: saga.wait(refused)).error == "not approved"
+
+missing = saga.checkout.handle("missing")
+assert failure(WorkflowError, missing.status).kind == "NotFound"
+assert failure(WorkflowError, lambda: saga.wait(missing)).kind == "NotFound"
+assert "does not exist" in str(failure(MeshPanic, missing.cancel))
+
+blocked = saga.broken.start("c")
+error = pickle.loads(pickle.dumps(failure(WorkflowError, lambda: blocked.result(LONG))))
+assert error.kind == "Blocked" and "no provider" in error.reason
+text, status, state, same = saga.describe(blocked.status(), RunState.QUEUED, error)
+assert text.startswith("Blocked Queued Blocked(") and same.args == error.args
+assert (status, state) == (blocked.status(), RunState.QUEUED)
+assert repr(blocked) == 'Run<Int>(Old.broken, "c")'
+blocked.cancel()
+
+assert "found Run<Int>" in str(failure(Mismatch, lambda: saga.wait(blocked)))  # type: ignore[arg-type]
+assert "found Signal<String>" in str(failure(Mismatch, lambda: saga.approve(run, saga.note())))  # type: ignore[arg-type]
+assert "broken.start" in str(failure(TypeError, lambda: saga.broken()))  # type: ignore[call-arg]
+assert saga.charge(1) == 2
+assert not hasattr(saga, "hidden")
+
+
+async def use(name: str) -> None:
+    run = assert_type(await aio.checkout.start(name, "tea", [4]), AsyncRunHandle[list[str]])
+    await run.signal(aio.approval(), [True])
+    assert await run.result(LONG) == await aio.wait(run) == ["tea: 5"]
+    assert (await aio.checkout.handle(name).status()).state is RunState.COMPLETED
+    assert await aio.charge(1) == 2
+    cancelled = await aio.checkout.start(f"{name} 2", "tea", [])
+    await cancelled.cancel()
+    try:
+        await cancelled.result(LONG)
+    except WorkflowError as error:
+        print(name, error)
+
+
+asyncio.run(use("asyncio"))
+trio.run(use, "trio")
