@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable
 from typing import Final
 
+from meshc.types.environment.declarations import BUILT_IN_STRUCTS, BUILT_IN_SUMS, LIBRARY_SUMS
+from meshc.types.terms.print import show
+from meshc.types.terms.term import Type
 from meshrt.library.functions import LIBRARY, LibraryFunction
+from meshrt.library.types import LIBRARY_TYPES
 from meshrt.std import load
 
 PRELUDE: Final = "prelude"
@@ -89,6 +95,48 @@ SUMMARIES: Final = {
 """A one-line description of each module, in the order in which the modules are listed."""
 
 _ITERATION_TRAITS: Final = ("Iterable", "Iterator")
+
+
+def type_declaration(name: str) -> str | None:
+    """Return the Mesh declaration of a built-in type, or None if there is no such type.
+
+    An opaque type has only a header, such as `type Run<T>`.
+    """
+    if name in BUILT_IN_STRUCTS:
+        fields = BUILT_IN_STRUCTS[name].fields.items()
+        lines = [f"struct {name} do", *(f"  {field} :: {show(t)}" for field, t in fields), "end"]
+    elif name in LIBRARY_SUMS:
+        lines = [f"type {name} do"]
+        for variant, info in BUILT_IN_SUMS[name].variants.items():
+            lines.append(f"  {variant}{f'({_listed(info.payload)})' if info.payload else ''}")
+        lines.append("end")
+    elif name in LIBRARY_TYPES:
+        parameters = LIBRARY_TYPES[name].parameters
+        lines = [f"type {name}<{', '.join(parameters)}>" if parameters else f"type {name}"]
+    else:
+        return None
+    return "\n".join(lines)
+
+
+def _listed(types: Iterable[Type]) -> str:
+    return ", ".join(map(show, types))
+
+
+def mentioned_types(text: str) -> list[str]:
+    """Return the capitalized names in a heading or a declaration, except for module names."""
+    return re.findall(r"\b[A-Z]\w*\b(?!\.)", text)
+
+
+def declarations_for(functions: Iterable[LibraryFunction]) -> dict[str, str]:
+    """Return the library's structs and sum types that `functions` use, also in their fields."""
+    declarations: dict[str, str] = {}
+    texts = [function.heading for function in functions]
+    for text in texts:
+        for name in mentioned_types(text):
+            if name not in declarations and (name in BUILT_IN_STRUCTS or name in LIBRARY_SUMS):
+                declarations[name] = type_declaration(name) or ""
+                texts.append(declarations[name])
+    return declarations
 
 
 def documented_modules() -> dict[str, list[LibraryFunction]]:

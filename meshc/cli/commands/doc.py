@@ -3,12 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from textwrap import wrap
+from textwrap import indent, wrap
 
 from meshc.cli.commands.explain import print_page
 from meshc.cli.report import Reporter
 from meshc.diagnostics.suggest import suggest
-from meshc.tools.library_index import PRELUDE, SUMMARIES, documented_modules
+from meshc.tools.library_index import (
+    PRELUDE,
+    SUMMARIES,
+    declarations_for,
+    documented_modules,
+    mentioned_types,
+    type_declaration,
+)
 from meshrt.library.determinism import determinism_of
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import traits_of
@@ -17,7 +24,7 @@ MODULES = "modules"
 
 
 def doc(name: str | None, *, no_color: bool = False) -> int:
-    """Print the documentation of a library function or module, and return the exit status.
+    """Print the documentation of a library function, module or type, and return the exit status.
 
     If `name` is None or `modules`, list the modules. If it is only a part of function names, list
     those functions. The status is 1 if nothing matches.
@@ -30,6 +37,9 @@ def doc(name: str | None, *, no_color: bool = False) -> int:
         return print_page("\n".join(map(_page, arities)))
     if name in modules:
         return print_page(_module_page(name, modules[name]))
+    if declaration := type_declaration(name):
+        users = [function for function in functions if name in mentioned_types(function.heading)]
+        return print_page("\n".join([declaration, "", *_traits(name), *_entries(users)]) + "\n")
     part = name.lower()
     if part not in map(str.lower, modules):
         similar = [function for function in functions if part in function.name.rpartition(".")[2]]
@@ -56,11 +66,16 @@ def _page(function: LibraryFunction) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _module_page(name: str, functions: Iterable[LibraryFunction]) -> str:
-    lines = [f"{name}: {SUMMARIES[name]}", ""]
-    if traits := traits_of(name):
-        lines += [*_wrap_text(f"This type implements {', '.join(traits)}.", ""), ""]
-    return "\n".join([*lines, *_entries(functions)]) + "\n"
+def _module_page(name: str, functions: list[LibraryFunction]) -> str:
+    lines = [f"{name}: {SUMMARIES[name]}", "", *_traits(name), *_entries(functions)]
+    for declaration in declarations_for(functions).values():
+        lines += ["", indent(declaration, "  ")]
+    return "\n".join(lines) + "\n"
+
+
+def _traits(name: str) -> list[str]:
+    traits = traits_of(name)
+    return [*_wrap_text(f"This type implements {', '.join(traits)}.", ""), ""] if traits else []
 
 
 def _entries(functions: Iterable[LibraryFunction]) -> list[str]:
@@ -79,8 +94,8 @@ def _listing() -> str:
     return "\n".join(lines) + "\n"
 
 
-def _wrap_text(text: str, indent: str) -> list[str]:
-    return wrap(text, 80, initial_indent=indent, subsequent_indent=indent) or [indent]
+def _wrap_text(text: str, margin: str) -> list[str]:
+    return wrap(text, 80, initial_indent=margin, subsequent_indent=margin) or [margin]
 
 
 def _suggestions(name: str, modules: dict[str, list[LibraryFunction]]) -> list[str]:

@@ -7,7 +7,7 @@ from typing import Final
 
 from meshc.tools.docsite.highlight import code_figure, highlight_code
 from meshc.tools.docsite.page import Entry, Page, Section
-from meshc.tools.library_index import SUMMARIES, documented_modules
+from meshc.tools.library_index import SUMMARIES, declarations_for, documented_modules
 from meshrt.library.determinism import determinism_of
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import traits_of
@@ -49,6 +49,12 @@ def _page(name: str, functions: list[LibraryFunction]) -> Page:
             f"{highlight_code(function.heading)}</code></a></h2>\n"
             f"<p>{_html(function.doc)}</p>\n{example}"
             f"{_notes(function)}</section>\n"
+        )
+    for type_name, declaration in declarations_for(functions).items():
+        page.entries.append(Entry(type_name, f"a type of the module {name}", type_name))
+        parts.append(
+            f'<section id="{type_name}">\n<h2><a href="#{type_name}">{type_name}</a></h2>\n'
+            f"{code_figure(declaration)}</section>\n"
         )
     page.content = "".join(parts)
     return page

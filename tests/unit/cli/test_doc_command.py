@@ -63,6 +63,18 @@ def test_type_page_lists_the_implemented_traits(capsys: pytest.CaptureFixture[st
     assert "This type implements" not in page(capsys, "Math")
 
 
+def test_pages_declare_the_types_of_the_library(capsys: pytest.CaptureFixture[str]) -> None:
+    module = page(capsys, "Workflow")
+    assert "  struct RunStatus do\n    state :: RunState\n" in module
+    assert "  type RunState do\n    Queued\n" in module
+    assert "    Cancelled\n    Blocked(String)\n  end\n" in module
+    run = page(capsys, "Run")
+    assert run.startswith("type Run<T>\n")
+    assert "Workflow.await(" in run
+    assert "Workflow.sleep(" not in run
+    assert page(capsys, "WorkflowError").startswith("type WorkflowError do\n  Timeout\n")
+
+
 def test_modules_that_differ_in_case_are_distinguished(capsys: pytest.CaptureFixture[str]) -> None:
     assert page(capsys, "HTTP").startswith("HTTP: the HTTP server")
     assert page(capsys, "Http").startswith("Http: the HTTP client")
