@@ -6,6 +6,7 @@ symbols            symbols and their occurrences
 token_index        token lookup by offset
 symbol_resolver    maps the type checker's references to symbols
 name_table         the position and meaning of every name in a module
+decorators         the options of `@workflow` and `@step`
 symbol_info        the signature and documentation of a symbol
 doc_items          the documented definitions of a module
 members            the names that can follow a dot

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from meshc.syntax import tree
+from meshc.tools.ide.decorators import decorator_of, durable_function
 from meshc.types.terms.print import show, show_header
 from meshc.types.typed import Function, TypedModule
 
@@ -29,7 +30,9 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
         if isinstance(item, tree.FunctionDef):
             function = functions.get(item)
             if function is not None and (item.public or item.doc):
-                yield DocItem(item.name, _header(function), item.doc or "")
+                durable = durable_function(module, function.name, function.arity)
+                decorator = "" if durable is None else f"{decorator_of(durable)}\n"
+                yield DocItem(item.name, decorator + _header(function), item.doc or "")
         elif isinstance(item, _TYPES) and (item.public or item.doc):
             source_text = text[item.span.start : item.span.end]
             yield DocItem(item.name, source_text, item.doc or "")

@@ -266,6 +266,7 @@ class _Walk:
 
     def function(self, node: tree.FunctionDef, scope: Scope) -> None:
         self.header(node, "function")
+        self.visit(node.durable, {})
         self.function_parts(node, dict(scope))
 
     def function_parts(self, node: tree.FunctionDef, scope: Scope) -> None:

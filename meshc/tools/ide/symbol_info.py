@@ -5,13 +5,16 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from meshc.syntax import tree
+from meshc.tools.ide.decorators import decorator_of, durable_function
 from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
+from meshc.tools.library_index import type_declaration
 from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, StructInfo, SumInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show, show_header, show_scheme
 from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
+from meshc.types.typed import DurableFunction, TypedModule
 from meshrt.library.functions import LIBRARY, LibraryFunction
 
 
@@ -61,8 +64,26 @@ def describe(analysis: Analysis, name: Occurrence) -> Description | None:
         return _client(analysis, interface, symbol)
     overloads = signatures(analysis, symbol)
     if overloads:
-        return Description("\n".join(map(header_of, overloads)), overloads[0].doc)
+        headers = (_decorated(analysis, symbol, overload) for overload in overloads)
+        return Description("\n".join(headers), overloads[0].doc)
     return None
+
+
+def _decorated(analysis: Analysis, symbol: Symbol, signature: Signature) -> str:
+    """Return the header of a function, below its decorator if it is a workflow or a step."""
+    durable = durable_overload(analysis, symbol, signature)
+    decorator = "" if durable is None else f"{decorator_of(durable)}\n"
+    return decorator + header_of(signature)
+
+
+def durable_overload(
+    analysis: Analysis, symbol: Symbol, signature: Signature
+) -> DurableFunction | None:
+    """Return the workflow or step that one of the `signatures` of `symbol` describes, or None."""
+    module = _module_of(analysis, symbol.module)
+    if module is None or symbol.kind != "function":
+        return None
+    return durable_function(module, symbol.name, len(signature.parameters))
 
 
 def header_of(signature: Signature) -> str:
@@ -86,8 +107,10 @@ def _type_at(analysis: Analysis, name: Occurrence) -> str:
     type_ = type_of_node(analysis, name.node)
     untyped = tree.For | tree.Handler | tree.Messages | tree.Terminate
     if type_ is None or isinstance(name.node, untyped):
+        # The name of a constant in the option of a decorator has no type, but its binding has.
+        roles = ("use", "definition") if name.symbol.kind == "global" else ("use",)
         uses = (
-            n for n in analysis.names.occurrences if n.symbol == name.symbol and n.role == "use"
+            n for n in analysis.names.occurrences if n.symbol == name.symbol and n.role in roles
         )
         type_ = next((t for use in uses if (t := type_of_node(analysis, use.node))), None)
     return show_scheme(type_) if type_ is not None else "?"
@@ -215,10 +238,12 @@ def _library(name: str) -> Description | None:
 # ---------------------------------------------------------------- types, modules, processes
 
 
+def _module_of(analysis: Analysis, module: str) -> TypedModule | None:
+    return analysis.typed if module == analysis.scope.name else analysis.modules.get(module)
+
+
 def _interface(analysis: Analysis, module: str) -> Interface | None:
-    if module == analysis.scope.name:
-        return analysis.typed.interface
-    typed = analysis.modules.get(module)
+    typed = _module_of(analysis, module)
     return typed.interface if typed is not None else None
 
 
@@ -226,15 +251,17 @@ def _built_in(symbol: Symbol) -> Description | None:
     if symbol.kind == "variant" and symbol.owner in BUILT_IN_SUMS:
         scheme = BUILT_IN_SUMS[symbol.owner].variants[symbol.name].scheme
         return Description(f"{symbol.name} :: {show_scheme(scheme)}")
+    if symbol.kind == "interface":
+        return Description(f"interface {symbol.name}")
     if symbol.kind in TYPES:
-        return Description(("interface " if symbol.kind == "interface" else "type ") + symbol.name)
+        return Description(type_declaration(symbol.name) or f"type {symbol.name}")
     if symbol.kind == "method":
         return Description(f"{symbol.name}: a method of {symbol.owner}")
     return None
 
 
 def _source_of(analysis: Analysis, module: str) -> tuple[str, tree.Module] | None:
-    typed = analysis.typed if module == analysis.scope.name else analysis.modules.get(module)
+    typed = _module_of(analysis, module)
     return (typed.source.text, typed.tree) if typed is not None else None
 
 

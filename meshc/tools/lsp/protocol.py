@@ -34,7 +34,7 @@ def capabilities(encoding: str) -> dict[str, Any]:
         "capabilities": {
             "positionEncoding": encoding,
             "textDocumentSync": {"openClose": True, "change": 2, "save": False},
-            "completionProvider": {"triggerCharacters": ["."]},
+            "completionProvider": {"triggerCharacters": [".", "@"]},
             "hoverProvider": True,
             "definitionProvider": True,
             "typeDefinitionProvider": True,

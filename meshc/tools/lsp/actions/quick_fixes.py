@@ -9,6 +9,7 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.suggest import Replacement
 from meshc.source import Span
 from meshc.syntax import tree
+from meshc.tools.ide.workspace import Analysis
 from meshc.tools.lsp.actions.code_action import PLACEHOLDER, QUICK_FIX, CodeAction, indent_at
 from meshc.tools.lsp.actions.nodes import below, nodes_at, results
 from meshc.tools.lsp.features.auto_import import import_edit
@@ -238,9 +239,32 @@ def _add_pub(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
         for item in analysis.module.tree.items:
             is_private = getattr(item, "public", None) is False
             if getattr(item, "name", None) == name and is_private and analysis is not view.analysis:
-                edit = (Span(item.span.start, item.span.start), "pub ")
+                # `pub` follows the decorators of a function.
+                start = item.span.start
+                if isinstance(item, tree.FunctionDef):
+                    start = _keyword_start(analysis, item)
+                edit = (Span(start, start), "pub ")
                 title = f"Add `pub` to `{name}` in `{analysis.module.path_name}`"
                 yield CodeAction(title, QUICK_FIX, [], diagnostic, {relative: [edit]})
+
+
+def _keyword_start(analysis: Analysis, function: tree.FunctionDef) -> int:
+    """Return the offset of the `fn` of a definition."""
+    words = analysis.names.words
+    return words.starts[words.before(function.name_span.start)]
+
+
+def _add_step(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
+    """Offer to turn a function into a step, for each one between a workflow and its effect."""
+    for label in diagnostic.labels:
+        source = label.source or diagnostic.source
+        for relative, analysis in view.project.workspace.analyses().items():
+            for function in analysis.typed.functions if analysis.source.path == source.path else ():
+                start, end = function.clauses[0].span.start, function.clauses[-1].span.end
+                if start <= label.span.start < end and not function.kind:
+                    edit = (Span(start, start), "@step ")
+                    title = f"Add `@step` to `{function.name}`"
+                    yield CodeAction(title, QUICK_FIX, [], diagnostic, {relative: [edit]})
 
 
 def _derive(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
@@ -348,6 +372,7 @@ _RULES: dict[str, tuple[_Rule, ...]] = {
     "E0035": (_add_pub,),
     "E0006": (_derive,),
     "E0009": (_write_fields,),
+    "E0082": (_add_step,),
     "W0001": (_remove_arm,),
     "H0001": (_remove_import,),
     "H0002": (_handle_message,),

@@ -12,9 +12,11 @@ from typing import Any
 from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import exports_of, library_modules
 from meshc.syntax import tree
+from meshc.syntax.builder.decorators import DECORATORS
 from meshc.syntax.soft_keywords import TEST_WORDS, is_test_file
 from meshc.syntax.token_kinds import CODE, KEYWORDS, kind_set
 from meshc.syntax.walk import children
+from meshc.tools.ide.decorators import describe_option, options_at
 from meshc.tools.ide.members import Member, members_of_module, members_of_value
 from meshc.tools.ide.symbol_info import Signature, header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
@@ -22,6 +24,7 @@ from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
+from meshc.types.declarations.durable_options import OPTIONS
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshrt.library.functions import LIBRARY
 from meshrt.library.types import LIBRARY_TYPES
@@ -89,7 +92,10 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
         yield from map(_member, _members(view, words, before))
         return
     if line.strip() == "@":
-        yield from (_item(word, _KEYWORD, 0) for word in ("cluster", "entity", "python"))
+        yield from (_item(word, _KEYWORD, 0) for word in DECORATORS)
+        return
+    if (decorator := options_at(words, start)) is not None:
+        yield from _options(*decorator)
         return
     if line.lstrip().startswith(("from ", "import ")):
         yield from _imports(view, line)
@@ -159,6 +165,16 @@ def _around(root: tree.Node, offset: int) -> Iterator[tree.Node]:
 
 
 # ---------------------------------------------------------------- in lists and literals
+
+
+def _options(kind: str, others: set[str]) -> Iterator[dict[str, Any]]:
+    """Yield the options of `@workflow` or `@step`, except for the `others` that it already has."""
+    for name in OPTIONS[kind]:
+        if name not in others:
+            yield {
+                **_item(name, _FIELD, 0, *describe_option(kind, name)),
+                "insertText": f"{name}: ",
+            }
 
 
 def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:

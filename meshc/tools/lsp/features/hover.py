@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from typing import Any
 
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.tools.ide.decorators import describe_option
 from meshc.tools.ide.supervision import render_tree
 from meshc.tools.ide.symbol_info import describe
 from meshc.tools.lsp.markup import code_block, safe_markdown
 from meshc.tools.lsp.projects import View
+from meshc.types.declarations.durable_options import OPTIONS
 
 
 def hover(view: View, offset: int) -> dict[str, Any] | None:
     """Return the type and documentation of the name at `offset`."""
     name = view.analysis.names.at(offset)
     if name is None:
-        return None
+        return _option_hover(view, offset)
     description = describe(view.analysis, name)
     if description is None:
         return None
@@ -28,7 +32,20 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
     if node_info is not None and name.symbol.kind in ("actor", "service", "supervisor"):
         live_summary = node_info.of(name.symbol.module, name.symbol.name)
         text += f"\n\n{safe_markdown(live_summary)}" if live_summary else ""
-    return {
-        "contents": {"kind": "markdown", "value": text},
-        "range": view.positions.range(name.span),
-    }
+    return _hover(view, name.span, text)
+
+
+def _option_hover(view: View, offset: int) -> dict[str, Any] | None:
+    """Return the documentation of the option of `@workflow` or `@step` at `offset`."""
+    for item in view.analysis.module.tree.items:
+        if isinstance(item, tree.FunctionDef) and item.durable is not None:
+            for option in item.durable.options:
+                span = option.name_span
+                if span.start <= offset <= span.end and option.name in OPTIONS[item.kind]:
+                    example, doc = describe_option(item.kind, option.name)
+                    return _hover(view, span, f"{code_block(example, 'mesh')}\n\n{doc}")
+    return None
+
+
+def _hover(view: View, span: Span, text: str) -> dict[str, Any]:
+    return {"contents": {"kind": "markdown", "value": text}, "range": view.positions.range(span)}

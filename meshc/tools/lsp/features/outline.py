@@ -72,6 +72,8 @@ def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) 
         lsp_symbol["detail"] = child_summary(node, view.text)
     elif isinstance(node, tree.ServiceDef) and node.is_entity:
         lsp_symbol["detail"] = "entity"
+    elif isinstance(node, tree.FunctionDef) and node.kind:
+        lsp_symbol["detail"] = node.kind
     return lsp_symbol
 
 

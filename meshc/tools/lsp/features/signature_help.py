@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from meshc.syntax.token_kinds import CODE, kind_set
-from meshc.tools.ide.symbol_info import signatures
+from meshc.tools.ide.symbol_info import Signature, durable_overload, signatures
+from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
+from meshc.types.expressions.workflows import START
 
 _OPENING = kind_set("( [ { %{ IOPEN")
 _CLOSING = kind_set(") ] } ICLOSE")
@@ -30,6 +32,8 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
     overloads = signatures(view.analysis, name.symbol)
     if not overloads:
         return None
+    if name.symbol == Symbol("function", "", START):
+        overloads = [_start_signature(view, callee, overloads[0])]
     active = commas + _is_piped(words, callee)
     chosen = next(
         (at for at, overload in enumerate(overloads) if len(overload.parameters) > active), 0
@@ -52,6 +56,24 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
         "activeSignature": chosen,
         "activeParameter": active,
     }
+
+
+def _start_signature(view: View, callee: int, start: Signature) -> Signature:
+    """Return the signature of `Workflow.start` for the workflow that the call names, if any."""
+    names, words = view.analysis.names, view.analysis.names.words
+    position = 1 - _is_piped(words, callee)
+    for at in range(callee + 2, len(words.kinds)):
+        call = _call(words, words.starts[at])
+        if call is None or call[0] < callee or (call[0] == callee and call[1] > position):
+            break
+        name = names.at(words.starts[at]) if call == (callee, position) else None
+        for overload in signatures(view.analysis, name.symbol) if name else ():
+            assert name is not None
+            durable = durable_overload(view.analysis, name.symbol, overload)
+            if durable is not None and durable.definition.kind == "workflow":
+                parameters = [("id", "String"), ("workflow", overload.name), *overload.parameters]
+                return start._replace(parameters=parameters, result=f"Run<{overload.result}>")
+    return start
 
 
 def _call(words: TokenIndex, offset: int) -> tuple[int, int] | None:

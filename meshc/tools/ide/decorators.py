@@ -1,0 +1,58 @@
+"""The decorators of workflows and steps, as editors and documents show them."""
+
+from __future__ import annotations
+
+import json
+
+from meshc.syntax.token_kinds import CODE
+from meshc.tools.ide.token_index import TokenIndex
+from meshc.types.declarations.durable_options import OPTIONS
+from meshc.types.typed import DurableFunction, OptionValue, TypedModule
+
+_OPEN, _CLOSE, _COLON, _NL = CODE["("], CODE[")"], CODE[":"], CODE["NL"]
+
+
+def durable_function(module: TypedModule, name: str, arity: int) -> DurableFunction | None:
+    """Return the workflow or step of a module that has this name and arity, if there is one."""
+    functions = (*module.workflows, *module.steps)
+    return next((f for f in functions if (f.ref.name, f.ref.arity) == (name, arity)), None)
+
+
+def decorator_of(function: DurableFunction) -> str:
+    """Return the source of a decorator with the stored name and the values of all its options."""
+    options = {"name": function.stored_name, **function.options}
+    listed = ", ".join(f"{name}: {_literal(value)}" for name, value in options.items())
+    return f"@{function.definition.kind}({listed})"
+
+
+def _literal(value: OptionValue) -> str:
+    return ":infinity" if value is None else json.dumps(value, ensure_ascii=False)
+
+
+def options_at(words: TokenIndex, offset: int) -> tuple[str, set[str]] | None:
+    """Return the kind of a decorator and its other options, if an option can start at `offset`.
+
+    This reads tokens, because a decorator that is being typed does not parse.
+    """
+    at = words.index(offset) - 1
+    while at >= 0 and words.kinds[at] == _NL:
+        at -= 1
+    if at < 0 or words.word(at) not in ("(", ","):
+        return None
+    while at >= 0 and words.kinds[at] not in (_OPEN, _CLOSE):
+        at -= 1
+    if at < 2 or words.kinds[at] != _OPEN or words.word(at - 2) != "@":
+        return None
+    kind, others = words.word(at - 1), set()
+    for index in range(at + 1, len(words.kinds) - 1):
+        if words.kinds[index] in (_OPEN, _CLOSE):
+            break
+        if words.kinds[index + 1] == _COLON and words.starts[index] != offset:
+            others.add(words.word(index))
+    return (kind, others) if kind in OPTIONS else None
+
+
+def describe_option(kind: str, name: str) -> tuple[str, str]:
+    """Return an example of an option in Mesh source, and its documentation."""
+    option = OPTIONS[kind][name]
+    return f"@{kind}({name}: {option.example})", option.doc
