@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections import Counter
 from typing import get_args
 
@@ -40,5 +41,8 @@ def compat(old: str, new: str, *, strict: bool = False, no_color: bool = False) 
     ]
     counts = Counter(difference.severity for difference in changes)
     lines.append(", ".join(f"{counts[severity]} {severity}" for severity in get_args(Severity)))
+    if contracts[0].workflows:
+        command = f"meshc workflows check {shlex.quote(new)}"
+        lines.append(f"The bodies of workflows were not compared. To check them, run `{command}`.")
     try_write("".join(f"{safe_line(line)}\n" for line in lines))
     return 1 if counts["breaking"] or (strict and counts["staged"]) else 0

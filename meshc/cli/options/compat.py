@@ -9,8 +9,8 @@ from meshc.cli.parser import Parser
 HELP = "check that two builds can run in one cluster"
 DESCRIPTION = (
     "Compare two versions of a program before a rolling upgrade. Each difference in entities, "
-    "services, remotely callable functions, names, groups and their types is reported as safe, "
-    "staged or breaking. The command fails if a difference is breaking."
+    "services, workflows, steps, signals, remotely callable functions, names, groups and their "
+    "types is reported as safe, staged or breaking. The command fails if a difference is breaking."
 )
 
 

@@ -51,6 +51,8 @@ class _Comparison:
     def run(self) -> list[Difference]:
         self._servers()
         self._functions()
+        self._durables("workflow", self._old.workflows, self._new.workflows)
+        self._durables("step", self._old.steps, self._new.steps)
         for name in {**self._old.addresses, **self._new.addresses}:
             self._address(name)
         for key, uses in self._uses.items():
@@ -170,6 +172,28 @@ class _Comparison:
                 self._report(place, "staged", text)
             else:
                 self._report(place, "safe", f"{text}, but no build starts it on another node")
+
+    def _durables(
+        self, kind: str, old: Mapping[str, Endpoint], new: Mapping[str, Endpoint]
+    ) -> None:
+        """Compare workflows or steps. Their values are never written back, unlike states."""
+        for name in {**old, **new}:
+            subject = f"{kind} {name}"
+            if name not in new:
+                advice = f'if it was renamed, write @{kind}(name: "{name}")'
+                self._report(old[name].place, "breaking", f"{subject} was removed; {advice}")
+            elif name not in old:
+                is_staged = kind == "step" and self._changes_old_workflow(name)
+                severity: Severity = "staged" if is_staged else "safe"
+                self._report(new[name].place, severity, f"{subject} was added")
+            elif not self._report_change(subject, old[name], new[name]):
+                self._reach(old[name].types, _Use.MESSAGE)
+
+    def _changes_old_workflow(self, step: str) -> bool:
+        """Return whether a workflow of the old build may call `step` in the new build."""
+        # A step without a known caller can still be reached through an impl or a top-level value.
+        callers = self._new.callers.get(step, self._new.workflows)
+        return any(workflow in self._old.workflows for workflow in callers)
 
     def _address(self, name: str) -> None:
         old, new = self._old.addresses.get(name, {}), self._new.addresses.get(name, {})

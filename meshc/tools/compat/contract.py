@@ -13,14 +13,16 @@ from typing import NamedTuple
 from meshc.lower.expressions.remote_entry_points import entry_points, wire_name
 from meshc.source import Source, Span
 from meshc.syntax import tree
+from meshc.syntax.walk import descendants
+from meshc.types.declarations.reachable_code import definitions_of
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.environment.refs import ActorRef, FunctionRef, LibraryRef, SupervisorRef
+from meshc.types.environment.refs import ActorRef, FunctionRef, LibraryRef, SupervisorRef, target_of
 from meshc.types.terms.print import show_handler, show_result, show_signature, show_stored
 from meshc.types.terms.term import Scheme, TCon, TFun, Type, free_variables, prune
-from meshc.types.typed import Service, TypedModule
+from meshc.types.typed import DurableFunction, Service, TypedModule
 
 ANY_TEXT = "*"
-"""The placeholder for a computed part in the text of a name or group."""
+"""The placeholder for a computed part in the text of a name, group or signal."""
 
 
 class Place(NamedTuple):
@@ -39,7 +41,7 @@ class Endpoint:
         signature: The printed types, on which the sender and the receiver must agree.
         types: The types of the values that they exchange.
         used: False for a function or actor that is not known to be started by other nodes.
-        names: The names of a handler's parameters or a variant's fields, with None for no name.
+        names: The names of the parameters or of a variant's fields, with None for no name.
     """
 
     place: Place
@@ -65,15 +67,20 @@ class Server:
 
 @dataclass(slots=True)
 class Contract:
-    """The contract of one build. Except in `types`, the keys are descriptions for the user.
+    """The contract of one build. The keys are descriptions for the user, except as listed.
 
     Attributes:
-        addresses: The uses of each typed name and group, by their printed message type.
+        workflows, steps: The workflows and steps, by their stored names.
+        callers: For each step, the workflows whose bodies mention it, also through other functions.
+        addresses: The uses of each typed name, group and signal, by their printed message type.
         types: All structs and sum types, by module and name.
     """
 
     servers: dict[str, Server] = field(default_factory=dict)
     functions: dict[str, Endpoint] = field(default_factory=dict)
+    workflows: dict[str, Endpoint] = field(default_factory=dict)
+    steps: dict[str, Endpoint] = field(default_factory=dict)
+    callers: dict[str, set[str]] = field(default_factory=dict)
     addresses: dict[str, dict[str, Endpoint]] = field(default_factory=dict)
     types: dict[tuple[str | None, str], StructInfo | SumInfo] = field(default_factory=dict)
 
@@ -87,6 +94,9 @@ def contract_of(modules: Sequence[TypedModule]) -> Contract:
                 contract.types[module.name, name] = info
         for service in module.services:
             _add_server(contract, module, service)
+        contract.workflows |= {f.stored_name: _durable(module, f) for f in module.workflows}
+        contract.steps |= {f.stored_name: _durable(module, f) for f in module.steps}
+    _add_callers(contract, modules)
     _add_functions(contract, modules)
     _add_addresses(contract, modules)
     return contract
@@ -108,6 +118,40 @@ def _function_type(scheme: Scheme | Type) -> TFun:
     return type_
 
 
+def _parameter_names(params: Sequence[tree.Param]) -> tuple[str | None, ...]:
+    return tuple(p.pattern.name if isinstance(p.pattern, tree.PName) else None for p in params)
+
+
+def _durable(module: TypedModule, function: DurableFunction) -> Endpoint:
+    type_, definition = function.type, function.definition
+    return Endpoint(
+        place_of(module.source, definition.name_span),
+        f"{show_signature(type_)} -> {show_result(type_)}",
+        (*type_.params, type_.result),
+        names=_parameter_names(definition.clause.params),
+    )
+
+
+def _add_callers(contract: Contract, modules: Sequence[TypedModule]) -> None:
+    by_name = {module.name: module for module in modules}
+    steps = {step.ref: step.stored_name for module in modules for step in module.steps}
+    workflows = {f.ref: f.stored_name for module in modules for f in module.workflows}
+    for start, workflow in workflows.items():
+        pending, seen = [start], set(workflows)
+        while pending:
+            function = pending.pop()
+            module = by_name[function.module]
+            for node in (n for d in definitions_of(module, function) for n in descendants(d)):
+                ref = target_of(module.refs.get(node))
+                if not isinstance(ref, FunctionRef) or ref in seen:
+                    continue
+                seen.add(ref)
+                if ref in steps:
+                    contract.callers.setdefault(steps[ref], set()).add(workflow)
+                else:
+                    pending.append(ref)
+
+
 def _add_server(contract: Contract, module: TypedModule, service: Service) -> None:
     definition, entity = service.definition, service.entity
     info = module.interface.services[definition.name]
@@ -120,10 +164,7 @@ def _add_server(contract: Contract, module: TypedModule, service: Service) -> No
             place_of(module.source, client.span),
             show_handler(type_, replies=replies, is_keyless=info.is_keyless),
             (*type_.params, type_.result),
-            names=tuple(
-                param.pattern.name if isinstance(param.pattern, tree.PName) else None
-                for param in handler.definition.params
-            ),
+            names=_parameter_names(handler.definition.params),
         )
     if entity is None:
         if definition.messages is not None:
@@ -167,14 +208,14 @@ def _add_functions(contract: Contract, modules: Sequence[TypedModule]) -> None:
 
 
 def _add_addresses(contract: Contract, modules: Sequence[TypedModule]) -> None:
-    """Add each `Name.of` and `Group.of`, and the types that generic functions pass to them."""
+    """Add each `Name.of`, `Group.of` and `Signal.of`, and the types that generic code passes."""
     indirect: dict[tuple[str, str], Endpoint] = {}
     direct: set[tuple[str, str]] = set()
     for module in modules:
         for node, type_ in sorted(module.types.items(), key=lambda item: item[0].span):
             if not isinstance(type_, TCon) or type_.module is not None:
                 continue
-            if type_.built_in not in ("Name", "Group") or free_variables([type_]):
+            if type_.built_in not in ("Name", "Group", "Signal") or free_variables([type_]):
                 continue
             kind, endpoint = type_.name.lower(), _value(module, node.span, type_.args[0])
             text = _address_text(module, node, f"{type_.name}.of")

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from meshc.build.pipeline import analyse_program
+from meshc.cli import main
 from meshc.discovery import InputFile, Inputs
 from meshc.tools.compat.comparison import differences
 from meshc.tools.compat.contract import Contract, contract_of
@@ -359,3 +360,103 @@ def test_swapping_two_values_of_one_type_is_breaking(program: str, subject: str)
     swapped = edited(program, "net :: Int, tax ::", "tax :: Int, net ::")
     assert compare(program, swapped) == [f"breaking: {subject} changed the position of net, tax"]
     assert compare(program, edited(program, "net ::", "price ::")) == []
+
+
+SAGA = """\
+struct Order do
+  cents :: Int
+end
+
+struct Parcel do
+  code :: String
+end
+
+type Verdict do
+  Approved
+end
+
+fn approval() -> Signal<Verdict> = Signal.of("approval")
+
+@step fn ship(_street :: String, _town :: String) = Parcel { code: "" }
+
+fn deliver() = ship("a", "b").code
+
+@workflow fn checkout(_order :: Order) do
+  Workflow.receive(approval(), 1)
+  deliver()
+end
+"""
+LABEL = '@step fn label() = ""\n\n'
+WORKFLOW_CHANGES = [
+    (("@step", "@step(retries: 1)"), []),
+    (("@workflow fn checkout", '@workflow(name: "Main.checkout") fn buy'), []),
+    (("ship", "post", "@step", '@step(name: "Main.ship")'), []),
+    (
+        ("checkout", "buy"),
+        [
+            "safe: workflow Main.buy was added",
+            "breaking: workflow Main.checkout was removed; if it was renamed, write "
+            '@workflow(name: "Main.checkout")',
+        ],
+    ),
+    (
+        ("@step ", ""),
+        ['breaking: step Main.ship was removed; if it was renamed, write @step(name: "Main.ship")'],
+    ),
+    (
+        ("fn deliver() = ", f"{LABEL}fn deliver() = label() <> "),
+        ["staged: step Main.label was added"],
+    ),
+    (
+        ("fn deliver", f"{LABEL}@workflow fn other() = label()\n\nfn deliver"),
+        ["safe: step Main.label was added", "safe: workflow Main.other was added"],
+    ),
+    (
+        ("_order :: Order", "_order :: Int"),
+        ["breaking: workflow Main.checkout changed from (Main.Order) -> String to (Int) -> String"],
+    ),
+    (
+        ("_street :: String, _town", "_town :: String, _street"),
+        ["breaking: step Main.ship changed the position of _street, _town"],
+    ),
+    (
+        ("Signal<Verdict>", "Signal<Int>"),
+        ['breaking: signal "approval" changed from Main.Verdict to Int'],
+    ),
+    (
+        ('"approval"', '"consent"'),
+        [
+            'breaking: signal "approval" of type Main.Verdict was removed',
+            'safe: signal "consent" of type Main.Verdict was added',
+        ],
+    ),
+    (
+        (
+            *field("Order", "tip :: Int"),
+            *field("Parcel", "grams :: Int = 0"),
+            "Approved",
+            "Approved\n  Denied",
+        ),
+        [
+            "breaking: field Main.Order.tip was added without a default",
+            "safe: field Main.Parcel.grams was added with a default",
+            "staged: variant Main.Verdict.Denied was added",
+        ],
+    ),
+]
+
+
+@pytest.mark.parametrize(("edits", "expected"), WORKFLOW_CHANGES)
+def test_changes_of_workflows_steps_and_signals(
+    edits: tuple[str, ...], expected: list[str]
+) -> None:
+    assert sorted(compare(SAGA, edited(SAGA, *edits))) == sorted(expected)
+
+
+def test_command_points_to_the_check_of_unfinished_runs(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    path = tmp_path / "saga.mpl"
+    path.write_text(SAGA)
+    assert main(["compat", str(path), str(path)]) == 0
+    assert capsys.readouterr().out.endswith(f"run `meshc workflows check {path}`.\n")
