@@ -58,6 +58,8 @@ class Effects:
         traits: The module that declares each trait.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
+        replayed_lets: None, unless the build only replays workflows. Such a build evaluates only
+            these top-level `let`s, and imports no Python package.
     """
 
     suspending: set[Unit] = field(default_factory=set)
@@ -74,6 +76,7 @@ class Effects:
     traits: dict[str, str] = field(default_factory=dict)
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
     after_terminate: set[ActorRef] = field(default_factory=set)
+    replayed_lets: set[tree.Let] | None = None
 
     def trait_suspends(self, ref: TraitRef) -> bool:
         return ("trait", ref.trait, ref.method) in self.suspending

@@ -328,7 +328,10 @@ def _initializer(module: ModuleContext) -> Statements:
     out: Statements = []
     names: list[str] = []
     renamed: dict[str, str] = {}
+    selected = module.effects.replayed_lets
     for node in typed.globals:
+        if selected is not None and node not in selected:
+            continue
         before = py.at(node.span)
         let(f, node, DISCARD, out)
         for name in bound_names(node.pattern, typed.refs):

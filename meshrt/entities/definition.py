@@ -181,12 +181,13 @@ class EntityType(Behaviour):
             encoded = _encode_key(key)
             data = serialize(arguments, "the arguments", protocol.MAX_ARGUMENTS)
             encoded_id = None if id_ is None else encode_name(id_, "id")
-            driver = current_driver()
+            # A replay must not join the store.
+            driver = None if RECORDED_CALLERS and me in RECORDED_CALLERS else current_driver()
         except Panic as failure:
             raise self._call_error(handler, protocol.REFUSED, failure.message) from None
         deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
-        if RECORDED_CALLERS and me in RECORDED_CALLERS:
+        if driver is None:
             return (yield from RECORDED_CALLERS[me](me, fields))
         call = Call(fields, arguments, deadline, me)
         call.is_repeatable = id_ is not None or self.is_idempotent

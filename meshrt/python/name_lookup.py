@@ -48,6 +48,21 @@ def package(dotted: str) -> Any:
     return target
 
 
+class _Placeholder(type):
+    def __getattr__(cls, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return placeholder(name)
+
+
+def placeholder(dotted: str) -> Any:
+    """Replace `package` in a build that only replays workflows, whose bodies run no Python code.
+
+    The result and its attributes are classes, because a module puts those into its dispatch tables.
+    """
+    return _Placeholder(dotted, (), {})
+
+
 def load_program(modules: Sequence[str]) -> None:
     """Import a program for a Python host, and evaluate its top-level `let`s.
 

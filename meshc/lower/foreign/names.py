@@ -37,7 +37,8 @@ def resolve_dotted(f: Lowerer, dotted: str) -> str:
         return dotted
     before, _, last = dotted.rpartition(".")
     package = before or dotted
-    find = f.runtime("meshrt.python.name_lookup", "package")
+    is_replay = f.module.effects.replayed_lets is not None
+    find = f.runtime("meshrt.python.name_lookup", "placeholder" if is_replay else "package")
     lookup = parse_expression(f, f"{find}({package!r})")
     constant = module_constant(f, f"Python {package}", package.replace(".", "_"), lookup)
     alias = ast.unparse(constant)

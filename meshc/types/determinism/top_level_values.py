@@ -7,12 +7,12 @@ recorded. All runs share its value, so that must not hold an iterator, which is 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from meshc.syntax import tree
 from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
 from meshc.types.determinism.effects import Effect, class_of, name_of
-from meshc.types.determinism.possible_code import PossibleCode, is_checked, parts_of
+from meshc.types.determinism.possible_code import PossibleCode, initializers, is_checked, parts_of
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import (
     ClientRef,
@@ -46,6 +46,22 @@ def startup_effects(
     elif any(isinstance(part, TFun) for part in parts):
         for use in filter(_may_create_iterator, code):
             yield use, Effect(name, "may capture an iterator that all runs share", advice)
+
+
+def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:
+    """Return the top-level `let`s that the bodies of a checked program's workflows may read."""
+    *others, last = modules
+    by_name = {module.name: module for module in modules}
+    world = GlobalEnv(last.interface, {module.name: module.interface for module in others})
+    for impl in last.interface.impls:
+        world.traits.add_impl(impl)
+    search = PossibleCode(world, Modules(last, by_name))
+    for module in modules:
+        for function in module.functions:
+            for definition in function.clauses if function.kind == "workflow" else ():
+                search.add(definition.clause, module)
+    refs = [use.ref for use in search if isinstance(use.ref, GlobalRef)]
+    return {let for ref in refs for let in initializers(by_name[ref.module], ref)}
 
 
 def _startup_code(
