@@ -69,6 +69,21 @@ def whole_number(description: str, maximum: int = 10**9 - 1) -> Callable[[str], 
     return convert
 
 
+def unicode_text(text: str) -> str:
+    """Reject an argument that has invalid bytes. This is an argparse type."""
+    if any("\ud800" <= character <= "\udfff" for character in text):
+        raise argparse.ArgumentTypeError("the value is not valid Unicode")
+    return text
+
+
+def non_empty_text(text: str) -> str:
+    """Like `unicode_text`, but also reject an empty argument."""
+    # An empty filter, as from an unset shell variable, would select everything.
+    if not text:
+        raise argparse.ArgumentTypeError("the value is empty")
+    return unicode_text(text)
+
+
 def add_jobs(parser: Parser) -> None:
     """Add `-j`, the number of test files and seeds to run in parallel. It defaults to 0."""
     parser.add_argument(

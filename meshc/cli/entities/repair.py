@@ -18,7 +18,7 @@ from meshc.cli.entities.inspection import (
     not_found,
     require_type,
 )
-from meshc.cli.entities.reports import Rejected, Report, key_value, message_row
+from meshc.cli.entities.reports import Rejected, Report, counted, key_value, message_row
 from meshc.cli.entities.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages, package
 from meshrt.entities.rules.settings import Settings
@@ -42,7 +42,7 @@ async def discard(store: SqlStore, options: argparse.Namespace) -> Report:
     ids, preview = await _select_messages(store, options)
     report, meter = show(preview, options), Meter(f"discarded {{}} of {len(ids)}")
     if ids and not options.dry_run:
-        await _confirm(store, preview, f"Discard {_count(len(ids), 'message')}?", options)
+        await confirm(store, preview, f"Discard {counted(len(ids), 'message')}?", options)
         with changing(meter) as progress:
             await messages.discard(store, ids, message_filter(options), progress)
     return report | {"discarded": meter.count}
@@ -104,7 +104,7 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
     timeout, keeps_changed = options.timeout_ms / 1000, not options.yes
     work = deletion.Deletion(store, selection, settings, timeout, keeps_changed=keeps_changed)
     if total and not options.dry_run:
-        await _confirm(store, preview, f"Delete {_count(total, 'entity', 'entities')}?", options)
+        await confirm(store, preview, f"Delete {counted(total, 'entity', 'entities')}?", options)
         with changing(meter := Meter(f"deleted {{}} of {total}")) as progress:
             try:
                 await work.run(progress)
@@ -146,26 +146,13 @@ async def set_package(store: SqlStore, options: argparse.Namespace) -> Report:
     is_needed = old != options.name
     if members and is_needed:
         preview["warning"] = (
-            f"The store lists {_count(len(members), 'program')} as running. A program of another "
+            f"The store lists {counted(len(members), 'program')} as running. A program of another "
             "package loses access to the store when it reconnects."
         )
     report = show(preview, options)
     if not is_needed or options.dry_run:
         return report | {"changed": False}
-    await _confirm(store, preview, f"Assign the store to {options.name}?", options)
+    await confirm(store, preview, f"Assign the store to {options.name}?", options)
     if not await package.replace_package(store, old, options.name):
         raise Rejected("the store's package has changed in the meantime. Run the command again")
     return report | {"changed": True}
-
-
-async def _confirm(
-    store: SqlStore, preview: Report, question: str, options: argparse.Namespace
-) -> None:
-    if not options.yes:
-        # The server may close an idle connection while the user reads. The store reconnects.
-        await store.aclose()
-    confirm(preview, question, options)
-
-
-def _count(number: int, singular: str, plural: str = "") -> str:
-    return f"{number} {singular if number == 1 else plural or singular + 's'}"

@@ -45,16 +45,22 @@ def message_row(message: Pending, *, with_address: bool = False) -> Report:
         "message": message.handler + term_text(message.arguments),
         "timer": None if message.timer is None else message.timer.decode(errors="backslashreplace"),
         "status": message.status,
-        "due": _due(message.due),
+        "due": instant_text(message.due),
         "attempts": message.attempts,
         "error": hide_passwords(message.error) or None,
     }
 
 
-def _due(due: int) -> str | None:
-    if due >= _END_OF_CALENDAR:
+def instant_text(ms: int) -> str | None:
+    """Format a stored time, which is in milliseconds since the Unix epoch. 0 means no time."""
+    if ms >= _END_OF_CALENDAR:
         return "never"
-    return format_instant(from_microseconds(due * 1000)) if due > 0 else None
+    return format_instant(from_microseconds(ms * 1000)) if ms > 0 else None
+
+
+def counted(number: int, singular: str, plural: str = "") -> str:
+    """Return a number with its noun, such as "2 runs"."""
+    return f"{number} {singular if number == 1 else plural or singular + 's'}"
 
 
 def limited_table(name: str, rows: list[Report], limit: int) -> Report:

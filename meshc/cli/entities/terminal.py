@@ -14,6 +14,7 @@ from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.node_client import try_write
 from meshrt.entities.admin.statements import Progress
 from meshrt.entities.store.interface import StoreError
+from meshrt.entities.store.tables import SqlStore
 
 # The seconds between two lines of progress.
 _PROGRESS_INTERVAL: Final = 2.0
@@ -35,10 +36,14 @@ def show(preview: Report, options: argparse.Namespace) -> Report:
     return {}
 
 
-def confirm(preview: Report, question: str, options: argparse.Namespace) -> None:
+async def confirm(
+    store: SqlStore, preview: Report, question: str, options: argparse.Namespace
+) -> None:
     """Ask about a preview that `show` has received, unless `--yes` is given. Raises `Rejected`."""
     if options.yes:
         return
+    # The server may close an idle connection while the user reads. The store reconnects.
+    await store.aclose()
     if not all(stream is not None and stream.isatty() for stream in (sys.stdin, sys.stderr)):
         raise Rejected("nothing was changed. Pass --yes to confirm without a terminal")
     if options.json or not sys.stdout.isatty():

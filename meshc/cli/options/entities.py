@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import argparse
-import re
 
-from meshc.cli.parser import Parser, UsageError, whole_number
+from meshc.cli.parser import Parser, UsageError, non_empty_text, whole_number
 
 HELP = "inspect, repair and upgrade stored entities"
 DESCRIPTION = (
@@ -68,7 +67,7 @@ def _add_selection(action: Parser, name: str) -> None:
     action.add_argument(
         "type",
         metavar="TYPE",
-        type=_text,
+        type=non_empty_text,
         nargs=None if name in ("show", "delete") else "?",
         help="the stored name of an entity type, such as Main.Account",
     )
@@ -80,10 +79,16 @@ def _add_selection(action: Parser, name: str) -> None:
         _add_message_filters(action, name)
     if name == "delete":
         action.add_argument(
-            "--prefix", type=_text, metavar="TEXT", help="select the keys that start with TEXT"
+            "--prefix",
+            type=non_empty_text,
+            metavar="TEXT",
+            help="select the keys that start with TEXT",
         )
         action.add_argument(
-            "--state-type", type=_text, metavar="NAME", help="select the states of this type"
+            "--state-type",
+            type=non_empty_text,
+            metavar="NAME",
+            help="select the states of this type",
         )
         action.add_argument("--all", action="store_true", help="select all entities of TYPE")
 
@@ -101,7 +106,7 @@ def _add_message_filters(action: Parser, name: str) -> None:
         ("--timer", "NAME", "select the timers with this name"),
         ("--error", "TEXT", "select the messages whose last error contains TEXT"),
     ):
-        action.add_argument(option, type=_text, metavar=metavar, help=text)
+        action.add_argument(option, type=non_empty_text, metavar=metavar, help=text)
     action.add_argument(
         "--status",
         choices=("failed", "retrying", "set-aside", *("pending", "any") * (name == "discard")),
@@ -111,15 +116,6 @@ def _add_message_filters(action: Parser, name: str) -> None:
     )
     if name != "failed":
         action.add_argument("--all", action="store_true", help="select without another filter")
-
-
-def _text(text: str) -> str:
-    # An empty filter, as from an unset shell variable, would select everything.
-    if not text:
-        raise argparse.ArgumentTypeError("the value is empty")
-    if re.search("[\ud800-\udfff]", text):
-        raise argparse.ArgumentTypeError("the value is not valid Unicode")
-    return text
 
 
 def execute(options: argparse.Namespace) -> int:

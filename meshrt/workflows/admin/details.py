@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
-from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.entities.admin import messages
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import Address, JournalRow, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
 from meshrt.workflows import queries
@@ -13,8 +15,8 @@ from meshrt.workflows.admin.runs import StoredRun, find_run
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import Record
 
-# The number of times that a run is read again because a tail call has replaced its journal.
-_MAX_READS: Final = 20
+MAX_READS: Final = 20
+"""The number of times that a run is read, if tail calls keep replacing its journal."""
 
 
 class UnreadSignal(NamedTuple):
@@ -46,6 +48,7 @@ class Details(NamedTuple):
     length: int
     signals: list[UnreadSignal]
     children: list[queries.IndexedRun]
+    has_more_children: bool = False
 
 
 async def read_details(
@@ -56,7 +59,7 @@ async def read_details(
     The entries start at the number `first`. By default, they are the latest ones.
     """
     run = await find_run(store, address)
-    for _ in range(_MAX_READS):
+    for _ in range(MAX_READS):
         if run is None or (record := run.record) is None:
             return run and Details(run, None, {}, 0, [], [])
         length = record.position - record.base - 1
@@ -70,8 +73,9 @@ async def read_details(
                 run = latest
                 continue
         signals = await unread_signals(store, address, record, limit)
-        children = await _children(store, record, limit)
-        return Details(run, input, entries, length, signals, children)
+        children = await _children(store, record, limit + 1)
+        has_more = len(children) > limit
+        return Details(run, input, entries, length, signals, children[:limit], has_more)
     raise StoreUnavailable("the run restarts faster than its journal can be read. Try again")
 
 
@@ -91,6 +95,24 @@ async def unread_signals(
         rows += [(row, name) for row in await _rows(store, address, stream, 0, min(count, limit))]
         rows = sorted(rows, key=lambda pair: pair[0].position)[:limit]
     return [UnreadSignal(name, _data(row)) for row, name in rows]
+
+
+async def casts(store: SqlStore, address: Address, limit: int = 100) -> list[messages.Pending]:
+    """Return the first stored requests that a program or an operator has sent to a run."""
+    sql = f"""
+        {messages.PENDING} WHERE due <= 0 AND type = $1 AND shard = $2 AND key = $3
+        AND handler IN ('start', 'signal', 'cancel', 'resume') ORDER BY id LIMIT $4"""
+    parameters = address[0], shard_of(*address), address[1], limit
+    return await store.select_records(messages.Pending, sql, *parameters)
+
+
+def arguments_of(cast: messages.Pending) -> tuple[Any, ...] | None:
+    """Invert `client.message_to`, or return None if the arguments are damaged."""
+    with suppress(UnreadableState):
+        match decode_term(cast.arguments):
+            case (tuple(arguments),):
+                return arguments
+    return None
 
 
 async def _entries(

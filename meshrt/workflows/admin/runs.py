@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import AsyncGenerator, Sequence
 from typing import Final, NamedTuple
 
-from meshrt.entities.admin.statements import Parameters
+from meshrt.entities.admin.statements import BATCH, PAGE, Parameters
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import Address, StateRow, encode_key
@@ -24,9 +24,6 @@ UNFINISHED: Final = tuple(status for status in STATUSES if status not in FINISHE
 
 # The first schema that has runs. A command also reads the earlier ones.
 _FIRST_SCHEMA: Final = 3
-
-# The number of runs whose records are in memory at a time. A record can have a megabyte.
-_PAGE: Final = 250
 
 _SELECT: Final = "SELECT since, type, key, state FROM _mesh_store_runs AS run"
 
@@ -96,7 +93,7 @@ class Filter(NamedTuple):
     Attributes:
         workflow: The stored name of the workflow.
         statuses: Some of `STATUSES`.
-        id, prefix: The id, and the start of the id.
+        prefix: The start of the id.
         before, after: Bounds of the time at which the run has entered its state, in milliseconds
             since the Unix epoch. Only `after` is inclusive.
         error: A part of the last error.
@@ -104,7 +101,6 @@ class Filter(NamedTuple):
 
     workflow: str = ""
     statuses: Sequence[str] = ()
-    id: str | None = None
     prefix: str = ""
     before: int | None = None
     after: int | None = None
@@ -118,8 +114,6 @@ class Filter(NamedTuple):
         if self.statuses:
             states = [state for state, status in PUBLIC_STATES.items() if status in self.statuses]
             parts.append(f"state IN ({', '.join(map(repr, states))})")
-        if self.id is not None:
-            parts.append(f"key = {add(encode_key(self.id))}")
         if self.prefix:
             # The byte 255 does not occur in UTF-8.
             start = encode_key(self.prefix)
@@ -158,14 +152,35 @@ def address_of(workflow: str, id: str) -> Address:
     return TYPE_PREFIX + workflow, encode_key(id)
 
 
-async def count_runs(store: SqlStore) -> list[Count]:
-    """Return the numbers of runs, by workflow and status. This reads the whole index."""
+async def workflow_names(store: SqlStore) -> list[str]:
+    """Return the workflows that a program has hosted, or that have a run or a stored request."""
     if store.version < _FIRST_SCHEMA:
         return []
-    sql = "SELECT type, state, count(*) FROM _mesh_store_runs GROUP BY state, type"
+    claims = await store.select("SELECT name FROM _mesh_store_claims")
+    types = {str(name).partition(":")[2].rpartition(":")[0] for (name,) in claims}
+    types.update(queue.type for queue in await store.due_queues(0))
+    after = ""
+    # This skips from one type to the next, instead of reading the whole index.
+    sql = f"{_SELECT} WHERE type > $1 ORDER BY type, key LIMIT 1"
+    while rows := await _candidates(store, sql, after):
+        types.add(after := rows[0].type)
+    names = sorted(types)
+    return [name.removeprefix(TYPE_PREFIX) for name in names if name.startswith(TYPE_PREFIX)]
+
+
+async def count_runs(store: SqlStore, criteria: Filter | None = None) -> list[Count]:
+    """Return the numbers of runs by workflow and status. This reads all entries that match."""
+    criteria, parameters = criteria or Filter(), Parameters()
     counts: Counter[tuple[str, str]] = Counter()
-    for type_, state, runs in store.records(Count, await store.select(sql)):
-        counts[type_.removeprefix(TYPE_PREFIX), PUBLIC_STATES.get(state, state)] += runs
+    if criteria.error:
+        async for page in scan(store, criteria):
+            counts.update((run.workflow, run.status) for run in page)
+    elif store.version >= _FIRST_SCHEMA:
+        sql = f"""
+            SELECT type, state, count(*) FROM _mesh_store_runs
+            WHERE {criteria.condition(store, parameters)} GROUP BY state, type"""
+        for type_, state, runs in store.records(Count, await store.select(sql, *parameters)):
+            counts[type_.removeprefix(TYPE_PREFIX), PUBLIC_STATES.get(state, state)] += runs
     return [Count(*group, runs) for group, runs in sorted(counts.items())]
 
 
@@ -178,7 +193,7 @@ async def list_runs(
     """
     runs: list[StoredRun] = []
     # A text that many records have outside of their errors must not cause many small pages.
-    size = max(limit, 20 * _PAGE) if criteria.error else limit
+    size = max(limit, PAGE) if criteria.error else limit
     while len(runs) < limit:
         parameters = Parameters()
         sql = f"{_SELECT} WHERE {criteria.condition(store, parameters)}"
@@ -186,9 +201,9 @@ async def list_runs(
             sql += f" AND (since, type, key) < ({parameters.add(*after)})"
         sql += f" ORDER BY since DESC, type DESC, key DESC LIMIT {size}"
         rows = await _candidates(store, sql, *parameters)
-        for start in range(0, len(rows), _PAGE):
+        for start in range(0, len(rows), BATCH):
             if len(runs) < limit:
-                runs += filter(criteria.accepts, await _load(store, rows[start : start + _PAGE]))
+                runs += filter(criteria.accepts, await _load(store, rows[start : start + BATCH]))
         if len(rows) < size:
             break
         after = Cursor(*rows[-1][:3])
@@ -196,18 +211,18 @@ async def list_runs(
 
 
 async def scan(store: SqlStore, criteria: Filter) -> AsyncGenerator[list[StoredRun], None]:
-    """Yield the matching runs by workflow and id, in pages that may be empty.
+    """Yield the matching runs by workflow and id, in pages of 0 to `BATCH` runs.
 
     A run that matches during the whole scan appears exactly once, however it advances.
     """
     after: Address = ("", b"")
-    size = 20 * _PAGE
+    size = PAGE
     while True:
         parameters = Parameters(after)
         sql = f"{_SELECT} WHERE (type, key) > ($1, $2) AND {criteria.condition(store, parameters)}"
         rows = await _candidates(store, f"{sql} ORDER BY type, key LIMIT {size}", *parameters)
-        for start in range(0, len(rows), _PAGE):
-            yield [*filter(criteria.accepts, await _load(store, rows[start : start + _PAGE]))]
+        for start in range(0, len(rows), BATCH):
+            yield [*filter(criteria.accepts, await _load(store, rows[start : start + BATCH]))]
         if len(rows) < size:
             return
         after = rows[-1].type, rows[-1].key
@@ -215,8 +230,18 @@ async def scan(store: SqlStore, criteria: Filter) -> AsyncGenerator[list[StoredR
 
 async def find_run(store: SqlStore, address: Address) -> StoredRun | None:
     """Return a run, or None if it does not exist."""
-    rows = await _candidates(store, f"{_SELECT} WHERE type = $1 AND key = $2", *address)
-    return next(iter(await _load(store, rows)), None)
+    return next(iter(await find_runs(store, [address])), None)
+
+
+async def find_runs(store: SqlStore, addresses: Sequence[Address]) -> list[StoredRun]:
+    """Return those of a few hundred runs that exist."""
+    rows: list[_IndexRow] = []
+    for type_ in dict.fromkeys(type_ for type_, _ in addresses):
+        parameters = Parameters([type_])
+        keys = parameters.add(*(key for other, key in addresses if other == type_))
+        sql = f"{_SELECT} WHERE type = $1 AND key IN ({keys})"
+        rows += await _candidates(store, sql, *parameters)
+    return await _load(store, rows)
 
 
 async def _candidates(store: SqlStore, sql: str, *parameters: object) -> list[_IndexRow]:

@@ -167,3 +167,9 @@ _values: Final = attrgetter(*_FIELDS)
 def signal_name(text: str, type_: str) -> str:
     """Return the name under which the signals of `Signal.of(text)` with this type are stored."""
     return f"{text} :: {type_}"
+
+
+def split_signal_name(name: str) -> tuple[str, str]:
+    """Invert `signal_name`. A printed type never contains its separator."""
+    text, _, type_ = name.rpartition(" :: ")
+    return text, type_

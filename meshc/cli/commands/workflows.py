@@ -1,0 +1,23 @@
+"""`meshc workflows`: inspect and control the runs in a store, and check a build against them."""
+
+from __future__ import annotations
+
+import argparse
+from typing import Final
+
+from meshc.cli.entities.running import run_action
+from meshc.cli.workflows import control, inspection, signals
+
+_READING: Final = {"list": inspection.list_runs, "show": inspection.show}
+_WRITING: Final = {"signal": signals.signal, "cancel": control.cancel, "resume": control.resume}
+
+
+def workflows(options: argparse.Namespace) -> int:
+    """Run the command and return the exit status."""
+    if options.action == "check":
+        # Only this action always needs the compiler, which takes long to import.
+        from meshc.cli.workflows.check import check, findings_text
+
+        return run_action("workflows", check, options, read_only=True, format=findings_text)
+    action = (_READING | _WRITING)[options.action]
+    return run_action("workflows", action, options, read_only=options.action in _READING)

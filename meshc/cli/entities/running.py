@@ -1,0 +1,49 @@
+"""The execution of an action on a store, for `meshc entities` and `meshc workflows`."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Awaitable, Callable
+from contextlib import aclosing
+
+import trio
+
+from meshc.cli.entities.reports import Rejected, Report, as_text
+from meshc.cli.entities.terminal import Interrupted
+from meshc.cli.node_client import failure, try_write
+from meshrt.entities.store.interface import StoreError
+from meshrt.entities.store.opening import existing_store
+from meshrt.entities.store.tables import SqlStore
+from meshrt.system import settings
+
+Action = Callable[[SqlStore, argparse.Namespace], Awaitable[Report]]
+
+
+def run_action(
+    command: str,
+    action: Action,
+    options: argparse.Namespace,
+    *,
+    read_only: bool,
+    format: Callable[[Report], str] = as_text,
+) -> int:
+    """Run an action of `meshc COMMAND`, print its report, and return the exit status.
+
+    The status is 1 after an error, and if the report has any rows under `failed` or `findings`.
+    """
+
+    async def run() -> Report:
+        store = await existing_store(settings.STORE.get(), read_only=read_only)
+        async with aclosing(store):
+            return await action(store, options)
+
+    try:
+        report = trio.run(run)
+    except (StoreError, Rejected) as error:
+        return failure(command, str(error))
+    except Interrupted as interruption:
+        failure(command, str(interruption))
+        return interruption.status
+    try_write(json.dumps(report, indent=2) + "\n" if options.json else format(report))
+    return 1 if report.get("failed") or report.get("findings") else 0

@@ -1,0 +1,183 @@
+"""Command-line arguments of `meshc workflows`."""
+
+from __future__ import annotations
+
+import argparse
+import re
+
+from meshc.cli.parser import Parser, UsageError, non_empty_text, unicode_text, whole_number
+
+HELP = "inspect and control the runs of workflows"
+DESCRIPTION = (
+    "Inspect and control the runs of workflows in a store, and check a new build against them. "
+    "The program can keep running. $MESH_STORE specifies the store, which defaults to "
+    ".mesh/store.db in the current directory."
+)
+
+_ACTIONS = {
+    "list": "list runs, the latest change first",
+    "show": "show a run with its journal",
+    "signal": "send a signal to a run",
+    "cancel": "cancel runs, which then run their compensations",
+    "resume": "continue blocked runs",
+    "check": "replay all unfinished runs against a build, without changing anything",
+}
+_STATUSES = ("queued", "running", "waiting", "blocked", "completed", "cancelled")
+_UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
+_POSITIVE = whole_number("a positive integer")
+
+
+def add_options(parser: Parser) -> None:
+    actions = parser.add_subparsers(
+        dest="action", metavar="ACTION", required=True, parser_class=Parser
+    )
+    adders = {"list": _add_list, "show": _add_show, "signal": _add_signal, "check": _add_check}
+    for name, text in _ACTIONS.items():
+        action = actions.add_parser(name, help=text, description=f"{text.capitalize()}.")
+        if name in adders:
+            adders[name](action)
+        else:
+            _add_change(action, name)
+        action.add_argument("--json", action="store_true", help="print JSON")
+
+
+def _add_list(action: Parser) -> None:
+    _add_workflow(action, "?")
+    _add_filters(action, _STATUSES)
+    action.add_argument(
+        "--count", action="store_true", help="count the runs by workflow and status instead"
+    )
+    _add_limit(action, 100, "show at most N runs")
+    action.add_argument(
+        "--after", metavar="CURSOR", help="continue a list that has printed this cursor as `next`"
+    )
+
+
+def _add_show(action: Parser) -> None:
+    _add_run(action, None)
+    _add_limit(action, 100, "show at most N operations, signals and children")
+    action.add_argument(
+        "--from",
+        dest="first",
+        type=_POSITIVE,
+        metavar="N",
+        help="start at operation N of the journal (default: show the latest operations)",
+    )
+
+
+def _add_signal(action: Parser) -> None:
+    _add_run(action, None)
+    action.add_argument(
+        "name", metavar="NAME", type=unicode_text, help="the signal's name, as in Signal.of(NAME)"
+    )
+    action.add_argument(
+        "value",
+        metavar="VALUE",
+        type=unicode_text,
+        nargs="?",
+        help="the value as JSON; omit it for a Signal<()>",
+    )
+    action.add_argument(
+        "--project",
+        metavar="PATH",
+        help="the program that defines the signal's type, if the store does not reveal it "
+        "(default: the current directory)",
+    )
+    action.add_argument(
+        "--type",
+        type=non_empty_text,
+        help="the signal's type, if the program computes NAME or uses it with several types",
+    )
+    _add_timeout(action)
+
+
+def _add_change(action: Parser, name: str) -> None:
+    _add_run(action, "?")
+    _add_filters(action, _STATUSES[:4] if name == "cancel" else ("blocked",))
+    action.add_argument("--all", action="store_true", help="select without another filter")
+    if name == "cancel":
+        action.add_argument(
+            "--force",
+            action="store_true",
+            help="skip the compensations, for a run whose compensation or replay fails",
+        )
+    _add_timeout(action)
+    _add_limit(action, 20, "show at most N runs; the action still applies to all that match")
+    action.add_argument("--yes", action="store_true", help="do not ask for confirmation")
+    action.add_argument("--dry-run", action="store_true", help="only show what would be changed")
+
+
+def _add_check(action: Parser) -> None:
+    action.add_argument(
+        "project", metavar="PROJECT", help="the new build: a project directory or a .mpl file"
+    )
+    _add_limit(action, 100, "name at most N runs for each finding, unless --json is set")
+    _add_timeout(action, 10_000, "report a replay that takes N milliseconds of CPU time")
+
+
+def _add_workflow(action: Parser, count: str | None) -> None:
+    action.add_argument(
+        "workflow",
+        metavar="WORKFLOW",
+        type=non_empty_text,
+        nargs=count,
+        help="the name of a workflow, such as checkout or Billing.checkout",
+    )
+
+
+def _add_run(action: Parser, count: str | None) -> None:
+    _add_workflow(action, count)
+    action.add_argument("id", metavar="ID", type=unicode_text, nargs=count, help="the run's id")
+
+
+def _add_filters(action: Parser, statuses: tuple[str, ...]) -> None:
+    action.add_argument(
+        "--status",
+        choices=statuses,
+        action="append",
+        help="select the runs with this status (can be repeated)",
+    )
+    for option, convert, metavar, text in (
+        ("--prefix", non_empty_text, "TEXT", "whose ids start with TEXT"),
+        ("--error", non_empty_text, "TEXT", "whose last error contains TEXT"),
+        ("--older-than", _age, "AGE", "that have had their status for longer, such as 90s or 7d"),
+        ("--newer-than", _age, "AGE", "that have had their status for at most this time"),
+    ):
+        action.add_argument(option, type=convert, metavar=metavar, help=f"select the runs {text}")
+
+
+def _add_limit(action: Parser, default: int, text: str) -> None:
+    help = f"{text} (default: {default})"
+    action.add_argument("--limit", type=_POSITIVE, default=default, metavar="N", help=help)
+
+
+def _add_timeout(
+    action: Parser, default: int = 3000, text: str = "wait N milliseconds for the effect"
+) -> None:
+    help = f"{text} (default: {default})"
+    action.add_argument("--timeout-ms", type=_POSITIVE, default=default, metavar="N", help=help)
+
+
+def _age(text: str) -> int:
+    """Convert an age to milliseconds."""
+    if not re.fullmatch(r"[0-9]{1,9}[smhd]", text):
+        raise argparse.ArgumentTypeError(f"not an age such as 90s, 15m, 2h or 7d: '{text}'")
+    return int(text[:-1]) * _UNITS[text[-1]]
+
+
+def execute(options: argparse.Namespace) -> int:
+    if options.action == "list" and options.count and options.after is not None:
+        raise UsageError("--after cannot be combined with --count")
+    if options.action in ("cancel", "resume"):
+        ages = options.older_than, options.newer_than
+        filters = options.status, options.prefix, options.error, *ages
+        is_bulk = options.all or any(value is not None for value in filters)
+        if options.id is not None and is_bulk:
+            raise UsageError("ID cannot be combined with a filter or --all")
+        if options.id is None and not is_bulk:
+            raise UsageError(
+                "select runs with WORKFLOW ID or a filter such as --prefix, or pass --all"
+            )
+    from meshc.cli.commands.workflows import workflows
+
+    return workflows(options)

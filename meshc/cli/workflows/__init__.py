@@ -1,0 +1,10 @@
+"""The actions of `meshc workflows`. They share reports and confirmation with `meshc.cli.entities`.
+
+selection    the workflow, the run and the filter that the arguments describe
+inspection   `list` and `show`
+control      `cancel` and `resume`
+signals      `signal`
+check        `check`
+project      the build of a project that can replay runs
+json_values  the conversion of JSON to a value of a printed type
+"""

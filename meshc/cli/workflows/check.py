@@ -1,0 +1,58 @@
+"""The action `check`, which replays the unfinished runs against a new build."""
+
+from __future__ import annotations
+
+import argparse
+import json
+
+from meshc.cli.entities.reports import Report, counted
+from meshc.cli.entities.terminal import Meter
+from meshc.cli.workflows.project import load_project
+from meshrt.entities.store.tables import SqlStore
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_controls
+from meshrt.workflows.admin.replay import Checker, Problem
+
+
+async def check(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Return the findings. Each has the runs of one workflow that have the same problem."""
+    project = await load_project(store, options.project, json=options.json)
+    checker, meter = Checker(store, project.signals, options.timeout_ms / 1000), Meter("checked {}")
+    groups: dict[tuple[str, Problem], dict[str, None]] = {}
+    async for workflow, id_, problems in checker.verdicts():
+        for problem in problems:
+            groups.setdefault((workflow, problem), {})[id_] = None
+        meter.update(checker.runs + checker.casts)
+    findings = [
+        {
+            "workflow": workflow,
+            "file": problem.file or None,
+            "line": problem.line or None,
+            "problem": hide_passwords(problem.text),
+            "count": len(ids),
+            "runs": list(ids)[: None if options.json else options.limit],
+        }
+        for (workflow, problem), ids in sorted(groups.items(), key=lambda group: group[0])
+    ]
+    affected = {(workflow, id_) for (workflow, _), ids in groups.items() for id_ in ids}
+    totals = {"runs": checker.runs, "requests": checker.casts, "affected_runs": len(affected)}
+    return {"findings": findings} | totals
+
+
+def findings_text(report: Report) -> str:
+    """Format the report of `check` for a terminal."""
+    lines = []
+    for finding in report["findings"]:
+        place = f"{finding['file']}:{finding['line']}: " if finding["file"] else ""
+        ids = ", ".join(json.dumps(id_, ensure_ascii=False) for id_ in finding["runs"])
+        if rest := finding["count"] - len(finding["runs"]):
+            ids += f" and {rest} more; raise --limit to see them"
+        lines.append(place + finding["problem"])
+        lines.append(f"  {counted(finding['count'], 'run')} of {finding['workflow']}: {ids}")
+    checked = counted(report["runs"], "unfinished run")
+    if report["requests"]:
+        checked += f" and {counted(report['requests'], 'stored request')}"
+    affected = report["affected_runs"]
+    outcome = f"{counted(affected, 'run')} cannot continue" if affected else "no problems"
+    lines.append(f"checked {checked}: {outcome} with this build")
+    return "".join(f"{escape_controls(line)}\n" for line in lines)

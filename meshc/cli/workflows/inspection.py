@@ -1,0 +1,190 @@
+"""The actions that only read: `list` and `show`."""
+
+from __future__ import annotations
+
+import argparse
+import re
+from base64 import urlsafe_b64decode, urlsafe_b64encode
+from contextlib import suppress
+from typing import Final
+
+from meshc.cli.entities.reports import Rejected, Report, instant_text, limited_table, message_row
+from meshc.cli.term_text import term_text
+from meshc.cli.workflows.selection import missing, named_run, run_filter
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.store.tables import SqlStore
+from meshrt.system.redaction import hide_passwords
+from meshrt.workflows.admin import details, runs
+from meshrt.workflows.admin.runs import Cursor, StoredRun
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.journal import Entry
+from meshrt.workflows.rules.record import (
+    ABANDONED,
+    COMPLETED,
+    FORCED,
+    REQUESTED,
+    RETRYING,
+    TYPE_PREFIX,
+    WAITING,
+    Record,
+    split_signal_name,
+)
+
+# The characters of a value that a table shows, because its column is as wide as the longest one.
+_CELL_WIDTH: Final = 100
+
+_DAMAGED: Final = "<damaged>"
+_CANCELLATIONS: Final = {REQUESTED: "requested", ABANDONED: "requested", FORCED: "forced"}
+
+
+async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
+    """List or count the runs that match the filters."""
+    criteria = await run_filter(store, options)
+    if options.count:
+        return {"counts": [count._asdict() for count in await runs.count_runs(store, criteria)]}
+    after = None if options.after is None else _parse_cursor(options.after)
+    page = await runs.list_runs(store, criteria, options.limit + 1, after)
+    report = limited_table("runs", list(map(run_row, page)), options.limit)
+    return report | ({"next": _cursor_text(page[-2].cursor)} if report["more"] else {})
+
+
+def run_row(run: StoredRun) -> Report:
+    """Return the columns of a run in a list."""
+    pending = run.record and run.record.pending
+    return {
+        "workflow": run.workflow,
+        "id": run.id,
+        "status": run.status,
+        "since": instant_text(run.since),
+        "operation": pending and str(pending),
+        "error": hide_passwords(run.error) or None,
+    }
+
+
+def _cursor_text(cursor: Cursor) -> str:
+    # An id can have any characters, and the shell must pass the cursor back unchanged.
+    data = f"{cursor.since} {cursor.type.removeprefix(TYPE_PREFIX)}\0".encode() + cursor.key
+    return urlsafe_b64encode(data).decode()
+
+
+def _parse_cursor(text: str) -> Cursor:
+    with suppress(ValueError):
+        if parts := re.fullmatch(rb"(-?\d{1,18}) ([^\0]*)\0(.*)", urlsafe_b64decode(text), re.S):
+            return Cursor(int(parts[1]), TYPE_PREFIX + parts[2].decode(), parts[3])
+    raise Rejected("--after needs the cursor that an earlier `list` has printed as `next`")
+
+
+async def show(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Return a run with its journal, its unread signals, its children and its stored requests."""
+    address, _ = await named_run(store, options)
+    casts = await details.casts(store, address, options.limit)
+    workflow, limit = address[0].removeprefix(TYPE_PREFIX), options.limit
+    report: Report = {"workflow": workflow, "id": options.id}
+    if (stored := await details.read_details(store, address, limit, options.first)) is None:
+        if not casts:
+            raise missing(workflow, options.id)
+        report |= {"status": "queued", "note": "No program has handled the start of the run yet."}
+    elif (record := stored.run.record) is None:
+        raise Rejected(stored.run.error)
+    else:
+        report |= _summary(stored, record) | _tables(stored, record)
+    report["requests"] = list(map(message_row, casts))
+    return report if options.json else _for_terminal(report)
+
+
+def _summary(stored: details.Details, record: Record) -> Report:
+    pending, parent = record.pending, record.parent
+    is_completed, has_due = record.state == COMPLETED, record.state in (WAITING, RETRYING)
+    return {
+        "status": stored.run.status,
+        "since": instant_text(record.since),
+        "started": instant_text(record.created),
+        "node": record.node or None,
+        "parent_workflow": parent[0].removeprefix(TYPE_PREFIX) if parent else None,
+        "parent_id": parent[1] if parent else None,
+        "arguments": _typed_text(stored.input and stored.input.data, record.parameters),
+        "result": _typed_text(record.result, record.result_type) if is_completed else None,
+        "operation": pending and str(pending),
+        "operation_type": (pending and pending.types) or None,
+        "reached": pending and instant_text(record.reached),
+        "attempts": record.attempts or None,
+        "due": instant_text(record.due) if has_due else None,
+        "error": hide_passwords(record.error) or None,
+        "cancellation": _CANCELLATIONS.get(record.cancellation),
+        "compensating": record.is_compensating and stored.run.status in runs.UNFINISHED,
+    }
+
+
+def _tables(stored: details.Details, record: Record) -> Report:
+    signals = []
+    for unread in stored.signals:
+        name, type_ = split_signal_name(unread.name)
+        signals.append({"name": name, "type": type_, "value": _typed_text(unread.data, type_)})
+    return {
+        "journal_length": stored.length,
+        "journal": [_entry_row(number, entry) for number, entry in stored.entries.items()],
+        "signal_count": sum(count for _, count in record.signals),
+        "signals": signals,
+        "children": [
+            {"workflow": child.type.removeprefix(TYPE_PREFIX), "id": runs.id_of(child.key)}
+            for child in stored.children
+        ],
+        "more_children": stored.has_more_children,
+    }
+
+
+def _entry_row(number: int, entry: Entry | None) -> Report:
+    if entry is None:
+        columns = "operation", "outcome", "started", "ms", "attempts", "value", "error"
+        return {"number": number} | dict.fromkeys(columns) | {"outcome": _DAMAGED}
+    operation, has_value = entry.operation, entry.outcome == journal.RETURNED
+    type_ = "DateTime" if operation.kind == journal.NOW else operation.types.rpartition(" -> ")[2]
+    error = _failure_text(entry.data) if entry.outcome == journal.FAILED else entry.error
+    return {
+        "number": number,
+        "operation": str(operation),
+        "outcome": entry.outcome,
+        "started": instant_text(entry.started),
+        "ms": entry.finished - entry.started,
+        "attempts": entry.attempts,
+        "value": _typed_text(entry.data, type_) if has_value else None,
+        "error": hide_passwords(error) or None,
+    }
+
+
+def _failure_text(data: bytes) -> str:
+    """Return the reason why a step or a request has failed."""
+    with suppress(UnreadableState):
+        match decode_term(data):
+            case str(text) | (int(), str(text)):
+                return text
+    return term_text(data)
+
+
+def _typed_text(data: bytes | None, type: str) -> str:
+    """Format a value. Only its type distinguishes a `DateTime` from an `Int`."""
+    if data is None:
+        return _DAMAGED
+    text = term_text(data)
+    if type in ("DateTime", "(DateTime)") and (digits := re.search(r"^\(?(\d+)\)?$", text)):
+        return text.replace(digits[1], instant_text(int(digits[1])) or digits[1])
+    return text
+
+
+def _for_terminal(report: Report) -> Report:
+    """Leave out the empty fields, shorten long values, and say what is missing."""
+    notes = []
+    entries, signals = report.get("journal", []), report.get("signals", [])
+    if len(entries) < (length := report.pop("journal_length", 0)):
+        notes.append(f"The journal has {length} operations. Pass --from or --limit to see others.")
+    if len(signals) < (count := report.pop("signal_count", 0)):
+        notes.append(f"The run has {count} unread signals.")
+    if report.pop("more_children", False):
+        notes.append("The run has further unfinished children.")
+    long_rows = [row for row in (*entries, *signals) if len(row["value"] or "") > _CELL_WIDTH]
+    for row in long_rows:
+        row["value"] = row["value"][: _CELL_WIDTH - 1] + "…"
+    if long_rows:
+        notes.append("Pass --json to see the values in full.")
+    fields = {name: value for name, value in report.items() if value or name in ("id", "journal")}
+    return fields | ({"note": " ".join(notes)} if notes else {})

@@ -1,0 +1,103 @@
+"""The build of a project that can replay runs, and that has no effects when it is loaded.
+
+It imports no Python package, and evaluates only the top-level `let`s that a workflow's body may
+read. The compiler has shown that those are deterministic, so they need none of the server's
+settings.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from contextlib import redirect_stderr, redirect_stdout
+from typing import Final, NamedTuple
+
+from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
+from meshc.cli.entities.reports import Rejected
+from meshc.cli.report import Reporter
+from meshc.cli.workflows.json_values import Declarations
+from meshc.discovery import ProjectError, discover
+from meshc.types.determinism.top_level_values import lets_of_workflows
+from meshc.types.terms.print import show_stored
+from meshc.types.terms.term import TCon, free_variables
+from meshc.types.typed import TypedModule
+from meshrt.crash.report import message_of, position_of
+from meshrt.entities.admin.package import recorded_package
+from meshrt.entities.store.tables import SqlStore
+from meshrt.loader import install
+from meshrt.system.recursion_limit import allow_recursion
+
+# The recursion limit of a process, which a body may need.
+_DEPTH: Final = 150_000
+
+
+class Project(NamedTuple):
+    """A loaded project. Its workflows are in `meshrt.workflows.registry.WORKFLOWS`.
+
+    Attributes:
+        signals: The printed types of each signal whose name is a literal.
+        signal_types: The printed types of all signals.
+    """
+
+    types: Declarations
+    signals: dict[str, set[str]]
+    signal_types: set[str]
+
+
+async def load_project(store: SqlStore, path: str, *, json: bool) -> Project:
+    """Compile the program at `path`, which uses `store`, and load it into this OS process.
+
+    Prints compile errors, as JSON if `json` is true. Raises `Rejected`.
+    """
+    try:
+        analysis = analyse_program(discover(path), needs_main=False)
+        analysis.effects.replayed_lets = lets_of_workflows(analysis.modules)
+        program = program_of(analysis)
+    except CompilationFailed as failure:
+        Reporter(json=json).diagnostics(failure.diagnostics)
+        raise Rejected(f"'{path}' does not compile") from None
+    except ProjectError as error:
+        raise Rejected(str(error)) from None
+    # The first schema has no package name.
+    package = await recorded_package(store) if store.version > 1 else ""
+    if package and analysis.package_name not in ("", package):
+        raise Rejected(
+            f"{store.name} belongs to the package {package!r}, but '{path}' is "
+            f"{analysis.package_name!r}. Check MESH_STORE"
+        )
+    allow_recursion(_DEPTH)
+    install(program.codes)
+    _initialize(list(program.codes))
+    return _describe(analysis.modules)
+
+
+def _initialize(names: list[str]) -> None:
+    try:
+        # A deterministic initializer may print, which must not mix with the report.
+        with open(os.devnull, "w") as null, redirect_stdout(null), redirect_stderr(null):
+            for name in names:
+                __import__(name)
+            for name in names:
+                vars(sys.modules[name]).get("__mesh_init__", lambda: None)()
+    except Exception as failure:
+        file, line = position_of(failure)
+        raise Rejected(f"the build panics at {file}:{line}: {message_of(failure)}") from None
+
+
+def _describe(modules: list[TypedModule]) -> Project:
+    signals: dict[str, set[str]] = {}
+    for module in modules:
+        for signal in module.signals:
+            signals.setdefault(signal.text, set()).add(show_stored(signal.type))
+    signal_types = {
+        show_stored(type_.args[0])
+        for module in modules
+        for type_ in module.types.values()
+        if isinstance(type_, TCon) and type_.built_in == "Signal" and not free_variables([type_])
+    }
+    types = {
+        (module.name, name): info
+        for module in modules
+        for name, info in module.interface.types.items()
+    }
+    return Project(types, signals, signal_types)

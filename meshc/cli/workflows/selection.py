@@ -1,0 +1,64 @@
+"""The workflow, the run and the filter that the arguments of an action describe."""
+
+from __future__ import annotations
+
+import argparse
+
+from meshc.cli.entities.reports import Rejected
+from meshrt.entities.store.interface import Address
+from meshrt.entities.store.tables import SqlStore
+from meshrt.workflows.admin import details, runs
+from meshrt.workflows.admin.runs import StoredRun
+
+
+async def stored_name(store: SqlStore, name: str) -> str:
+    """Return the stored name of a workflow, whose module may be left out. Raises `Rejected`."""
+    names = await runs.workflow_names(store)
+    for exact in (name, f"Main.{name}"):
+        if exact in names:
+            return exact
+    candidates = [candidate for candidate in names if candidate.endswith(f".{name}")]
+    if len(candidates) > 1:
+        raise Rejected(f"{name} is ambiguous. Write one of: {', '.join(candidates)}")
+    if not candidates:
+        listing = ", ".join(names) or "(none)"
+        raise Rejected(f"the store has no workflow {name}. Its workflows are: {listing}")
+    return candidates[0]
+
+
+async def named_run(
+    store: SqlStore, options: argparse.Namespace
+) -> tuple[Address, StoredRun | None]:
+    """Return the run `WORKFLOW ID`, which is None if its start is still a stored cast.
+
+    Raises `Rejected` if it does not exist.
+    """
+    workflow = await stored_name(store, options.workflow)
+    address = runs.address_of(workflow, options.id)
+    # A start that is handled between the two reads must be in one of them.
+    is_starting = any(cast.handler == "start" for cast in await details.casts(store, address))
+    run = await runs.find_run(store, address)
+    if run is None and not is_starting:
+        raise missing(workflow, options.id)
+    return address, run
+
+
+def missing(workflow: str, id: str) -> Rejected:
+    """Return the error for a run that does not exist."""
+    return Rejected(
+        f"the store has no run `{id}` of {workflow}. `meshc workflows list {workflow}` lists the "
+        "runs"
+    )
+
+
+async def run_filter(store: SqlStore, options: argparse.Namespace) -> runs.Filter:
+    """Return the filter that the options of `list`, `cancel` or `resume` describe."""
+    ((now,),) = await store.select(f"SELECT {store.NOW}")
+    return runs.Filter(
+        workflow=await stored_name(store, options.workflow) if options.workflow else "",
+        statuses=options.status or (),
+        prefix=options.prefix or "",
+        before=None if options.older_than is None else now - options.older_than,
+        after=None if options.newer_than is None else now - options.newer_than,
+        error=options.error or "",
+    )

@@ -1,0 +1,115 @@
+"""The action `signal`. It stores only a value that has the type of the signal."""
+
+from __future__ import annotations
+
+import argparse
+import os
+from typing import TYPE_CHECKING
+
+from meshc.cli.entities.reports import Rejected, Report
+from meshc.cli.term_text import term_text
+from meshc.cli.workflows.control import deliver
+from meshc.cli.workflows.json_values import UnknownType, value_of
+from meshc.cli.workflows.selection import named_run
+from meshc.discovery import project_root
+from meshrt.entities.rules.turn import encode_name, serialize
+from meshrt.entities.store.tables import SqlStore
+from meshrt.json.decode import JsonMismatch
+from meshrt.json.strict_parser import JsonSyntaxError
+from meshrt.values.panic import Panic
+from meshrt.workflows.admin import runs
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.record import FINISHED, TYPE_PREFIX, Record, signal_name
+
+if TYPE_CHECKING:
+    from meshc.cli.workflows.project import Project
+
+
+async def signal(store: SqlStore, options: argparse.Namespace) -> Report:
+    """Send a signal to a run."""
+    address, run = await named_run(store, options)
+    record = run and run.record
+    if run is not None and record is None:
+        raise Rejected(run.error)
+    if run is not None and run.state in FINISHED:
+        raise Rejected(f"the run `{run.id}` is {run.status}, so it receives no signals")
+    type_, data = await _typed_value(store, record, options)
+    report: Report = {"workflow": address[0].removeprefix(TYPE_PREFIX), "id": options.id}
+    report |= {"signal": options.name, "type": type_, "value": term_text(data)}
+    arguments = signal_name(options.name, type_), data
+    report |= await deliver(store, address, "signal", arguments, options)
+    latest = await runs.find_run(store, address) if report["request"] == "applied" else None
+    count = record.signal_count if record else 0
+    if latest and latest.record and latest.record.signal_count == count:
+        raise Rejected(f"the run `{latest.id}` was {latest.status} before the signal arrived")
+    return report
+
+
+async def _typed_value(
+    store: SqlStore, record: Record | None, options: argparse.Namespace
+) -> tuple[str, bytes]:
+    """Return the printed type of the signal, and the serialized value."""
+    pending = record.pending if record else None
+    if pending is not None and pending[:2] == (journal.RECEIVE, options.name):
+        if options.type not in (None, pending.types):
+            raise Rejected(f"the run waits for `{options.name}` with the type {pending.types}")
+        try:
+            return pending.types, _serialize(options, pending.types, None)
+        except UnknownType:
+            project = await _project(store, options, f"the signal has the type {pending.types}")
+            type_ = pending.types
+    else:
+        reason = f"the run does not wait for `{options.name}`"
+        reason += f", but is at `{pending}`" if pending else " yet"
+        project = await _project(store, options, reason)
+        type_ = _declared_type(project, options)
+    try:
+        return type_, _serialize(options, type_, project)
+    except UnknownType as error:
+        raise Rejected(f"the project has no type {error}. Pass the build that runs") from None
+
+
+async def _project(store: SqlStore, options: argparse.Namespace, reason: str) -> Project:
+    path = options.project
+    if path is None and project_root(os.getcwd()) != os.getcwd():
+        raise Rejected(f"{reason}. Pass --project PATH, so that the value can be checked")
+    # The compiler takes long to import, and a signal of a built-in type often does not need it.
+    from meshc.cli.workflows.project import load_project
+
+    return await load_project(store, path or ".", json=options.json)
+
+
+def _declared_type(project: Project, options: argparse.Namespace) -> str:
+    types = project.signals.get(options.name)
+    if options.type is not None:
+        if options.type not in (allowed := types or project.signal_types):
+            listing = ", ".join(sorted(allowed)) or "(none)"
+            raise Rejected(f"the signal cannot have the type {options.type}, only: {listing}")
+        return str(options.type)
+    if not types:
+        listing = ", ".join(sorted(project.signals)) or "(none)"
+        raise Rejected(
+            f"the project has no signal `{options.name}`. Its signals are: {listing}. If it "
+            "computes the name, pass --type"
+        )
+    if len(types) > 1:
+        raise Rejected(f"pass one of the signal's types with --type: {', '.join(sorted(types))}")
+    return min(types)
+
+
+def _serialize(options: argparse.Namespace, type: str, project: Project | None) -> bytes:
+    """Return the serialized `VALUE`. Raises `Rejected` or `UnknownType`."""
+    if options.value is None and type != "()":
+        raise Rejected(f"the signal needs a VALUE of the type {type}, as JSON")
+    text = "null" if options.value is None else options.value
+    try:
+        encode_name(options.name, "name of the signal")
+        value = value_of(text, type, project.types if project else {})
+        return serialize(value, "the signal", journal.MAX_VALUE)
+    except JsonSyntaxError as error:
+        advice = "A string needs its quotes, as in '\"text\"'"
+        raise Rejected(f"VALUE is not JSON: {error}. {advice}") from None
+    except JsonMismatch as mismatch:
+        raise Rejected(f"VALUE does not have the type {type}: {mismatch.text()}") from None
+    except Panic as failure:
+        raise Rejected(failure.message) from None

@@ -1,0 +1,201 @@
+"""The replay of stored runs against the loaded build, for `meshc workflows check`.
+
+An execution without an attempt performs no operation and never waits. The replay therefore needs
+neither the scheduler nor the entity runtime, and so it cannot start anything or join the store.
+"""
+
+from __future__ import annotations
+
+import signal
+from collections import Counter
+from collections.abc import AsyncGenerator, Collection, Iterator, Mapping
+from contextlib import contextmanager
+from typing import Final, NamedTuple
+
+from meshrt.entities.admin import messages
+from meshrt.entities.admin.statements import BATCH
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.store.tables import SqlStore
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.workflows import queries
+from meshrt.workflows.admin import details, runs
+from meshrt.workflows.admin.runs import StoredRun
+from meshrt.workflows.execution import Execution, source_of
+from meshrt.workflows.registry import WORKFLOWS, Workflow
+from meshrt.workflows.rules.journal import Entry, Mismatch
+from meshrt.workflows.rules.lifecycle import input_entry
+from meshrt.workflows.rules.record import FINISHED, FORCED, TYPE_PREFIX, Record, split_signal_name
+
+# The number of timeouts after which the other runs of a workflow are not replayed.
+_MAX_TIMEOUTS: Final = 3
+
+
+class Problem(NamedTuple):
+    """A reason why a run cannot continue. `file` is "" if no line of the build is the cause."""
+
+    text: str
+    file: str = ""
+    line: int = 0
+
+
+class Verdict(NamedTuple):
+    """The problems of a run, or of a stored cast to it. `workflow` is the stored name."""
+
+    workflow: str
+    id: str
+    problems: list[Problem]
+
+
+class _Timeout(BaseException):
+    """A replay has used up its CPU time. Mesh code never catches it."""
+
+
+class Checker:
+    """A check of a store against the workflows that this OS process has loaded.
+
+    Only the main thread may use it.
+
+    Args:
+        signals: The printed types of each signal whose name is a literal in the build.
+        timeout: The seconds of CPU time that the replay of one run may take.
+
+    Attributes:
+        runs, casts: The numbers of the runs and the stored casts that have been checked.
+    """
+
+    def __init__(
+        self, store: SqlStore, signals: Mapping[str, Collection[str]], timeout: float
+    ) -> None:
+        self._store = store
+        self._signals = signals
+        self._timeout = timeout
+        self._timeouts: Counter[str] = Counter()
+        self.runs = self.casts = 0
+
+    async def verdicts(self) -> AsyncGenerator[Verdict, None]:
+        """Check each stored start and signal, and each unfinished run."""
+        # The casts come first, so that the scan of the runs sees those that are handled meanwhile.
+        async for page in messages.scan(self._store, messages.Filter()):
+            ids = [
+                match.id
+                for match in page
+                if match.type.startswith(TYPE_PREFIX) and match.handler in ("start", "signal")
+            ]
+            for start in range(0, len(ids), BATCH):
+                for cast in await messages.read(self._store, ids[start : start + BATCH]):
+                    self.casts += 1
+                    workflow = cast.type.removeprefix(TYPE_PREFIX)
+                    yield Verdict(workflow, runs.id_of(cast.key), self._check_cast(cast))
+        async for unfinished in runs.scan(self._store, runs.Filter(statuses=runs.UNFINISHED)):
+            for run in unfinished:
+                self.runs += 1
+                yield Verdict(run.workflow, run.id, await self._check_advancing(run))
+
+    def _check_cast(self, cast: messages.Pending) -> list[Problem]:
+        if (workflow := WORKFLOWS.get(cast.type)) is None:
+            return [_unknown_workflow(cast.type)]
+        match cast.handler, details.arguments_of(cast):
+            case "start", (str(parameters), str(result_type), bytes(data), *_):
+                record = Record("", parameters, result_type, b"", (), "", 0)
+                entries = [input_entry(record, data, 0)]
+                return self._replay(workflow, runs.id_of(cast.key), record, entries)
+            case "signal", (str(name), bytes(data)):
+                return self._check_signal(details.UnreadSignal(name, data))
+        return [Problem(f"a stored `{cast.handler}` is damaged")]
+
+    async def _check_advancing(self, run: StoredRun) -> list[Problem]:
+        """Return the problems of a run, unless they only come from its changes since the read."""
+        for _ in range(details.MAX_READS):
+            if not (problems := await self._check_run(run)):
+                return []
+            latest = await runs.find_run(self._store, run.address)
+            if latest is None or latest.state in FINISHED:
+                return []
+            if run.record is None or details.has_same_journal(run, latest):
+                return problems
+            run = latest
+        return [Problem("the run restarts faster than its journal can be read. Try again")]
+
+    async def _check_run(self, run: StoredRun) -> list[Problem]:
+        if (workflow := WORKFLOWS.get(run.type)) is None:
+            return [_unknown_workflow(run.type)]
+        if (record := run.record) is None:
+            return [Problem(run.error)]
+        if record.cancellation == FORCED:
+            return []
+        entries: list[Entry] = []
+        try:
+            while not await queries.extend_journal(self._store, *run.address, record, entries):
+                pass
+        except UnreadableState as error:
+            return [Problem(f"the journal cannot be read: {error}")]
+        problems = self._replay(workflow, run.id, record, entries)
+        count = sum(count for _, count in record.signals)
+        for unread in await details.unread_signals(self._store, run.address, record, count):
+            problems += self._check_signal(unread)
+        return problems
+
+    def _check_signal(self, unread: details.UnreadSignal) -> list[Problem]:
+        text, type_ = split_signal_name(unread.name)
+        subject = f"the unread signal `{text}`"
+        if type_ not in (types := self._signals.get(text, [type_])):
+            declared = " or ".join(sorted(types))
+            return [Problem(f"{subject} has the type {type_}, but this build has {declared}")]
+        if unread.data is None:
+            return [Problem(f"{subject} is damaged")]
+        try:
+            # The keys of a map run the build's `impl Hash`.
+            with _as_process(), _cpu_limit(self._timeout):
+                decode_term(unread.data)
+        except (UnreadableState, _Timeout) as error:
+            return [Problem(f"{subject} cannot be read: {error}")]
+        return []
+
+    def _replay(
+        self, workflow: Workflow, id: str, record: Record, entries: list[Entry]
+    ) -> list[Problem]:
+        if self._timeouts[workflow.name] >= _MAX_TIMEOUTS:
+            return [Problem(f"the replay was skipped, because {_MAX_TIMEOUTS} others timed out")]
+        execution = Execution(workflow, id, record, entries, None, skips_patches=True)
+        try:
+            with _as_process() as me, _cpu_limit(self._timeout):
+                for _ in execution.run(me):
+                    pass
+        except Mismatch as mismatch:
+            return [Problem(str(mismatch), *source_of(mismatch, workflow))]
+        except _Timeout as timeout:
+            self._timeouts[workflow.name] += 1
+            text = f"the body may loop forever: {timeout}"
+            return [Problem(text, *source_of(timeout, workflow))]
+        return []
+
+
+def _unknown_workflow(type: str) -> Problem:
+    return Problem(f"this build has no workflow {type.removeprefix(TYPE_PREFIX)}")
+
+
+@contextmanager
+def _as_process() -> Iterator[Process]:
+    """Yield a process that counts as running, although the scheduler does not know it."""
+    outer, scheduler.running = scheduler.running, (me := Process(1, None))
+    try:
+        yield me
+    finally:
+        scheduler.running = outer
+
+
+@contextmanager
+def _cpu_limit(seconds: float) -> Iterator[None]:
+    """Raise `_Timeout` in the running code after this CPU time, so that load does not matter."""
+
+    def expire(_number: int, _frame: object) -> None:
+        raise _Timeout(f"it took more than {seconds:g} s of CPU time")
+
+    previous = signal.signal(signal.SIGPROF, expire)
+    try:
+        signal.setitimer(signal.ITIMER_PROF, seconds)
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_PROF, 0)
+        signal.signal(signal.SIGPROF, previous)

@@ -1,0 +1,115 @@
+"""An operator's requests to runs: `signal`, `cancel` and `resume`.
+
+A request is a stored cast, so the run's owner applies it between two turns. It also reaches a
+program that is not a node, or that starts later.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple
+
+import trio
+
+from meshrt.entities.admin import messages
+from meshrt.entities.admin.statements import (
+    BATCH,
+    POLL_INTERVAL,
+    Parameters,
+    Progress,
+    yield_lock,
+)
+from meshrt.entities.rules.checksums import with_checksum
+from meshrt.entities.store.interface import Address
+from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
+from meshrt.workflows import client
+from meshrt.workflows.admin.runs import StoredRun, find_runs, id_of
+from meshrt.workflows.rules.record import LANES, OFFERED, RUNNING
+
+# The states that a run leaves without any outside event or timer.
+_ACTIVE: Final = (RUNNING, *LANES, OFFERED)
+
+
+class Outcomes(NamedTuple):
+    """The outcomes of some requests.
+
+    Attributes:
+        applied: The runs that have handled their requests.
+        stored: The runs whose requests remain in the store.
+        errors: The reason for each request that has failed. It was removed from the store.
+    """
+
+    applied: list[Address]
+    stored: list[Address]
+    errors: dict[Address, str]
+
+
+async def hosted_types(store: SqlStore) -> set[str]:
+    """Return the entity types of all members. A member may have crashed."""
+    return {type_ for member in (await store.view(None)).members for type_ in member.types}
+
+
+async def send(
+    store: SqlStore, addresses: Sequence[Address], handler: str, arguments: tuple[Any, ...]
+) -> dict[int, Address]:
+    """Store a request for each of at most `BATCH` runs at once. Return the runs by message id."""
+    if not addresses:
+        return {}
+    parameters, rows = Parameters(), []
+    for type_, key in addresses:
+        cast = with_checksum(client.message_to((type_, id_of(key)), handler, arguments))
+        fields = parameters.add(cast.type, cast.key, cast.shard, cast.arguments)
+        rows.append(f"({fields}, {cast.checksum})")
+    sql = f"""
+        INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
+        SELECT column1, column2, column3, 0, NULL, {parameters.add(handler)}, '', column4, 0,
+            column5, {store.NOW}, 0, ''
+        FROM (VALUES {", ".join(rows)}) AS requests WHERE {{guard}} RETURNING id, type, key"""
+    requests = {id_: (type_, key) for id_, type_, key in await store.write(sql, *parameters)}
+    await yield_lock()
+    return requests
+
+
+async def await_outcomes(
+    store: SqlStore, requests: dict[int, Address], timeout: float, progress: Progress
+) -> Outcomes:
+    """Wait until the owners have handled `requests`, or none of them for `timeout` seconds.
+
+    A request for a workflow that no member has is not awaited.
+    """
+    outcomes, hosted = Outcomes([], [], {}), await hosted_types(store)
+    ids, due = sorted(requests), trio.current_time() + timeout
+    for start in range(0, len(ids), BATCH):
+        left = ids[start : start + BATCH]
+        while True:
+            pending = await messages.read(store, left)
+            errors = {message.id: message.error for message in pending if message.attempts}
+            # A request that is retried could take effect at a time that surprises the operator.
+            removed = await messages.discard(store, list(errors), messages.Filter())
+            outcomes.errors.update((requests[id_], errors[id_]) for id_ in sorted(removed))
+            waiting = {message.id for message in pending if not message.attempts}
+            done = [id_ for id_ in left if id_ not in waiting]
+            outcomes.applied.extend(requests[id_] for id_ in done if id_ not in removed)
+            left = sorted(waiting)
+            progress(len(outcomes.applied))
+            if done:
+                due = trio.current_time() + timeout
+            if trio.current_time() > due or not any(requests[id_][0] in hosted for id_ in left):
+                break
+            await trio.sleep(POLL_INTERVAL)
+        outcomes.stored.extend(requests[id_] for id_ in left)
+    return outcomes
+
+
+async def await_rest(
+    store: SqlStore, addresses: Sequence[Address], deadline: float
+) -> list[StoredRun]:
+    """Return at most `BATCH` runs as soon as none of them executes, or else at `deadline`.
+
+    `deadline` is a time of Trio's clock.
+    """
+    while True:
+        runs = await find_runs(store, addresses)
+        if trio.current_time() > deadline or not any(run.state in _ACTIVE for run in runs):
+            return runs
+        await trio.sleep(POLL_INTERVAL)
