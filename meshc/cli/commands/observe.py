@@ -15,6 +15,7 @@ from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0
 _COLUMNS = ("pid", "process", "status", "mailbox", "time", "restarts", "location")
+_INTERNAL_TYPES = {"@step": "(step limits)", "@schedule": "(schedules)"}
 
 # The minimum number of processes shown, however large the supervision tree is.
 _MIN_PROCESSES = 5
@@ -115,7 +116,7 @@ def _entity_lines(types: list[dict[str, Any]]) -> list[str]:
         ("entity", "active", "state size", "backlog", "oldest", "failing", "set aside")
     ]
     for entity_type in types:
-        name = entity_type["type"].removeprefix("Main.")
+        name = _type_name(entity_type["type"])
         stored = [
             "-" if entity_type.get(figure) is None else f"{entity_type[figure]:.0f}{unit}"
             for figure, unit in figures.items()
@@ -127,6 +128,13 @@ def _entity_lines(types: list[dict[str, Any]]) -> list[str]:
             if at["key"]
         ]
     return table(rows)
+
+
+def _type_name(type: str) -> str:
+    """Return the name of an entity type. Those that implement workflows get a description."""
+    if type.startswith("@workflow "):
+        return f"(runs of {type.partition(' ')[2].removeprefix('Main.')})"
+    return _INTERNAL_TYPES.get(type) or type.removeprefix("Main.")
 
 
 def _sizes(memory: dict[str, int] | None) -> tuple[str, str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import re
 from contextlib import aclosing
+from typing import Final
 
 from meshc.cli.entities.reports import (
     Rejected,
@@ -17,15 +18,27 @@ from meshc.cli.entities.reports import (
 from meshc.cli.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
-from meshrt.entities.store.interface import Key, encode_key
+from meshrt.entities.store.interface import INTERNAL_PREFIX, Key, encode_key
 from meshrt.entities.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
+from meshrt.workflows.rules.record import TYPE_PREFIX
+
+_WORKFLOWS_NOTE: Final = {
+    "note": "The store has workflows, whose types start with `@`. See `meshc workflows list`."
+}
+
+
+def is_internal(type: str) -> bool:
+    """Return whether an entity type belongs to the runtime, and not to the program."""
+    return type.startswith(INTERNAL_PREFIX)
 
 
 async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
     """Count the entities of each type, or list the keys of one type."""
     if options.type is None:
-        return {"types": [count._asdict() for count in await states.count_states(store)]}
+        counts = await states.count_states(store)
+        rows = [count._asdict() for count in counts if not is_internal(count.type)]
+        return {"types": rows} | (_WORKFLOWS_NOTE if len(rows) < len(counts) else {})
     first = await store.keys(options.type, None, 1)
     if not first:
         raise await not_found(store, options.type, f"the store has no entity of {options.type}")
@@ -35,9 +48,9 @@ async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
         after = next((key for key in encoded_keys(options.after) if key[:1] == first[0][:1]), None)
         if after is None:
             raise Rejected(f"{value_text(options.after)} is not a valid key of {options.type}")
-    rows = await states.list_states(store, options.type, after, options.limit + 1)
+    page = await states.list_states(store, options.type, after, options.limit + 1)
     entities = [
-        {"key": key_value(row.key), "state_type": row.state_type, "bytes": row.size} for row in rows
+        {"key": key_value(row.key), "state_type": row.state_type, "bytes": row.size} for row in page
     ]
     return limited_table("entities", entities, options.limit)
 
@@ -51,14 +64,14 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
         row = rows[0] if rows and rows[0].state is not None else None
         pending = await messages.messages_for(store, (options.type, key), options.limit + 1)
         if row or pending:
-            return {
+            report: Report = {
                 "type": options.type,
                 "key": key_value(key),
                 "state_type": row and row.state_type,
                 "state": row and term_text(row.state or b""),
-            } | limited_table(
-                "messages", [message_row(message) for message in pending], options.limit
-            )
+            }
+            report |= limited_table("messages", list(map(message_row, pending)), options.limit)
+            return report | (_WORKFLOWS_NOTE if is_internal(options.type) else {})
     key_phrase = "without a key" if options.key is None else f"with the key {options.key}"
     raise await not_found(store, options.type, f"the store has no {options.type} {key_phrase}")
 
@@ -97,7 +110,11 @@ async def require_type(store: SqlStore, type: str | None) -> None:
 
 async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
     """Make the owners rewrite the states that have an old type."""
-    counts = [row for row in await states.count_states(store) if options.type in (None, row.type)]
+    counts = [
+        row
+        for row in await states.count_states(store)
+        if row.type == options.type or (options.type is None and not is_internal(row.type))
+    ]
     if options.type is not None and not counts:
         raise await not_found(store, options.type, f"the store has no entity of {options.type}")
     hosted = {type for member in (await store.view(None)).members for type in member.types}
@@ -123,6 +140,9 @@ async def not_found(store: SqlStore, type: str, text: str) -> Rejected:
     types = sorted({count.type for count in await states.count_states(store)})
     if type in types:
         return Rejected(f"{text}. `meshc entities list {type}` lists the keys")
+    if {TYPE_PREFIX + type, f"{TYPE_PREFIX}Main.{type}"}.intersection(types):
+        return Rejected(f"{type} is a workflow. `meshc workflows list {type}` lists its runs")
+    types = [name for name in types if not is_internal(name)]
     return Rejected(f"{text}. The stored types are: {', '.join(types) or '(none)'}")
 
 
@@ -144,4 +164,6 @@ def message_filter(options: argparse.Namespace) -> messages.Filter:
         handler=options.handler or "",
         timer=(options.timer or "").encode(),
         error=options.error or "",
+        # A run would wait forever for a timer or a permit that was discarded with other messages.
+        spares_internal=not (options.type or options.id),
     )

@@ -10,9 +10,11 @@ from array import array
 from collections import Counter
 from collections.abc import Sequence
 from itertools import islice
+from typing import Final
 
 from meshc.cli.entities.inspection import (
     encoded_keys,
+    is_internal,
     message_filter,
     no_match,
     not_found,
@@ -25,6 +27,11 @@ from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import encode_key
 from meshrt.entities.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
+
+_INTERNAL_WARNING: Final = (
+    "Workflows depend on the types that start with `@`, so runs may wait forever after this "
+    "change. To stop a run, use `meshc workflows cancel`."
+)
 
 
 async def retry(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -74,6 +81,8 @@ async def _select_messages(
             {"type": type, "handler": handler, "status": status, "messages": count}
             for (type, handler, status), count in sorted(kinds.items())
         ]
+    if options.action == "discard" and any(is_internal(type) for type, _, _ in kinds):
+        preview["warning"] = _INTERNAL_WARNING
     return ids, preview | {"selected": len(ids)} | ({} if ids else await no_match(store, options))
 
 
@@ -99,6 +108,8 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
                 " A cast that runs after the deletion creates its entity again. To prevent that, "
                 "first run `meshc entities discard` with --status any."
             )
+    if total and is_internal(options.type):
+        preview["warning"] = _INTERNAL_WARNING
     report = show(preview, options)
     # Without a question, there is no time in which a change could surprise the user.
     timeout, keeps_changed = options.timeout_ms / 1000, not options.yes

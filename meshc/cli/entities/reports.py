@@ -12,6 +12,8 @@ from meshrt.entities.admin.messages import Pending
 from meshrt.entities.store.interface import Key, decode_key
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
+from meshrt.workflows.admin.details import arguments_of
+from meshrt.workflows.rules.record import TYPE_PREFIX, split_signal_name
 
 Report = dict[str, Any]
 """The result of an action. Each list has the rows of a table."""
@@ -42,13 +44,28 @@ def message_row(message: Pending, *, with_address: bool = False) -> Report:
     return {
         "id": message.id,
         **(address(message) if with_address else {}),
-        "message": message.handler + term_text(message.arguments),
+        "message": _message_text(message),
         "timer": None if message.timer is None else message.timer.decode(errors="backslashreplace"),
         "status": message.status,
         "due": instant_text(message.due),
         "attempts": message.attempts,
         "error": hide_passwords(message.error) or None,
     }
+
+
+def _message_text(message: Pending) -> str:
+    """Format a message. In a request to a run, the program's values are serialized once more."""
+    if message.type.startswith(TYPE_PREFIX):
+        match message.handler, arguments_of(message):
+            case "start", (_, _, bytes(data), *_):
+                return f"start{term_text(data)}"
+            case "signal", (str(name), bytes(data)):
+                return f"signal({value_text(split_signal_name(name)[0])}, {term_text(data)})"
+            case "cancel", (is_forced, _):
+                return "cancel(force: true)" if is_forced else "cancel()"
+            case handler, tuple(arguments):
+                return handler + (value_text(arguments) if arguments else "()")
+    return message.handler + term_text(message.arguments)
 
 
 def instant_text(ms: int) -> str | None:

@@ -88,7 +88,10 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
         raise Rejected(stored.run.error)
     else:
         report |= _summary(stored, record) | _tables(stored, record)
-    report["requests"] = list(map(message_row, casts))
+    report["requests"] = [
+        {name: row[name] for name in ("id", "message", "status", "error")}
+        for row in map(message_row, casts)
+    ]
     return report if options.json else _for_terminal(report)
 
 

@@ -21,7 +21,7 @@ from meshrt.entities.admin.statements import (
     yield_lock,
 )
 from meshrt.entities.rules.quarantine import MAX_CRASHES
-from meshrt.entities.store.interface import NEVER, Address, StoreUnavailable
+from meshrt.entities.store.interface import INTERNAL_PREFIX, NEVER, Address, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
 
 NO_ARGUMENTS: Final = b"\x90"
@@ -81,6 +81,7 @@ class Filter(NamedTuple):
     Attributes:
         status: A `Pending.status`, "failed" for all except "pending", or "any".
         error: A part of the last error.
+        spares_internal: Whether to leave out the messages of internal types that have not failed.
     """
 
     status: str = "any"
@@ -90,6 +91,7 @@ class Filter(NamedTuple):
     handler: str = ""
     timer: bytes = b""
     error: str = ""
+    spares_internal: bool = False
 
     def condition(self, parameters: Parameters) -> str:
         """Return the SQL condition, and add its values to `parameters`."""
@@ -104,6 +106,8 @@ class Filter(NamedTuple):
         if self.error:
             # The two databases have no common function that searches for a substring.
             parts.append(f"replace(error, {parameters.add(self.error)}, '') <> error")
+        if self.spares_internal:
+            parts.append(f"(attempts > 0 OR substr(type, 1, 1) <> '{INTERNAL_PREFIX}')")
         return " AND ".join(parts)
 
 

@@ -23,6 +23,9 @@ Key = str | int | None
 Address = tuple[str, bytes]
 """The stored name of an entity type, and a key as `encode_key` returns it."""
 
+INTERNAL_PREFIX: Final = "@"
+"""The start of the names of the runtime's own entity types, which implement workflows."""
+
 REWRITE: Final = "(upgrade)"
 """The handler name of a message that makes the owner store an upgraded state."""
 
