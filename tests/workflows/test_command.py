@@ -1,0 +1,367 @@
+"""`meshc workflows`, on a store that `builds/old.mpl` has filled."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import aclosing, contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+import trio
+
+from meshc.cli import main
+from meshc.cli.commands.observe import overview_lines
+from meshc.cli.entities import terminal
+from meshc.cli.term_text import term_text
+from meshc.cli.workflows.json_values import UnknownType, value_of
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.entities.store.opening import existing_store
+from meshrt.entities.store.tables import SqlStore
+from meshrt.json.decode import JsonMismatch
+from meshrt.workflows.admin import replay, requests, runs
+from meshrt.workflows.registry import WORKFLOWS, Workflow
+from tests.support import forking
+
+OLD, NEW = (Path(__file__).with_name("builds") / name for name in ("old.mpl", "new.mpl"))
+HOSTILE = "b\x1b[2J"
+STORES = ["sqlite", pytest.param("postgres", marks=pytest.mark.external)]
+
+
+def meshc(setting: str, directory: Path, *arguments: object) -> subprocess.CompletedProcess[str]:
+    """Run a command that loads a program, which must not register its types in this process."""
+    return forking.meshc(list(map(str, arguments)), directory, os.environ | {"MESH_STORE": setting})
+
+
+class Operator:
+    """The commands for one store."""
+
+    def __init__(self, setting: str, capsys: pytest.CaptureFixture[str]) -> None:
+        self.setting, self._capsys = setting, capsys
+
+    def run(self, line: str, command: str = "workflows") -> tuple[int, str]:
+        status = main([command, *shlex.split(line)])
+        output = self._capsys.readouterr()
+        return status, output.out + output.err
+
+    def report(self, line: str, command: str = "workflows") -> Any:
+        return json.loads(self.run(f"{line} --json", command)[1])
+
+    def error(self, line: str) -> str:
+        status, text = self.run(line)
+        assert status == 1, text
+        return text
+
+    def ids(self, filters: str) -> list[str]:
+        return sorted(run["id"] for run in self.report(f"list {filters}")["runs"])
+
+    def fork(self, *arguments: object) -> subprocess.CompletedProcess[str]:
+        return meshc(self.setting, Path.cwd(), *arguments)
+
+    def use(self, function: Any) -> Any:
+        async def run() -> Any:
+            async with aclosing(await existing_store(self.setting, read_only=False)) as store:
+                return await function(store)
+
+        return trio.run(run)
+
+    def rows(self, sql: str) -> Any:
+        return self.use(lambda store: store.select(sql))
+
+    def write(self, sql: str) -> None:
+        self.use(lambda store: store.write(f"{sql} AND {{guard}}"))
+
+    def casts(self) -> list[str]:
+        sql = "SELECT handler FROM _mesh_store_messages WHERE due = 0 ORDER BY id"
+        return [handler for (handler,) in self.rows(sql)]
+
+
+@contextmanager
+def serving(operator: Operator, **settings: str) -> Iterator[None]:
+    """Keep the old build running on the operator's store."""
+    command = [*forking.MESHC, "run", str(OLD), "--", "serve"]
+    environment = os.environ | settings | {"MESH_STORE": operator.setting}
+    options: dict[str, Any] = {"stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
+    with forking.Popen(command, cwd=Path.cwd(), env=environment, **options) as program:
+        try:
+            assert program.stdout is not None and program.stdout.readline() == b"ready\n"
+            yield
+        finally:
+            program.kill()
+
+
+def await_status(operator: Operator, run: str, *statuses: str) -> None:
+    deadline = time.monotonic() + 60
+    while operator.report(f"show {run}")["status"] not in statuses:
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
+
+
+@pytest.fixture(scope="module")
+def filled(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    directory = tmp_path_factory.mktemp("runs")
+    result = meshc("sqlite:store.db", directory, "run", OLD)
+    assert result.returncode == 0, result.stderr
+    return directory
+
+
+@pytest.fixture
+def operator(
+    request: pytest.FixtureRequest,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> Operator:
+    if getattr(request, "param", "") == "postgres":
+        setting = request.getfixturevalue("postgres")
+        assert meshc(setting, tmp_path, "run", OLD).returncode == 0
+    else:
+        setting = "sqlite:store.db"
+        shutil.copytree(request.getfixturevalue("filled"), tmp_path, dirs_exist_ok=True)
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("MESH_STORE", setting)
+    monkeypatch.setattr(runs, "PAGE", 4)
+    monkeypatch.setattr(runs, "BATCH", 3)
+    return Operator(setting, capsys)
+
+
+@pytest.mark.parametrize("operator", STORES, indirect=True)
+def test_list_and_show_describe_runs_without_the_project(operator: Operator) -> None:
+    everything = operator.report("list")["runs"]
+    times = [run["since"] for run in everything]
+    assert len(everything) == 19 and times == sorted(times, reverse=True)
+    page = operator.report("list --limit 10")
+    assert page["runs"] + operator.report(f"list --after {page['next']}")["runs"] == everything
+    assert operator.ids("added") == operator.ids("Main.failing --status blocked") == ["a", HOSTILE]
+    assert operator.ids("--prefix e --newer-than 1d") == ["e0", "e1", "e2", "e3"]
+    assert operator.ids("--older-than 1d") == []
+    assert operator.ids("--error 'is down'") == ["a", "a", HOSTILE]
+    # Records have this text too, but not in their errors.
+    assert operator.ids("--error waiting") == []
+    counts = [{"workflow": "Main.failing", "status": "blocked", "runs": 2}]
+    assert operator.report("list failing --count --error down")["counts"] == counts
+    assert operator.report("list --count --status blocked")["counts"][:1] == counts
+    text = operator.run("list")[1]
+    assert "\x1b" not in text and "secret" not in text and "***@db is down" in text
+    assert "Its workflows are: Main.added" in operator.error("list adder")
+    assert "cursor" in operator.error("list --after x")
+
+    run = operator.report("show same a")
+    assert (run["arguments"], run["operation"]) == ("(1)", "receive go")
+    step, call, now, start = run["journal"]
+    assert (step["operation"], step["value"], step["attempts"]) == ("step first", "3", 1)
+    assert call["operation"] == "call Stock.take" and now["value"].endswith("Z")
+    assert [signal["value"] for signal in run["signals"]] == ['Main.Note { text: "hi" }', "3"]
+    assert run["children"] == [{"workflow": "Main.approval", "id": "child of a"}]
+    assert operator.report("show approval 'child of a'")["parent_id"] == "a"
+    assert operator.report("show same a --limit 1")["journal"] == [start]
+    assert operator.report("show same a --limit 1 --from 2")["journal"] == [call]
+    assert "The journal has 4 operations" in operator.run("show same a --limit 1")[1]
+    assert "result: 7\n" in operator.run("show done a")[1]
+    assert "no run `z` of Main.done" in operator.error("show done z")
+
+    operator.write("UPDATE _mesh_store_journal SET checksum = 0 WHERE position = 2")
+    assert operator.report("show same a")["journal"][1]["outcome"] == "<damaged>"
+    operator.write("UPDATE _mesh_store_states SET checksum = 0 WHERE type = '@workflow Main.done'")
+    assert "checksum" in operator.error("show done a")
+    assert "checksum" in operator.run("list done")[1]
+
+
+def test_requests_that_cannot_work_store_nothing(operator: Operator) -> None:
+    for line, reason in {
+        "cancel done a": "is already completed",
+        "cancel stuck a": "cancel --force",
+        "cancel added z": "no run `z`",
+        "cancel --all": "Pass --yes",
+        "resume added a": "is not blocked, but waiting",
+        "signal done a go true": "receives no signals",
+        "signal added a go 1": "does not have the type Bool",
+        "signal added a go yes": "is not JSON",
+        "signal added a go": "needs a VALUE",
+        "signal added a go 1 --type Int": "with the type Bool",
+        "signal added a level 1": "Pass --project",
+        "signal approval 'child of a' decision 1": "Pass --project",
+    }.items():
+        assert reason in operator.error(line)
+    for line in ("cancel", "cancel added", "resume added a --all", "cancel --prefix ''"):
+        assert operator.run(line)[0] == 2
+    preview = operator.report("cancel --status blocked --dry-run")
+    assert (preview["selected"], preview["skipped"][0]["runs"]) == (2, 1)
+    assert operator.report("cancel added a --dry-run")["request"] == "not sent"
+    assert operator.casts() == []
+
+
+def test_bulk_change_applies_only_to_the_runs_that_were_shown(
+    operator: Operator, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def confirm(store: SqlStore, *_: object) -> None:
+        await store.write("UPDATE _mesh_store_runs SET since = 1 WHERE since > 1 AND {guard}")
+
+    monkeypatch.setattr(terminal, "confirm", confirm)
+    operator.write("UPDATE _mesh_store_runs SET since = 1 WHERE type = '@workflow Main.added'")
+    assert operator.report("cancel --older-than 1d")["stored"] == 2
+
+
+def test_stored_requests_take_effect_when_the_program_starts(operator: Operator) -> None:
+    value = '{"tag": "Approve", "fields": [{"amount": 5}]}'
+    result = operator.fork(
+        "workflows", "signal", "approval", "child of a", "decision", value, "--project", OLD
+    )
+    assert "request: stored" in result.stdout, result.stderr
+    assert "No running program has Main.added" in operator.run("signal added a go true")[1]
+    assert operator.report("show added a")["requests"][0]["message"] == 'signal("go", true)'
+    assert operator.report("cancel stuck a --force")["request"] == "stored"
+    assert operator.report("cancel --prefix e --yes")["stored"] == 4
+    with serving(operator):
+        for line in ("added a", "stuck a", "approval 'child of a'"):
+            await_status(operator, line, "completed", "cancelled")
+        assert operator.report("show added a")["result"] == "(1, Some(true))"
+        assert operator.report("show approval 'child of a'")["result"] == (
+            'Some(Approve(Main.Limit { amount: 5, note: "none", until: None }))'
+        )
+        assert "is blocked again" in operator.error("resume failing a --timeout-ms 60000")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("operator", STORES, indirect=True)
+def test_running_program_applies_requests_at_once(operator: Operator) -> None:
+    def report(line: str) -> Any:
+        return operator.report(f"{line} --timeout-ms 60000")
+
+    with serving(operator, REPAIRED="1"):
+        assert report("signal added a go false")["request"] == "applied"
+        assert report("cancel same a")["status"] == "cancelled"
+        await_status(operator, "approval 'child of a'", "cancelled")
+        assert report("resume --all --yes")["statuses"] == [{"status": "completed", "runs": 3}]
+        assert report("cancel endless --all --yes")["applied"] == 4
+        result = operator.fork("workflows", "check", OLD)
+        assert result.returncode == 0 and "no problems" in result.stdout, result
+
+
+@pytest.mark.parametrize("operator", STORES, indirect=True)
+def test_check_names_each_run_and_line_without_any_effect(operator: Operator) -> None:
+    async def store_starts(store: SqlStore) -> None:
+        for name, parameters, value in (("parameters", "(Int)", 1), ("same", "(Int)", 2)):
+            arguments = parameters, "Option<Bool>", encode_term((value,)), (), ""
+            await requests.send(store, [runs.address_of(f"Main.{name}", "z")], "start", arguments)
+        signal = "go :: Int", encode_term(1)
+        await requests.send(store, [runs.address_of("Main.patched", "a")], "signal", signal)
+
+    def contents() -> list[Any]:
+        tables = "_members", "_claims", "_states", "_messages", "_journal", ""
+        return [operator.rows(f"SELECT * FROM _mesh_store{table}") for table in tables]
+
+    operator.use(store_starts)
+    assert "No program has handled the start" in operator.run("show same z")[1]
+    before = contents()
+    result = operator.fork("workflows", "check", NEW, "--json", "--timeout-ms", 50)
+    assert result.returncode == 1 and "prints" not in result.stderr, result.stderr
+    assert contents() == before
+    lines = ["", *NEW.read_text().splitlines()]
+    findings = [
+        (f["workflow"][5:], lines[f["line"] or 0].partition("# ")[2], f["runs"], f["problem"])
+        for f in json.loads(result.stdout)["findings"]
+    ]
+    expected = [
+        ("added", "added", ["a", HOSTILE], "is `receive go`, but this build has `step second`"),
+        ("arguments", "arguments", ["a"], "passes other arguments"),
+        ("dropped", "", ["a"], "has no workflow Main.dropped"),
+        ("endless", "endless", ["e0", "e1", "e2"], "may loop forever"),
+        ("endless", "", ["e3"], "was skipped"),
+        ("parameters", "parameters", ["z", "a"], "but this build has (String)"),
+        ("patched", "", ["a"], "`go` has the type Int, but this build has Bool"),
+        ("removed", "removed", ["a"], "is `step second`, but this build has `receive go`"),
+        ("reordered", "reordered", ["a"], "is `step first`, but this build has `step second`"),
+        ("same", "", ["a"], "`level` has the type Int, but this build has Float"),
+        ("same", "", ["a"], "does not know Main.Note with different fields"),
+        ("step_types", "step_types", ["a"], "(Int) -> String instead of (Int) -> Int"),
+    ]
+    assert [finding[:3] for finding in findings] == [finding[:3] for finding in expected]
+    for finding, (*_, text) in zip(findings, expected, strict=True):
+        assert text in finding[3]
+
+
+def test_check_reads_a_run_again_if_it_has_changed(
+    operator: Operator, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def body(_me: object) -> None:
+        pass
+
+    async def problems(store: SqlStore, name: str, **earlier: Any) -> list[str]:
+        run = await runs.find_run(store, runs.address_of(name, "a"))
+        assert run is not None and run.record is not None
+        for field, value in earlier.items():
+            setattr(run.record, field, value)
+
+        async def scan(*_: object) -> Any:
+            yield [run]
+
+        monkeypatch.setattr(runs, "scan", scan)
+        workflow = Workflow(name, body, run.record.parameters, run.record.result_type)
+        monkeypatch.setitem(WORKFLOWS, workflow.type, workflow)
+        (verdict,) = [verdict async for verdict in replay.Checker(store, {}, 60).verdicts()]
+        return [problem.text for problem in verdict.problems]
+
+    # The first run has finished since the scan. A tail call has replaced the journal of the second.
+    assert operator.use(lambda store: problems(store, "Main.done", state="running")) == []
+    (text,) = operator.use(lambda store: problems(store, "Main.added", base=-1))
+    assert text.endswith("this build returns before it")
+
+
+@pytest.mark.parametrize(
+    ("type", "text", "expected"),
+    [
+        ("()", "null", "()"),
+        ("(Int, Float, Atom)", '[1, 2, "ok"]', "(1, 2.0, :ok)"),
+        (
+            "Map<String, List<Option<Decimal>>>",
+            '{"a": [1.50, null]}',
+            '%{"a" => [Some(1.50), None]}',
+        ),
+        ("Map<(Int, Bool), Range>", "[[[1, true], [0, 3]]]", "%{(1, true) => 0..3}"),
+        ("Result<(), Bytes>", '{"tag": "Err", "fields": ["/w=="]}', "Err(Bytes(ff))"),
+        ("(Ordering, DateTime, Json)", '["Less", "1970-01-01T00:00:01Z", 1]', '(Less, 1000, "1")'),
+        ("(Set<Int>, Queue<Int>)", "[[1, 1], [2]]", "(#{1}, Queue[2])"),
+        ("Run<Int>", '{"workflow": "w", "id": "a"}', 'Run { workflow: "w", id: "a", type: "Int" }'),
+        ("Signal<Int>", '"go"', 'Signal { text: "go", type: "Int" }'),
+        ("List<Int>", "[1, 1.5]", JsonMismatch),
+        ("(Int, Int)", "[1]", JsonMismatch),
+        ("Ordering", '"Lesser"', JsonMismatch),
+        ("Result<Int, Int>", '{"tag": "Ok", "fields": [1, 2]}', JsonMismatch),
+        ("HttpResponse", '{"status": 1, "body": "", "headers": {}, "x": 1}', JsonMismatch),
+        ("Bytes", '"?"', JsonMismatch),
+        ("List<Main.Note>", "[{}]", UnknownType),
+        ("List<", "[]", UnknownType),
+    ],
+)
+def test_json_becomes_a_value_of_exactly_the_type(type: str, text: str, expected: Any) -> None:
+    if expected in (JsonMismatch, UnknownType):
+        with pytest.raises(expected):
+            value_of(text, type, {})
+    else:
+        assert term_text(encode_term(value_of(text, type, {}))) == expected
+
+
+def test_entity_commands_set_the_types_of_workflows_apart(operator: Operator) -> None:
+    listing = operator.report("list", "entities")
+    assert [row["type"] for row in listing["types"]] == ["Main.Stock"]
+    assert "meshc workflows" in listing["note"]
+    assert "added is a workflow" in operator.run("show added a", "entities")[1]
+    assert operator.report("discard --all --status any --yes", "entities")["discarded"] == 0
+    for action in ("delete", "discard --status any"):
+        line = f"{action} --dry-run '@workflow Main.added' a"
+        assert "meshc workflows cancel" in operator.report(line, "entities")["warning"]
+
+    types = [
+        {"type": name, "active": 0, "state": 0, "largest": []}
+        for name in ("@workflow Main.added", "@step", "@schedule")
+    ]
+    overview = {"total": 0, "runnable": 0, "processes": [], "supervisors": [], "entities": types}
+    names = [line.partition("  ")[0] for line in overview_lines(overview, "a")[-3:]]
+    assert names == ["(runs of added)", "(step limits)", "(schedules)"]
