@@ -46,6 +46,7 @@ from meshc.lower.pyast.queries import is_stable
 from meshc.lower.pyast.rewriting import as_python
 from meshc.lower.stdlib_inliner import inline_stdlib_call
 from meshc.syntax import tree
+from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.refs import (
     ActorRef,
@@ -60,7 +61,6 @@ from meshc.types.environment.refs import (
     SupervisorRef,
     TraitRef,
 )
-from meshc.types.expressions.request_options import is_infinity
 from meshc.types.terms.term import Type
 from meshc.types.typed import RemoteStart
 

@@ -13,11 +13,11 @@ from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.stored_types import check_stored
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import tail_span
 from meshc.types.expressions.functions import declare_signature, function_frame, infer_bodies
+from meshc.types.resolution.stored_types import check_stored
 from meshc.types.terms.print import show, show_stored
 from meshc.types.terms.term import (
     ERROR,

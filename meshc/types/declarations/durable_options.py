@@ -12,9 +12,9 @@ from typing import NamedTuple
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.syntax.builder.decorators import STORED_NAME
+from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import GlobalRef
-from meshc.types.expressions.request_options import is_infinity
 from meshc.types.typed import OptionValue
 
 # As milliseconds, this is 31 years, so a deadline stays far within the range of an Int.

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
+from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import ClientRef, LibraryRef
@@ -128,8 +129,3 @@ def _check_value(cx: Context, env: Env, keyword: tree.FieldInit) -> None:
         if failure is not None:
             label = "this has type {found}"
             cx.mismatch(failure, expected, actual, value.span, label, helps=[help_])
-
-
-def is_infinity(limit: tree.Expr) -> bool:
-    """Return whether a timeout expression is `:infinity`."""
-    return isinstance(limit, tree.Atom) and limit.name == "infinity"

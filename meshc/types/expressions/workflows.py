@@ -20,7 +20,6 @@ from meshc.types.resolution.arguments import (
     check_argument,
     check_arguments,
     infer_all,
-    infer_argument,
 )
 from meshc.types.resolution.names import definition_named, use
 from meshc.types.terms.print import show
@@ -60,6 +59,9 @@ def check_durable_operation(
     if len(arguments) < 2 or (len(arguments) > 2 and name != START):
         _report_count(cx, env, callee, name, arguments)
         return ERROR
+    if name != _STUB and _definition(cx, env, arguments[0], "workflow") is not None:
+        _report_missing_id(cx, env, name, arguments)
+        return ERROR
     if name != _STUB:
         check_argument(cx, env, callee, 0, arguments[0], STRING)
     target = arguments[form.position]
@@ -79,48 +81,65 @@ def check_durable_operation(
     return type_.result
 
 
-def _report_count(
-    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
-) -> None:
-    infer_all(cx, env, arguments)
-    # A workflow among the arguments is not a second error.
-    cx.typed.durable_names.update(argument.node for argument in arguments if argument.node)
-    cx.error(
-        "E0003",
-        f"expected {'at least ' * (name == START)}2 arguments, found {len(arguments)}",
-        callee.span,
-        label="wrong number of arguments",
-        helps=[f"write `{name}({_FORMS[name].usage})`"],
-    )
+def _overloads(cx: Context, env: Env, argument: Argument) -> list[Overload]:
+    """Return the top-level functions that an argument names."""
+    functions = definition_named(cx, env, argument.node) if argument.node is not None else None
+    return [*functions.overloads.values()] if isinstance(functions, Functions) else []
+
+
+def _definition(cx: Context, env: Env, argument: Argument, kind: str) -> Overload | None:
+    """Return the function with the decorator `@kind` that an argument names, or None."""
+    return next((named for named in _overloads(cx, env, argument) if named.kind == kind), None)
 
 
 def _check_target(cx: Context, env: Env, name: str, target: Argument) -> TFun | None:
     """Resolve the name of a workflow or step, and return its type, or None after an error."""
-    kind, node = _FORMS[name].kind, target.node
-    functions = definition_named(cx, env, node) if node is not None else None
-    overloads = [*functions.overloads.values()] if isinstance(functions, Functions) else []
-    overload = next((overload for overload in overloads if overload.kind == kind), None)
-    if node is not None:
-        cx.typed.durable_names.add(node)
+    overload, node = _definition(cx, env, target, _FORMS[name].kind), target.node
     if overload is None:
-        _report_target(cx, env, name, target, overloads[0] if overloads else None)
+        _report_target(cx, env, name, target)
         return None
     assert isinstance(node, tree.Name | tree.Field)
+    cx.typed.durable_names.add(node)
     selected = Functions(overload.ref.name, {overload.ref.arity: overload})
     cx.types[node] = target.type = use(cx, node, selected)
     signature = prune(target.type)
     return signature if isinstance(signature, TFun) else None
 
 
-def _report_target(
-    cx: Context, env: Env, name: str, target: Argument, function: Overload | None
+def _infer_invalid(cx: Context, env: Env, arguments: Sequence[Argument]) -> None:
+    """Infer the arguments of an invalid call. A workflow among them is not a further error."""
+    infer_all(cx, env, arguments)
+    for node in filter(None, (argument.node for argument in arguments)):
+        cx.typed.durable_names.add(node.callee if isinstance(node, tree.Call) else node)
+
+
+def _usage(name: str) -> str:
+    return f"write `{name}({_FORMS[name].usage})`"
+
+
+def _report_count(
+    cx: Context, env: Env, callee: tree.Expr, name: str, arguments: Sequence[Argument]
 ) -> None:
+    _infer_invalid(cx, env, arguments)
+    message = f"expected {'at least ' * (name == START)}2 arguments, found {len(arguments)}"
+    cx.error("E0003", message, callee.span, label="wrong number of arguments", helps=[_usage(name)])
+
+
+def _report_missing_id(cx: Context, env: Env, name: str, arguments: Sequence[Argument]) -> None:
+    _infer_invalid(cx, env, arguments)
+    message = f"the first argument of `{name}` is the id of the run"
+    cx.error("E0076", message, arguments[0].span, label="expected a String", helps=[_usage(name)])
+
+
+def _report_target(cx: Context, env: Env, name: str, target: Argument) -> None:
     errors, kind = cx.errors, _FORMS[name].kind
-    type_ = infer_argument(cx, env, target, None)
+    _infer_invalid(cx, env, [target])
+    type_ = target.type or ERROR
+    function = next(iter(_overloads(cx, env, target)), None)
     if cx.errors != errors or prune(type_) is ERROR:
         return
     label, labels = f"this is a value of type {show(type_)}", []
-    help_ = f"write `{name}({_FORMS[name].usage})`, with the {kind}'s name"
+    help_ = f"{_usage(name)}, with only the name of the {kind}"
     if function is not None:
         first = function.clauses[0]
         label = f"this is {f'a {function.kind}' if function.kind else 'an ordinary function'}"

@@ -10,10 +10,10 @@ from meshc.syntax.walk import descendants
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.durable_options import check_options
-from meshc.types.declarations.stored_types import check_stored
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef, LibraryRef, target_of
 from meshc.types.resolution.sendable import find_unstorable
+from meshc.types.resolution.stored_types import check_stored
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
@@ -24,8 +24,6 @@ from meshc.types.terms.term import (
     TFun,
     Type,
     free_variables,
-    prune,
-    resolve,
 )
 from meshc.types.typed import DurableFunction, SignalDeclaration
 
@@ -33,7 +31,10 @@ _STORED = "a run stores its arguments, results and signals; use plain data, such
 
 
 def check_workflows(cx: Context) -> None:
-    """Report the violations in the module, and record its workflows, steps and signals."""
+    """Report the violations in the module, and record its workflows, steps and signals.
+
+    All types of the module must be resolved.
+    """
     # An earlier error may be the reason why a type is unknown.
     has_all_types = not cx.errors
     for functions in cx.world.current.functions.values():
@@ -96,11 +97,10 @@ def _declare(cx: Context, overload: Overload, *, has_all_types: bool) -> None:
     first = overload.clauses[0]
     assert first.durable is not None
     options = check_options(cx, first.durable)
-    type_ = resolve(overload.type.type if isinstance(overload.type, Scheme) else overload.type)
+    type_ = overload.type.type if isinstance(overload.type, Scheme) else overload.type
     if not isinstance(type_, TFun):
         return
-    is_scheduled = "cron" in options
-    if is_scheduled and not _check_scheduled_parameters(cx, first, type_):
+    if "cron" in options and not _check_scheduled_parameters(cx, first, type_):
         return
     if has_all_types or not free_variables([type_]):
         _check_stored_types(cx, first, type_)
@@ -185,7 +185,7 @@ def _result_callees(cx: Context, body: tree.Block) -> set[tree.Node]:
 
 
 def _is_unit(cx: Context, node: tree.Node) -> bool:
-    return prune(cx.types.get(node, UNIT)) in (UNIT, NEVER, ERROR)
+    return cx.types.get(node, UNIT) in (UNIT, NEVER, ERROR)
 
 
 def _report_use(cx: Context, node: tree.Node, workflow: Overload) -> None:
@@ -212,11 +212,13 @@ def _check_signals(cx: Context) -> None:
     """Check the type of each call that returns a signal, and record the calls of `Signal.of`."""
     calls: list[tuple[tree.Call | tree.Pipe, Type]] = []
     for node in descendants(cx.scope.tree):
-        type_ = prune(cx.types[node]) if node in cx.types else None
-        is_signal = isinstance(type_, TCon) and type_.built_in == "Signal"
-        if is_signal and isinstance(node, tree.Call | tree.Pipe):
-            assert isinstance(type_, TCon)
-            calls.append((node, resolve(type_.args[0])))
+        type_ = cx.types.get(node)
+        if (
+            isinstance(node, tree.Call | tree.Pipe)
+            and isinstance(type_, TCon)
+            and type_.built_in == "Signal"
+        ):
+            calls.append((node, type_.args[0]))
     reported: set[Type] = set()
     for node, payload in sorted(calls, key=lambda call: call[0].span):
         problem = find_unstorable(cx.world, payload)
