@@ -6,6 +6,7 @@ instant at which it fires, in milliseconds since 1970.
 Daylight saving time is handled as in Debian's cron. An expression with five fields and a fixed hour
 and minute fires once for each local time: a skipped time fires when the gap ends, and a repeated
 time fires at its first occurrence. Any other expression fires whenever the local clock matches it.
+In a zone whose clocks change by half an hour, the library can skip a slot next to the change.
 """
 
 from __future__ import annotations
