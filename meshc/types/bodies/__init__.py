@@ -1,1 +1,1 @@
-"""Type checking for the bodies of impls, services and supervisors."""
+"""Type checking for the bodies of impls, services, entities, supervisors and workflows."""

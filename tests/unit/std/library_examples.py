@@ -13,6 +13,15 @@ from tests.support import forking
 # The other examples run in `main`.
 IN_HANDLER = ["Entity.cancel", "Entity.delete", "Entity.key"]
 IN_TEST = ["Entity.advance", "Entity.restart", "Node.monitor/2", "Process.monitor/2"]
+IN_WORKFLOW = [
+    f"Workflow.{name}"
+    for name in ("attempt", "id", "now", "on_failure", "patched", "receive", "sleep")
+]
+IN_STEP = ["Workflow.idempotency_key", "Workflow.retry"]
+WITH_WORKFLOWS = [
+    *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
+    "Test.stub",
+]
 
 
 def outcomes(text: str, directory: Path) -> tuple[list[str], str]:
@@ -47,7 +56,8 @@ def library() -> list[LibraryFunction]:
 
 
 def entries(*, process: bool) -> list[LibraryFunction]:
-    elsewhere = IN_HANDLER + IN_TEST + [e.name for e in simulated()]
+    elsewhere = IN_HANDLER + IN_TEST + IN_WORKFLOW + IN_STEP + WITH_WORKFLOWS
+    elsewhere += [e.name for e in simulated()]
     return [e for e in library() if e.process is process and e.name not in elsewhere]
 
 

@@ -12,7 +12,10 @@ from meshrt.library.functions import LibraryFunction
 from tests.support import forking
 from tests.unit.std.library_examples import (
     IN_HANDLER,
+    IN_STEP,
     IN_TEST,
+    IN_WORKFLOW,
+    WITH_WORKFLOWS,
     entries,
     library,
     outcomes,
@@ -64,6 +67,17 @@ supervisor Taxis do
 end
 """
 
+# Definitions that the workflow examples use.
+WORKFLOWS = """
+fn approval() -> Signal<Bool> = Signal.of("approval")
+
+@step fn charge(cents :: Int) -> String = "paid ${cents}"
+
+@workflow fn checkout(cents :: Int) = charge(cents)
+
+@workflow fn review() = Workflow.receive(approval(), 60000)
+"""
+
 
 def program(entries: list[LibraryFunction], prelude: str = "") -> str:
     """Return a program that prints each entry's name and the result of its example.
@@ -106,6 +120,26 @@ def test_examples_for_handlers_and_tests_evaluate_to_true(tmp_path: Path) -> Non
         "@entity service User do\nfn init(_name :: String) = 0\n"
         f"call Check() :: Bool do |n| (n, {in_handler}) end\nend\n"
         f'test("examples") do\nassert(User.check("ann") and {in_test})\nend\n'
+    )
+    done = forking.meshc(["test", "."], tmp_path, dict(os.environ))
+    assert (done.returncode, "1 passed" in done.stdout) == (0, True), done.stdout + done.stderr
+
+
+@pytest.mark.slow
+def test_examples_for_workflows_evaluate_to_true(tmp_path: Path) -> None:
+    examples = {entry.name: f"({entry.example})" for entry in library()}
+    in_step, in_workflow, in_test = (
+        " and ".join(examples[name] for name in names)
+        for names in (IN_STEP, IN_WORKFLOW, WITH_WORKFLOWS)
+    )
+    (tmp_path / "main.mpl").write_text("fn main() = ()")
+    (tmp_path / "examples.test.mpl").write_text(
+        f"{WORKFLOWS}@step fn inner() = {in_step}\n"
+        f"@workflow fn outer() = inner() and {in_workflow}\n"
+        'test("examples") do\n'
+        'let run = Workflow.start("order-17", outer)\nEntity.advance(1000)\n'
+        "assert_eq(Workflow.await(run, 20000), Ok(true))\n"
+        f"assert({in_test})\nend\n"
     )
     done = forking.meshc(["test", "."], tmp_path, dict(os.environ))
     assert (done.returncode, "1 passed" in done.stdout) == (0, True), done.stdout + done.stderr
