@@ -56,8 +56,6 @@ def _full_names(module: ProjectModule) -> Iterator[tuple[tuple[str, str | int], 
         if isinstance(item, _Callable):
             params = item.clause.params if isinstance(item, tree.FunctionDef) else item.params
             yield (wire_name(module.name, item.name), len(params)), item
-            if isinstance(item, tree.FunctionDef) and item.durable is not None:
-                yield (f"{module.name}.{item.name}", "durable"), item
         elif isinstance(item, _Named):
             is_type = isinstance(item, tree.StructDef | tree.SumDef)
             yield (f"{module.name}.{item.name}", "type" if is_type else type(item).__name__), item

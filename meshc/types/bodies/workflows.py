@@ -81,9 +81,9 @@ def _check_definition(cx: Context, functions: Functions, overload: Overload) -> 
     elif namesake is not overload:
         cx.error(
             "E0074",
-            f"two overloads have the stored name `{stored_name(cx.scope.name, first.name)}`",
+            f"only one overload of `{first.name}` can be a workflow or a step",
             first.name_span,
-            label="a stored name does not include the number of parameters",
+            label="the name alone must identify it",
             labels=[Label(namesake.clauses[0].name_span, "the other overload")],
             helps=["rename one of them"],
         )

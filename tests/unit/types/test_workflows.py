@@ -41,7 +41,7 @@ REJECTED = {
     "@step fn f<T>(x :: T) = x": "E0074 on a generic function",
     "fn f() do\n@step fn g() = 1\ng()\nend": "E0074 on a local function",
     "fn f(0) = 1\n@step fn f(n) = n": "E0074 on a later clause",
-    "@step fn flow() = 1": "E0074 two overloads have the stored name `Main.flow`",
+    "@step fn flow() = 1": "E0074 only one overload of `flow`",
     "@step fn f(x) = x": "E0075 a parameter of `f` is not fully known",
     "@workflow fn f() = Ok(1)": "E0075 the result of `f` is not fully known",
     "@workflow fn f(_pid :: Pid) = 1": "E0075 contains a pid",
@@ -182,4 +182,4 @@ def test_inline_module_and_file_cannot_share_a_stored_name() -> None:
     }
     with pytest.raises(CompilationFailed) as failure:
         analyse_program(inputs_of(files))
-    assert [error.code for error in failure.value.diagnostics] == ["E0023"]
+    assert [error.code for error in failure.value.diagnostics] == ["E0074"]
