@@ -7,6 +7,7 @@ docs/how-to/cluster.md describes the guarantees.
     routes      `HTTP.clustered`, which needs no store
     record      the record of one unit of work and its rules, without I/O
     entity      the entity that stores a record
-    workers     the processes that run the work on this node
+    runs        the workflows that run `@cluster` functions
+    held_keys   the keys whose submitters do the work themselves
     api         the implementation of `Continuity`, and the submission of startup functions
 """

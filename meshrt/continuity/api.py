@@ -7,11 +7,13 @@ import secrets
 from collections.abc import Callable, Generator
 from hashlib import sha256
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from meshrt.continuity.entity import Records
 from meshrt.continuity.event_log import events_as_json
+from meshrt.continuity.held_keys import HeldKeys
 from meshrt.continuity.record import LOST, REJECTED, RUNNING, Record, undefined_work_error
-from meshrt.continuity.workers import Workers, await_main
+from meshrt.continuity.runs import Runs, await_main
 from meshrt.entities.definition import CALL_TIMEOUT
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.protocol import MAX_NAME
@@ -52,7 +54,16 @@ _STALE: Final = Err("stale attempt")
 # The number of keys that one query of the store returns.
 _PAGE: Final = 10_000
 
-_workers: Final[RunLocal[Workers]] = RunLocal()
+
+class _Node(NamedTuple):
+    """This node's part in clustered work, from `Node.start` until it stops."""
+
+    records: Records
+    held: HeldKeys
+    runs: Runs
+
+
+_node: Final[RunLocal[_Node]] = RunLocal()
 
 
 def start(from_environment: bool) -> None:
@@ -62,10 +73,11 @@ def start(from_environment: bool) -> None:
     setting is invalid.
     """
     try:
-        workers = _workers.value = Workers(current_driver())
+        records = Records(current_driver())
+        node = _node.value = _Node(records, HeldKeys(records), Runs(records))
     except InvalidSetting as error:
         raise Panic(str(error)) from None
-    waiting = [workers.gate, *([spawn(_start_up, workers)] if from_environment else [])]
+    waiting = [node.runs.gate, *([spawn(_start_up, node)] if from_environment else [])]
 
     def server_listens() -> None:
         for process in waiting:
@@ -75,25 +87,25 @@ def start(from_environment: bool) -> None:
     QUERY_HANDLERS.update(continuity=_records_as_json, diagnostics=events_as_json)
 
 
-def _current() -> Workers | None:
-    """Return the workers, or None if the node is not running."""
-    workers = _workers.value
-    if workers is not None and not workers.records.driver.is_stopped:
-        return workers
+def _current() -> _Node | None:
+    """Return this node's part, or None if the node is not running."""
+    node = _node.value
+    if node is not None and not node.records.driver.is_stopped:
+        return node
     # A REPL may define the first clustered work late, and each test has its own store.
-    if (workers is None or entity_hooks.is_testing) and self_name():
+    if (node is None or entity_hooks.is_testing) and self_name():
         start(from_environment=False)
-        return _workers.value
+        return _node.value
     return None
 
 
-def _start_up(me: Process, workers: Workers) -> Later:
+def _start_up(me: Process, node: _Node) -> Later:
     """Submit the functions without parameters when `main` exits or a server listens."""
     yield from await_main(me, -1)
     for name, (arity, limit) in DECLARED.works.items():
         if not arity:
             fields = tuple(_submission("", name, "", limit))
-            yield from workers.records.call(me, inf, "submit", f"startup::{name}", fields, True)
+            yield from node.records.call(me, inf, "submit", f"startup::{name}", fields, True)
 
 
 def _submission(digest: str, work: str, payload: str, limit: int) -> Record:
@@ -102,36 +114,36 @@ def _submission(digest: str, work: str, payload: str, limit: int) -> Record:
 
 def submit(me: Process, key: str, digest: str) -> Later:
     """Claim `key` for the process `me`. Returns `Ok(ContinuitySubmitDecision)` or `Err`."""
-    if (workers := _current()) is None:
+    if (node := _current()) is None:
         return _NO_NODE
     if error := _size_error(key, "hash", digest):
         return error
-    membership = workers.records.driver.host.membership
+    membership = node.records.driver.host.membership
     # Only a member can hold a key. A call waits until this node is one, or reports why it is not.
     while not membership.me.id:
         if isinstance(reply := (yield from _call(me, "status", key)), Err):
             return reply
     new = _submission(digest, "", "", 1)
     new = new._replace(phase=RUNNING, left=0, member=membership.me.id, node=new.ingress)
-    workers.hold(me, key, new.attempt_id)
+    node.held.hold(me, key, new.attempt_id)
     result = yield from _decide(me, key, new)
     if isinstance(result, Err):
         # The submission may have been accepted, but the caller will not do the work.
-        workers.forget(me, new.attempt_id, "timeout")
+        node.held.forget(me, new.attempt_id, "timeout")
     elif result._0.outcome != "accepted":
-        workers.forget(me, new.attempt_id)
+        node.held.forget(me, new.attempt_id)
     return result
 
 
 def submit_work(me: Process, work: str, key: str, payload: str) -> Later:
     """Ask the cluster to run `work`. Returns `Ok(ContinuitySubmitDecision)` or `Err`."""
-    if (workers := _current()) is None:
+    if (node := _current()) is None:
         return _NO_NODE
     if error := _size_error(key, "payload", payload):
         return error
     if not work or len(work) > MAX_NAME:
         return Err(undefined_work_error(work))
-    workers.gate.send(None)
+    node.runs.gate.send(None)
     _, limit = DECLARED.works.get(work, (0, 2))
     digest = sha256(f"{work}\0{payload}".encode("utf-8", "replace")).hexdigest()
     new = _submission(digest, work, payload, limit)
@@ -164,9 +176,9 @@ def status(me: Process, key: str) -> Later:
 
 def mark_completed(me: Process, key: str, attempt: str) -> Later:
     """Mark an attempt as completed. Returns `Ok(ContinuityRecord)` or `Err`."""
-    reply = yield from _call(me, "complete", key, attempt)
-    if not isinstance(reply, Err) and _workers.value is not None:
-        _workers.value.forget(me, attempt)
+    reply = yield from _call(me, "finish", key, attempt, "")
+    if not isinstance(reply, Err) and _node.value is not None:
+        _node.value.held.forget(me, attempt)
     return _record_result(
         key, reply, lambda it: it.attempt_id == attempt and not it.work and it.phase != REJECTED
     )
@@ -180,17 +192,17 @@ def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
 
 def authority_status() -> Any:
     """Return `Ok(ContinuityAuthorityStatus)`, or `Err` if the node is not started."""
-    if (workers := _current()) is None:
+    if (node := _current()) is None:
         return _NO_NODE
-    return Ok(ContinuityAuthorityStatus("primary", workers.takeovers, _health()))
+    return Ok(ContinuityAuthorityStatus("primary", node.runs.takeovers, _health()))
 
 
 def _call(me: Process, handler: str, key: str, *arguments: Any) -> Later:
     """Call a handler of the record `key` for the program. Returns an `entity.Reply` or `Err`."""
-    if (workers := _current()) is None:
+    if (node := _current()) is None:
         return _NO_NODE
     try:
-        reply = yield from workers.records.call(me, CALL_TIMEOUT / 1000, handler, key, *arguments)
+        reply = yield from node.records.call(me, CALL_TIMEOUT / 1000, handler, key, *arguments)
     except EntityCallFailed as failure:
         return Err(_text(failure))
     return reply if reply[2] else _NO_NODE
@@ -213,9 +225,9 @@ def _record_result(key: str, reply: Any, is_current: Callable[[Record], bool]) -
 
 
 def _health() -> str:
-    assert _workers.value is not None
-    others = _workers.value.records.driver.host.membership.others()
-    records = _workers.value.records.types[0].name
+    assert _node.value is not None
+    others = _node.value.records.driver.host.membership.others()
+    records = _node.value.records.type.name
     return "healthy" if any(records in member.types for member in others) else "local_only"
 
 
@@ -224,7 +236,10 @@ def _public(key: str, record: Record, owner: str) -> ContinuityRecord:
     phases = ("submitted", "pending")
     if record.is_finished:
         phases = ("rejected", "rejected") if record.error else ("completed", "succeeded")
-    stored = {LOST: "owner_lost", REJECTED: "rejected"}.get(record.phase, "mirrored")
+    assert _node.value is not None
+    members = _node.value.records.driver.host.membership.members
+    phase = LOST if record.phase == RUNNING and record.member not in members else record.phase
+    stored = {LOST: "owner_lost", REJECTED: "rejected"}.get(phase, "mirrored")
     return ContinuityRecord(
         *(key, record.digest, record.attempt_id, *phases, record.ingress, owner, ""),
         *(record.limit, stored, "primary" if owner == self_name() else "standby"),
@@ -256,8 +271,8 @@ async def _records_as_json(key: str, limit: int) -> str:
 
 
 def _show(me: Process, key: str) -> Later:
-    assert _workers.value is not None
-    records = _workers.value.records
+    assert _node.value is not None
+    records = _node.value.records
     _, record, owner = yield from records.call(me, CALL_TIMEOUT / 1000, "status", key)
     if record is None:
         return {"record": None}
@@ -266,11 +281,11 @@ def _show(me: Process, key: str) -> Later:
 
 
 def _list(me: Process, limit: int) -> Later:
-    assert _workers.value is not None
+    assert _node.value is not None
     keys: list[str] = []
     after: Any = NONE
     total = 0
-    while page := list((yield from _workers.value.records.keys(me, after, _PAGE))):
+    while page := list((yield from _node.value.records.type.keys(me, after, _PAGE))):
         keys += page[: limit - len(keys)]
         total, after = total + len(page), Some(page[-1])
     records = []

@@ -1,11 +1,7 @@
-"""The entity types of clustered work.
+"""The entity type that stores the record of each key, and starts the runs of its work.
 
-Each key has an entity that stores its record. Each `@cluster` function also has a stateless entity
-type, which only the builds with that function host. A waiting record casts to that type, so
-placement selects a node that can run the work.
-
-A record's state is the tuple of its fields, or `()` if the key is unknown. All handlers are
-idempotent, so a caller may repeat a call whose outcome it does not know.
+A record's state is the tuple of its fields, or `()` if the key is unknown. A caller may repeat a
+call whose outcome it does not know. A repeated `begin` counts as a further attempt.
 """
 
 from __future__ import annotations
@@ -19,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt import log
 from meshrt.continuity import record as rules
 from meshrt.continuity.event_log import log_event
-from meshrt.continuity.record import LOST, NO_CONNECTION, WAITING, Record
+from meshrt.continuity.record import LOST, NO_CONNECTION, RUNNING, Record
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.placement import shard_of
@@ -27,20 +23,27 @@ from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import current_turn, defer_effect
 from meshrt.entities.runtime import current_driver
 from meshrt.entities.store.interface import Message
-from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.run_state import per_run
 from meshrt.system.settings import CLUSTER_RETENTION_MS
 from meshrt.values import entity_error
+from meshrt.workflows import client
+from meshrt.workflows.rules.record import TYPE_PREFIX
 
 if TYPE_CHECKING:
     from meshrt.entities.driver import Driver
     from meshrt.process.core.process import Process
 
 CHECK_INTERVAL: Final = 2500
-"""The longest time between two checks of an unfinished record, in milliseconds."""
+"""The longest time between two checks of a held key, in milliseconds."""
 
-# The time before the first check, and before a failed call is repeated, in milliseconds.
+RUN_TYPES: Final = ("(String, String)", "String")
+"""The signature of a run. It takes the key and `Record.run_uid`, and returns the error or ""."""
+
+# The time before a failed call is repeated, in milliseconds.
 _PAUSE: Final = 250
+
+# The characters of a key that the id of its run repeats for operators. An id has a limit in bytes.
+_KEY_IN_ID: Final = 100
 
 _RECORDS: Final = "@cluster"
 _TRANSITIONS: Final = ("submitted", "started", "lost", "rejected", "completed")
@@ -51,36 +54,24 @@ _gone_at: Final[dict[int, float]] = per_run({})
 State = tuple[Any, ...]
 
 Reply = tuple[str, Record | None, str]
-"""The outcome of a submission or "", the record or None, and the node that owns the record."""
+"""The outcome of the request or "", the record or None, and the node that owns the record."""
 
 
 class Records:
-    """The client for the records. Creating it makes this node host `types`.
+    """The client for the records. Creating it makes this node host their entity type `type`."""
 
-    `offer(key, attempt)` is called to ask this node to run an attempt, possibly more than once.
-    """
-
-    def __init__(self, driver: Driver, offer: Callable[[Any, str], None]) -> None:
-        def run(_me: object, state: State, attempt: str) -> State:
-            offer(current_turn("run").key, attempt)
-            return state
-
+    def __init__(self, driver: Driver) -> None:
         self.driver = driver
-        self.types = [
-            EntityType(name, lambda _me, _key: (), key_type="String", state_type="ClusterRecord")
-            for name in (_RECORDS, *map(_runner, DECLARED.works))
-        ]
-        records, *runners = self.types
+        self.type = records = EntityType(
+            _RECORDS, lambda _me, _key: (), key_type="String", state_type="ClusterRecord"
+        )
         records.is_idempotent = True
-        self.keys = records.keys
         self._clients = {
             name: records.call(name, handler, inline=True) for name, handler in _HANDLERS.items()
         }
+        records.cast("settle", _settle, inline=True)
         records.cast("check", _check, inline=True)
-        for runner in runners:
-            runner.cast("run", run, inline=True)
         driver.host.on_view.append(self._note_departures)
-        driver.synchronize()
 
     def _note_departures(self) -> None:
         host, now = self.driver.host, monotonic()
@@ -112,28 +103,38 @@ class Records:
         return "", None, ""
 
 
-def _runner(work: str) -> str:
-    return f"{_RECORDS} {work}"
+def workflow_name(work: str, is_startup: bool) -> str:
+    """Return the name of the workflow that runs a function as keyed work or at startup."""
+    return f"{'@startup' if is_startup else _RECORDS} {work}"
 
 
 def _record(state: State) -> Record | None:
     return Record(*state) if state else None
 
 
-def _is_hosted(work: str) -> bool:
-    membership = current_driver().host.membership
-    return any(_runner(work) in member.types for member in (membership.me, *membership.others()))
+def _run_address(key: str, record: Record) -> client.Address:
+    name = workflow_name(record.work, bool(record.life))
+    return TYPE_PREFIX + name, f"{key[:_KEY_IN_ID]}/{record.run_uid}"
+
+
+def _is_hosted(record: Record) -> bool:
+    membership, (type_, _) = current_driver().host.membership, _run_address("", record)
+    return any(type_ in member.types for member in (membership.me, *membership.others()))
 
 
 # Handlers.
 
 
 def _submit(_me: object, state: State, fields: State, is_startup: bool) -> tuple[State, State]:
-    driver = current_driver()
-    new = Record(*fields)._replace(life=is_startup * driver.writer.life, since=_now())
+    new = Record(*fields)
+    life = is_startup * current_driver().writer.life
+    new = new._replace(life=life, since=_now(), runs=1 if new.work else 0)
     record, outcome = rules.submit(_record(state), new)
-    if record is new and new.work and not _is_hosted(new.work):
+    if record is new and new.work and not _is_hosted(new):
         return _reply(state, "undefined")
+    if is_startup and outcome == "duplicate" and record.runs and not record.is_finished:
+        turn = current_turn("submit")
+        client.cast(turn, _run_address(str(turn.key), record), "forget_crashes", ())
     return _reply(_store(state, record), outcome)
 
 
@@ -141,22 +142,15 @@ def _status(_me: object, state: State) -> tuple[State, State]:
     return _reply(state)
 
 
-def _begin(_me: object, state: State, attempt: str, member: int, node: str) -> tuple[State, State]:
-    state = _apply(state, rules.begin, attempt, member, node, current_driver().writer.life)
-    return _reply(state, with_payload=True)
+def _begin(
+    _me: object, state: State, run: str, member: int, node: str, limit: int
+) -> tuple[State, State]:
+    begun = _apply(state, rules.begin, run, member, node, limit, current_driver().writer.life)
+    return _reply(state) if begun is state else _reply(begun, "accepted", with_payload=True)
 
 
 def _finish(_me: object, state: State, attempt: str, error: str) -> tuple[State, State]:
     return _reply(_apply(state, rules.finish, attempt, error))
-
-
-def _complete(me: object, state: State, attempt: str) -> tuple[State, State]:
-    # Only the executor may report the result of a function.
-    return _reply(state) if state and Record(*state).work else _finish(me, state, attempt, "")
-
-
-def _release(_me: object, state: State, attempt: str, has_run: bool) -> tuple[State, State]:
-    return _reply(_apply(state, rules.release, attempt, has_run, _now()))
 
 
 _HANDLERS: Final[dict[str, Callable[..., tuple[State, State]]]] = {
@@ -164,9 +158,11 @@ _HANDLERS: Final[dict[str, Callable[..., tuple[State, State]]]] = {
     "status": _status,
     "begin": _begin,
     "finish": _finish,
-    "complete": _complete,
-    "release": _release,
 }
+
+
+def _settle(_me: object, state: State, arguments: tuple[str, str]) -> State:
+    return _apply(state, rules.settle, *arguments)
 
 
 def _check(_me: object, state: State) -> State:
@@ -175,12 +171,12 @@ def _check(_me: object, state: State) -> State:
     if record is None or record.is_finished:
         current_turn("check").delete()
         return state
-    members = current_driver().host.membership.members
-    checked = rules.check(
-        record, members, _is_hosted(record.work), _now(), CLUSTER_RETENTION_MS.get()
-    )
-    if checked is record:
-        _schedule(record)
+    if record.runs:
+        checked = record if _is_hosted(record) else rules.abandon(record)
+    else:
+        members = current_driver().host.membership.members
+        checked = rules.check_member(record, members, _now(), CLUSTER_RETENTION_MS.get())
+    _schedule(checked)
     return _store(state, checked)
 
 
@@ -194,13 +190,22 @@ def _reply(state: State, outcome: str = "", *, with_payload: bool = False) -> tu
 
 
 def _store(state: State, record: Record) -> State:
-    """Return the state for `record`. If it has changed, schedule its next step and log it."""
-    if record == state:
-        return state
-    _schedule(record)
+    """Return the state for `record`. Start its run if that is new, and log its transition."""
     before = _record(state)
+    if record == before:
+        return state
+    turn = current_turn("Continuity")
+    key, is_new = str(turn.key), before is None or before.run_uid != record.run_uid
+    if is_new and record.runs:
+        data = encode_term((key, record.run_uid))
+        parent = _RECORDS, key, record.run_uid, 0
+        client.cast(turn, _run_address(key, record), "start", (*RUN_TYPES, data, parent, ""))
+    if is_new or record.is_finished:
+        _schedule(record)
+    if before is not None and before.phase == RUNNING and before.attempt != record.attempt:
+        defer_effect(partial(_log, key, before._replace(phase=LOST)))
     if before is None or (before.attempt_id, before.phase) != (record.attempt_id, record.phase):
-        defer_effect(partial(_log, str(current_turn("log").key), record))
+        defer_effect(partial(_log, key, record))
     return tuple(record)
 
 
@@ -217,37 +222,24 @@ def _log(key: str, record: Record) -> None:
 
 
 def _schedule(record: Record) -> None:
-    """Set the record's timer, and offer a waiting attempt to a node."""
-    lease = round(current_driver().host.settings.lease * 1000)
-    delay = min(lease // 2, CHECK_INTERVAL)
+    """Set the record's timer."""
+    turn, lease = current_turn("check"), round(current_driver().host.settings.lease * 1000)
     if record.is_finished and record.life:
-        current_turn("check").cancel("check")
+        turn.cancel("check")
         return
     if record.is_finished:
         delay = CLUSTER_RETENTION_MS.get()
+    elif record.runs:
+        delay = max(CLUSTER_RETENTION_MS.get(), CHECK_INTERVAL)
     elif record.phase == LOST:
         # The wait began with the eviction, which is usually earlier than this check.
         waited = max(monotonic() - _gone_at.get(record.member, inf), 0)
         delay = max(lease - int(waited * 1000), 0)
-    elif record.phase == WAITING:
-        # Back off, because an offer is ignored only by a node that is leaving or not yet ready.
-        delay = min(delay, max(_now() - record.since, _PAUSE))
-        if _is_hosted(record.work):
-            _cast(_runner(record.work), "run", (record.attempt_id,))
-    _cast(_RECORDS, "check", (), b"check", delay)
-
-
-def _cast(
-    type_name: str,
-    handler: str,
-    arguments: State,
-    timer: bytes | None = None,
-    delay: int | None = None,
-) -> None:
-    """Cast to the entity of a type with the current key. This build need not have the type."""
-    turn = current_turn(handler)
-    key, data = turn.request.key, encode_term(arguments)
-    turn.cast(Message(type_name, key, shard_of(type_name, key), 0, timer, handler, "", data), delay)
+    else:
+        delay = min(lease // 2, CHECK_INTERVAL)
+    address = _RECORDS, turn.request.key
+    message = Message(*address, shard_of(*address), 0, b"check", "check", "", encode_term(()))
+    turn.cast(message, delay)
 
 
 def _now() -> int:

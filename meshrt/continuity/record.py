@@ -1,12 +1,10 @@
 """The record of one unit of work, and the rules that change it. This module has no I/O.
 
-    WAITING -> RUNNING -> COMPLETED or REJECTED
-       ^        |   |
-       +--------+  LOST -> WAITING or REJECTED
+    WAITING -> RUNNING <-> LOST -> COMPLETED or REJECTED
 
-An attempt belongs to a member of the store. That member stops the attempt when its membership is in
-doubt, as it stops the body of a lease. After an eviction, the record therefore stays `LOST` until
-one lease time has passed.
+The record of a function deduplicates its key, and mirrors the attempts and the outcome of the run
+that executes it (`runs`). A submitter that does the work itself *holds* the key while its node is a
+member of the store. After an eviction, its record stays `LOST` for one lease time, like a lease.
 
 A rule returns its argument if it changes nothing. Times are in milliseconds.
 """
@@ -27,14 +25,17 @@ class Record(NamedTuple):
     Attributes:
         digest: A hash of the submission, which detects conflicting uses of a key.
         work: The function to call with `payload`. Empty if the submitter does the work itself.
-        limit: The number of attempts that may be lost with their nodes.
-        left: The number of attempts that may still begin.
+        limit: The `N` of `@cluster(N)`.
+        left: A positive number until an attempt begins, and again after a renewal by `submit`. Only
+            then may a lost run be replaced, or work with the limit 1 begin.
         origin: The random identifier of the submission. In a trace, a dot and the submitter's
-            `traceparent` follow, because older builds cannot read a record with more fields.
+            `traceparent` follow.
         ingress: The node that received the submission.
         life: For a startup function, the life of the cluster that it runs for. Otherwise 0.
         member, node: The executor of the current attempt.
-        since: The time at which the current attempt began to wait or the submitter took the key.
+        since: The time of the submission.
+        runs: The number of runs that have been started for the submission. The schemas before 3
+            stored work without a run, and `check_member` starts one for it.
     """
 
     digest: str
@@ -51,11 +52,17 @@ class Record(NamedTuple):
     node: str = ""
     error: str = ""
     since: int = 0
+    runs: int = 0
 
     @property
     def attempt_id(self) -> str:
         """An identifier of the attempt that is unique across submissions."""
         return f"{self.attempt}/{self.origin}"
+
+    @property
+    def run_uid(self) -> str:
+        """An identifier of the current run that is unique across submissions."""
+        return f"{self.origin.partition('.')[0]}-{self.runs}"
 
     @property
     def is_finished(self) -> bool:
@@ -83,50 +90,54 @@ def submit(stored: Record | None, new: Record) -> tuple[Record, str]:
     return stored, "duplicate"
 
 
-def begin(record: Record, attempt: str, member: int, node: str, life: int) -> Record:
-    """Assign the attempt to `member`, if it is current and has no executor yet."""
-    if record.attempt_id != attempt or record.phase != WAITING:
+def begin(record: Record, run: str, member: int, node: str, limit: int, life: int) -> Record:
+    """Begin an attempt on `member`, unless the run is superseded or would repeat the only attempt.
+
+    `limit` is that of the member's build, because the submitter's may lack the function.
+    """
+    if record.run_uid != run or record.is_finished or (limit == 1 and not record.left):
         return record
-    return record._replace(
-        phase=RUNNING, member=member, node=node, left=record.left - 1, life=record.life and life
-    )
+    attempt = record.attempt + (record.phase != WAITING)
+    record = record._replace(phase=RUNNING, attempt=attempt, member=member, node=node)
+    return record._replace(limit=limit, left=0, life=record.life and life)
+
+
+def settle(record: Record, run: str, error: str) -> Record:
+    """Record the outcome of a run, if it is current. An empty `error` means success."""
+    if record.run_uid != run or record.is_finished:
+        return record
+    return _retry(record) if error == NO_CONNECTION else _finish_record(record, error)
 
 
 def finish(record: Record, attempt: str, error: str) -> Record:
-    """Record the result of an attempt, if it is current. An empty `error` means success."""
-    if record.attempt_id != attempt or record.phase not in (RUNNING, LOST):
+    """Record the outcome of a held key, if the attempt is current. See `settle` for `error`."""
+    if record.attempt_id != attempt or record.is_finished or record.work:
         return record
     return _finish_record(record, error)
 
 
-def release(record: Record, attempt: str, has_run: bool, now: int) -> Record:
-    """Retry an attempt that its node has stopped. It counts only if the work runs at most once."""
-    if record.attempt_id != attempt or record.phase not in (RUNNING, LOST):
-        return record
-    return _retry(record._replace(left=record.left + (record.limit > 1 or not has_run)), now)
+def check_member(record: Record, members: Container[int], now: int, retention: int) -> Record:
+    """Check an unfinished record without a run. Detect the loss of its member, or its expiry.
 
-
-def check(
-    record: Record, members: Container[int], is_hosted: bool, now: int, retention: int
-) -> Record:
-    """Detect the loss of the executor, and reject work that has been abandoned for `retention`.
-
-    `is_hosted` tells whether a member has the function. The caller must not check a `LOST` record
-    until one lease time after the executor's eviction.
+    The caller must not check a `LOST` record until one lease time after the member's eviction.
     """
-    is_overdue = now - record.since > retention
-    if record.phase == WAITING:
-        return (
-            record
-            if is_hosted or not is_overdue
-            else _finish_record(record, undefined_work_error(record.work))
-        )
     if record.member not in members:
-        return _retry(record, now) if record.phase == LOST else record._replace(phase=LOST)
-    if is_overdue and not record.work:
+        return record._replace(phase=LOST) if record.phase == RUNNING else _retry(record)
+    if now - record.since > retention and not record.work:
         return _finish_record(record, "expired")
-    # A record is lost by mistake if its owner had not seen the executor join.
+    # A record is lost by mistake if its owner had not seen the member join.
     return record._replace(phase=RUNNING) if record.phase == LOST else record
+
+
+def abandon(record: Record) -> Record:
+    """Handle a check of a record with a run that finds no node with the function.
+
+    The checks are one retention time apart. The node of running work may have left just now, so
+    only the second check rejects that work.
+    """
+    if record.phase == RUNNING:
+        return record._replace(phase=LOST)
+    return _finish_record(record, undefined_work_error(record.work))
 
 
 def undefined_work_error(work: str) -> str:
@@ -134,10 +145,11 @@ def undefined_work_error(work: str) -> str:
     return f"no node defines {work}"
 
 
-def _retry(record: Record, now: int) -> Record:
+def _retry(record: Record) -> Record:
     if record.left <= 0:
         return _finish_record(record, NO_CONNECTION)
-    return record._replace(phase=WAITING, attempt=record.attempt + 1, member=0, node="", since=now)
+    attempt = record.attempt + (record.phase != WAITING)
+    return record._replace(phase=WAITING, attempt=attempt, member=0, node="", runs=record.runs + 1)
 
 
 def _finish_record(record: Record, error: str) -> Record:

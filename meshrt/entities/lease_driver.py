@@ -27,7 +27,8 @@ from meshrt.process.core.trio_call import quiescence_of
 from meshrt.values import Err, Variant
 from meshrt.values.panic import Panic
 
-_LOST: Final = Reason("killed", "lost")
+LOST: Final = Reason("killed", "lost")
+"""The exit reason of a job that was killed by a drain, or because the membership was in doubt."""
 
 # The time after the exit of a body at which its unfinished work is logged, in seconds.
 _LOG_DELAY: Final = 1.0
@@ -109,7 +110,7 @@ class _Watchdog:
         if not self._may_run():
             for body in self.bodies:
                 if not self._may_run(is_spared=body in self.spared):
-                    body.interrupt(_LOST)
+                    body.interrupt(LOST)
         if self.bodies and self._timer is None and self._may_run(is_spared=True):
             due = self.leases.expiry(self.driver.writer.confirmed_at)
             self._timer = scheduler.timers.start(due, self._check)
@@ -187,55 +188,21 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
         if body is None:
             withdraw()
     if body is None:
-        return Err(_LOST.text)
+        return Err(LOST.text)
     when_quiescent(body, withdraw)
     outcome: Variant = yield from job.wait(me, body)
     return outcome
 
 
 def start_while_member(
-    me: Process, member: int, title: str, function: Callable[..., Any], *arguments: Any
+    me: Process, member: int, title: str, *call: Any, is_spared: bool
 ) -> Process | None:
-    """Start a job of `me` that is killed like the body of a lease, except by a drain.
+    """Start a job of `me` with a function and its arguments, and kill it like the body of a lease.
 
     `member` is the id that this program must still have in the store. The job has exited one lease
     time after that member's eviction at the latest, unless the node is paused. If one of its
-    threads runs for longer, that is logged with `title`.
+    threads runs for longer, that is logged with `title`. A drain kills the job unless `is_spared`.
 
-    Returns None if the membership is already in doubt.
+    Returns None if the job would be killed at once.
     """
-    watchdog = _current_watchdog()
-    return watchdog.start(me, member, None, title, function, *arguments, is_spared=True)
-
-
-def is_lost(body: Process) -> bool:
-    """Return whether a job was killed because the membership was in doubt."""
-    return body.exit_reason is _LOST
-
-
-def run_while_member(
-    me: Process,
-    member: int,
-    function: Callable[..., Any],
-    *arguments: Any,
-    is_spared: bool = False,
-    title: str = "clustered work",
-) -> Generator[Any, Any, Variant | None]:
-    """Call a function value in a job of `me`, which is killed like the body of a lease.
-
-    `member` is the id that this program must still have in the store. The job has exited one lease
-    time after that member's eviction at the latest, unless the node is paused. A drain kills the
-    job too, unless `is_spared` is true.
-
-    The call returns only when the job is quiescent, which a thread can delay without a limit. Such
-    a delay is logged with `title`.
-
-    Returns `Ok(result)`, `Err(reason)` after a crash, or None if the job was killed or not started.
-    """
-    watchdog = _current_watchdog()
-    body = watchdog.start(me, member, None, title, function, *arguments, is_spared=is_spared)
-    if body is None:
-        return None
-    outcome: Variant = yield from job.wait(me, body)
-    yield from await_quiescence(me, body)
-    return None if body.exit_reason is _LOST and isinstance(outcome, Err) else outcome
+    return _current_watchdog().start(me, member, None, title, *call, is_spared=is_spared)

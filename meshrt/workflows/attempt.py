@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple
 
 from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.lease_driver import is_lost, start_while_member
+from meshrt.entities.lease_driver import LOST, start_while_member
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
@@ -28,7 +28,7 @@ from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.redaction import redact
-from meshrt.values import NONE, Ok, Some
+from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows import client, outcomes, queries
@@ -85,6 +85,7 @@ class Attempt:
     Attributes:
         record: The record at the start of the attempt. Only its `base` is kept up to date.
         has_compensations, is_compensating: The state of the body, which each advance reports.
+        last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
         is_over: Whether the record no longer counts on this attempt.
     """
@@ -100,6 +101,7 @@ class Attempt:
         self._address = address
         self._on_suspended = on_suspended
         self.has_compensations = self.is_compensating = False
+        self.last_step: Step | None = None
         self.step_process: Process | None = None
         # The outcomes since the last advance, as in `Progress`.
         self._entries: list[bytes] = []
@@ -221,6 +223,7 @@ class Attempt:
         self, me: Process, operation: Operation, step: Step, arguments: tuple[Any, ...]
     ) -> Operating:
         """Run a step until it has returned or has used up its retries. Raises `Blocked`."""
+        self.last_step = step
         while (yield from self._begin(me, operation, step)):
             outcome = yield from self._run_step(me, step, arguments)
             if outcome is None:
@@ -244,8 +247,10 @@ class Attempt:
         record, (_, id_) = self.record, self._address
         context = StepContext(id_, f"{record.uid}-{self._position}")
         title = f"the step `{step.name.removeprefix('Main.')}` of the run `{id_}`"
-        function = Suspending(run_attempt)
-        process = start_while_member(me, record.member, title, function, step, context, arguments)
+        call = Suspending(run_attempt), step, context, arguments
+        process = start_while_member(
+            me, record.member, title, *call, is_spared=step.delays_shutdown
+        )
         if process is None:
             yield from self.release(me)
         assert process is not None
@@ -261,13 +266,19 @@ class Attempt:
             address = self._address[0], encode_key(id_)
             self._driver.host.failures.write(address, f"step {step.name}: {text}", monotonic())
         self.step_process = None
+        if step.failover is not None:
+            yield from await_quiescence(me, process)
         if outcome.__class__ is Ok:
             return outcome._0
-        if step.concurrency and process.exit_reason is not SHUTDOWN_TIMEOUT:
+        reason = process.exit_reason
+        assert reason is not None
+        if step.concurrency and reason is not SHUTDOWN_TIMEOUT:
             yield from await_quiescence(me, process, _THREAD_GRACE)
-        if is_lost(process) or process.exit_reason is SHUTDOWN_TIMEOUT:
+        if step.is_repeatable and (reason is LOST or reason is SHUTDOWN_TIMEOUT):
             yield from self.release(me)
-        return None if process.exit_reason is _INTERRUPTED else outcome
+        if reason is _INTERRUPTED:
+            return None
+        return outcome if step.failover is None else Err(step.failover.explain(reason))
 
     def _interrupt_on_cancel(self, me: Process, process: Process) -> Generator[Any, Any, None]:
         try:

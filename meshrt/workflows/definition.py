@@ -23,11 +23,10 @@ from meshrt.workflows.steps import call_plainly
 
 
 def define_workflow(
-    name: str, function: Callable[..., Any], parameters: str, result_type: str, **schedule: str
+    name: str, function: Callable[..., Any], parameters: str, result_type: str, **schedule: Any
 ) -> Workflow:
     """Make this program host a workflow, and return it. `Workflow` describes the arguments."""
     workflow = Workflow(name, function, parameters, result_type, **schedule)
-    WORKFLOWS[workflow.type] = workflow
     records.host(workflow)
     if limits.TYPE not in runtime.TYPES:
         limiters.host()

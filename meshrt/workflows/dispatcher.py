@@ -14,7 +14,8 @@ The cost of all this is independent of the number of runs that wait for anything
 
 from __future__ import annotations
 
-from collections.abc import Generator
+from collections import Counter
+from collections.abc import Callable, Generator, Iterable
 from contextlib import suppress
 from functools import partial
 from math import inf
@@ -37,7 +38,7 @@ from meshrt.workflows import client, queries
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.client import Address, Stopped
 from meshrt.workflows.executor import Executor
-from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.record import LANES, READY, Record
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
@@ -75,7 +76,9 @@ class Dispatcher:
         self.driver = driver
         self._drain_time = CLUSTER_DRAIN_MS.seconds()
         self._backlogs: dict[Lane, _Backlog] = {}
-        self._slots = Slots(WORKFLOW_SLOTS.get(), WORKFLOWS, self._backlogs, self._on_release)
+        self._slots = Slots(
+            WORKFLOW_SLOTS.get(), WORKFLOWS, self._backlogs, self._on_release, _is_limited
+        )
         self._executors: dict[Address, Executor] = {}
         self._process: Process | None = None
         self._survey_at = self._offers_at = 0.0
@@ -84,8 +87,9 @@ class Dispatcher:
         self._shards: dict[str, int] = {}
         self._pins: frozenset[int] = frozenset()
         self._version: object = None
-        # The time at which this node first saw each evicted member that still has runs.
-        self._evicted: dict[int, float] = {}
+        # For each evicted member that still has runs, the time at which this node first saw it,
+        # and the number of its runs at that time.
+        self._evicted: dict[int, tuple[float, int]] = {}
         # The offers that this node has already tried.
         self._offers: set[queries.IndexedRun] = set()
         # Whether a run continues by itself, or None if that is unknown. See `is_busy`.
@@ -103,6 +107,15 @@ class Dispatcher:
         driver, host = self.driver, self.driver.host
         is_stopping = driver.is_draining or driver.is_stopped or scheduler.draining
         return bool(host.membership.me.id) and not (is_stopping or host.inbox.is_paused)
+
+    def pause(self, types: Iterable[str]) -> None:
+        """Let the runs of the workflows with these entity types wait until `unpause`."""
+        self._slots.paused.update(types)
+
+    def unpause(self) -> None:
+        """Undo `pause`."""
+        self._slots.paused.clear()
+        self._wake()
 
     # Runs that become ready.
 
@@ -167,7 +180,7 @@ class Dispatcher:
     def _on_release(self) -> None:
         if self._backlogs:
             self._wake()
-        if not self._slots.used:
+        if not self._slots.used or entity_hooks.is_testing:
             self.driver.notify()
         self._progress.set()
 
@@ -220,16 +233,22 @@ class Dispatcher:
         runs = yield from client.query(me, driver, queries.lost_runs)
         # An eviction follows the last commit by at least `disconnected_lease`.
         now, grace = monotonic(), lease - driver.host.settings.disconnected_lease
-        self._evicted = {run.member: self._evicted.get(run.member, now) for run in runs}
+        self._evicted = {
+            member: self._evicted.get(member, (now, count))
+            for member, count in Counter(run.member for run in runs).items()
+        }
         for run in runs:
-            if (due := self._evicted[run.member] + grace) > now:
+            since, count = self._evicted[run.member]
+            if (due := since + grace) > now:
                 self._survey_at = min(self._survey_at, due)
             elif driver.host.owner.serves((run.type, run.key)):
-                spawn(self._report_loss, run)
+                spawn(self._report_loss, (run.type, _id_of(run)), run.member, count == 1)
 
-    def _report_loss(self, me: Process, run: queries.IndexedRun) -> Generator[Any, Any, None]:
+    def _report_loss(
+        self, me: Process, address: Address, member: int, is_alone: bool
+    ) -> Generator[Any, Any, None]:
         with suppress(Stopped):
-            yield from client.deliver(me, self.driver, (run.type, _id_of(run)), "lose", run.member)
+            yield from client.deliver(me, self.driver, address, "lose", member, is_alone)
 
     def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
         host = self.driver.host
@@ -265,9 +284,13 @@ class Dispatcher:
         self._wants_census = False
 
     def _is_idle(self) -> bool:
-        if not self._is_open:
-            return not self._slots.used
-        return not (self._slots.used or self._backlogs or self._process or not self._survey_at)
+        if self._count_slots_except(lambda step: step.failover is not None):
+            return False
+        return not self._is_open or not (self._process or self._has_work())
+
+    def _count_slots_except(self, is_ignored: Callable[[Step], bool]) -> int:
+        steps = [executor.step for executor in self._executors.values()]
+        return self._slots.used - sum([step is not None and is_ignored(step) for step in steps])
 
     async def _finish_steps(self) -> None:
         """Wait for the running steps, and until the store knows how each attempt has ended.
@@ -280,26 +303,33 @@ class Dispatcher:
             return
         is_first = self._stop_at == inf
         self._stop_at = min(self._stop_at, monotonic() + self._drain_time)
-        if not await self._drained(min(monotonic() + _LOG_DELAY, self._stop_at)) and is_first:
-            self._log(f"waiting up to {self._drain_time:g} s for {self._slots.used} running steps")
-        if await self._drained(self._stop_at):
-            return
-        if count := sum([executor.stop_step() for executor in self._executors.values()]):
+        running = partial(self._count_slots_except, lambda step: not step.delays_shutdown)
+        log_at = min(monotonic() + _LOG_DELAY, self._stop_at)
+        if not await self._drained(running, log_at) and is_first:
+            self._log(f"waiting up to {self._drain_time:g} s for {running()} running steps")
+        if not await self._drained(running, self._stop_at) and (
+            count := sum([executor.stop_step() for executor in self._executors.values()])
+        ):
             self._log(f"stopped {count} steps after {CLUSTER_DRAIN_MS}. They will run again")
         if not self.driver.writer.error:
-            await self._drained(self._stop_at + _REPORT_TIMEOUT)
+            deadline = min(monotonic(), self._stop_at) + _REPORT_TIMEOUT
+            await self._drained(lambda: self._slots.used, deadline)
 
-    async def _drained(self, deadline: float) -> bool:
+    async def _drained(self, count: Callable[[], int], deadline: float) -> bool:
         with trio.move_on_after(max(deadline - monotonic(), 0), shield=True):
-            while self._slots.used and not self.driver.is_stopped:
+            while count() and not self.driver.is_stopped:
                 if self._progress.is_set():
                     self._progress = trio.Event()
                 await self._progress.wait()
-        return not self._slots.used
+        return not count()
 
     @staticmethod
     def _log(text: str) -> None:
         log.write("warning", f"workflows: {text}", logger="mesh.workflows")
+
+
+def _is_limited(type: str) -> bool:
+    return WORKFLOWS[type].is_limited
 
 
 def _id_of(run: queries.IndexedRun) -> str:

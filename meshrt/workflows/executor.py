@@ -25,7 +25,7 @@ from meshrt.workflows import client, queries
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt
 from meshrt.workflows.client import Address, Stopped
 from meshrt.workflows.execution import Execution, located
-from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.journal import Entry, Mismatch
 from meshrt.workflows.rules.record import FORCED
 
@@ -68,12 +68,18 @@ class Executor:
         """Stop waiting for an assignment."""
         self.process.resume(self, None)
 
+    @property
+    def step(self) -> Step | None:
+        """The step that the current attempt has reached last, or None."""
+        attempt = self._attempt
+        return None if attempt is None or attempt.is_over else attempt.last_step
+
     def stop_step(self) -> bool:
-        """Kill the running step, and hand its run back. Return whether there was one."""
+        """Kill the running step, and hand its run back. Return whether a step will run again."""
         process = None if self._attempt is None else self._attempt.step_process
         if process is not None:
             process.interrupt(SHUTDOWN_TIMEOUT)
-        return process is not None
+        return process is not None and self.step is not None and self.step.is_repeatable
 
     @preemptible_passthrough
     def _serve(self, me: Process) -> Generator[Any, Any, None]:

@@ -20,7 +20,7 @@ from meshrt.workflows import client
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.client import Address
 from meshrt.workflows.dispatcher import current_dispatcher
-from meshrt.workflows.registry import Workflow
+from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import lifecycle, limits
 from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle, Progress
 from meshrt.workflows.rules.record import (
@@ -116,6 +116,9 @@ class _Turn:
             parent = record.parent[2] if record.parent and record.state not in FINISHED else ""
             self._turn.index(record.state, record.since, record.member, parent)
             defer_effect(partial(self._on_committed, record))
+            if record.state in SETTLED and (on_settled := WORKFLOWS[self.type].on_settled):
+                on_settled(record)
+                self.delete()
         state = record.to_state()
         return self._state if state == self._state else state
 
@@ -126,7 +129,7 @@ class _Turn:
             WORKFLOW_RUNS.add((name, "started"))
         if record.state in SETTLED:
             WORKFLOW_RUNS.add((name, record.state))
-        if record.state == BLOCKED:
+        if record.state == BLOCKED and WORKFLOWS[self.type].on_settled is None:
             text = (
                 f"the run `{self.id}` of {name} is blocked: {record.error}. Fix the cause and run "
                 "`meshc workflows resume`, or run `meshc workflows cancel`"
@@ -178,9 +181,9 @@ def _claim(turn: _Turn, member: int, node: str, attempt: int) -> State:
     return turn.existing.to_state() if is_current else ()
 
 
-def _lose(turn: _Turn, member: int) -> None:
+def _lose(turn: _Turn, member: int, is_alone: bool) -> None:
     if turn.record is not None:
-        turn.rules.lose(member)
+        turn.rules.lose(member, WORKFLOWS[turn.type].max_crashes, is_alone)
 
 
 def _advance(
@@ -226,6 +229,11 @@ def _disown(turn: _Turn, uid: str, base: int, child: Address, child_uid: str) ->
         turn.cast(*child, "expire", child_uid)
 
 
+def _forget_crashes(turn: _Turn) -> None:
+    if turn.record is not None:
+        turn.record.crashes = 0
+
+
 def _expire(turn: _Turn, uid: str) -> None:
     if turn.record is not None and turn.record.uid == uid:
         turn.delete()
@@ -248,6 +256,7 @@ _HANDLERS: Final[dict[str, Callable[..., Any]]] = {
     "subscribe": _subscribe,
     "notify": _notify,
     "disown": _disown,
+    "forget_crashes": _forget_crashes,
     "expire": _expire,
 }
 _GUARDS: Final = {"await": _is_settled, "await_cancellation": _is_cancelled}
@@ -262,8 +271,9 @@ def _handler(function: Callable[..., Any]) -> Callable[..., tuple[State, Any]]:
     return handle
 
 
-def host(workflow: Workflow) -> None:
-    """Make this program host the runs of a workflow."""
+def host(workflow: Workflow) -> EntityType:
+    """Register a workflow, make this program host its runs, and return their type."""
+    WORKFLOWS[workflow.type] = workflow
     records = EntityType(
         workflow.type, lambda _me, _key: (), key_type="String", state_type=STATE_TYPE
     )
@@ -271,3 +281,4 @@ def host(workflow: Workflow) -> None:
     records.stays_active = lambda state: bool(state) and Record(*state).state == RUNNING
     for name, function in _HANDLERS.items():
         records.call(name, _handler(function), inline=True, guard=_GUARDS.get(name))
+    return records

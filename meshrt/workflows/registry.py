@@ -5,17 +5,23 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
-from meshrt.workflows.rules.record import TYPE_PREFIX
+from meshrt.process.core.reason import Reason
+from meshrt.workflows.rules.record import TYPE_PREFIX, Record
+from meshrt.workflows.rules.slots import MAX_RUN_CRASHES
 
 
 class Workflow(NamedTuple):
-    """A `@workflow` function.
+    """A `@workflow` function. Only clustered work sets the last three attributes.
 
     Attributes:
         name: The stored name, such as `Main.checkout`.
         function: The body `function(me, *arguments)`. It returns its result or a generator.
         parameters, result_type: The printed types.
         cron, zone: The schedule, or "" for none, and its time zone.
+        max_crashes: The crashes of nodes that block a run. See `slots.is_culprit`.
+        is_limited: Whether its runs count towards the node's limit of slots.
+        on_settled: None, or a function that takes over the outcome of a run in the run's turn. That
+            turn also deletes the run, so it never stays blocked.
     """
 
     name: str
@@ -24,11 +30,31 @@ class Workflow(NamedTuple):
     result_type: str
     cron: str = ""
     zone: str = "UTC"
+    max_crashes: int = MAX_RUN_CRASHES
+    is_limited: bool = True
+    on_settled: Callable[[Record], None] | None = None
 
     @property
     def type(self) -> str:
         """The entity type of its runs."""
         return TYPE_PREFIX + self.name
+
+
+class Failover(NamedTuple):
+    """The handling of a step that runs clustered work.
+
+    The end of its attempt is reported only when the process is quiescent. Such a step may never
+    return, so `Entity.advance` does not wait for it.
+
+    Attributes:
+        explain: A function that returns the error for the exit reason of the step's process.
+        is_repeatable: Whether an attempt that its node has stopped runs again. Otherwise it fails.
+        stops_at_shutdown: Whether a shutdown kills the step at once.
+    """
+
+    explain: Callable[[Reason], str]
+    is_repeatable: bool
+    stops_at_shutdown: bool
 
 
 class Step(NamedTuple):
@@ -42,6 +68,7 @@ class Step(NamedTuple):
         concurrency: The number of attempts that may run in the cluster at once, or 0 for any.
         rate: The number of attempts that may start in the cluster within a second, or 0 for any.
         interruptible: Whether a cancellation stops the step.
+        failover: None, unless the step runs clustered work.
     """
 
     name: str
@@ -52,6 +79,17 @@ class Step(NamedTuple):
     concurrency: int = 0
     rate: int = 0
     interruptible: bool = False
+    failover: Failover | None = None
+
+    @property
+    def is_repeatable(self) -> bool:
+        """Whether an attempt that its node has stopped runs again."""
+        return self.failover is None or self.failover.is_repeatable
+
+    @property
+    def delays_shutdown(self) -> bool:
+        """Whether a shutdown lets the step finish."""
+        return self.failover is None or not self.failover.stops_at_shutdown
 
 
 class TailCall(NamedTuple):

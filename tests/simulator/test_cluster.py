@@ -106,3 +106,8 @@ def test_nodes_recover_with_entities(tests: str, tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_clustered_work_fails_over() -> None:
     traces(WORK, "--sim-seeds", "2")
+
+
+@pytest.mark.slow
+def test_clustered_work_that_crashes_its_node_is_rejected_alone() -> None:
+    traces("cluster/crashes.test.mpl", "--sim-seed", "0")

@@ -83,7 +83,9 @@ ALTER TABLE _mesh_store_messages ADD crashes bigint NOT NULL DEFAULT 0;
 DROP INDEX _mesh_store_tombstones;
 DROP INDEX _mesh_store_due"""
 
+# The deleted casts offered clustered work to a node. The timer of its record now starts a run.
 _FROM_VERSION_2: Final = """\
+DELETE FROM _mesh_store_messages WHERE substr(type, 1, 9) = '@cluster ';
 ALTER TABLE _mesh_store_members ADD schema_version bigint CHECK (schema_version IS NOT NULL);
 ALTER TABLE _mesh_store_messages ADD trace text NOT NULL DEFAULT ''"""
 

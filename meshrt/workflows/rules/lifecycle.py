@@ -40,7 +40,7 @@ from meshrt.workflows.rules.record import (
     Record,
     signal_name,
 )
-from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, lane_of
+from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, is_culprit, lane_of
 
 NOT_FOUND: Final = "the run does not exist"
 """The reason why a request to an unknown run is refused."""
@@ -57,10 +57,6 @@ _NEVER: Final = 2**62
 
 # The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
-
-_CRASHED: Final = (
-    f"its node crashed {MAX_RUN_CRASHES} times while it ran, and so it may be the cause"
-)
 
 
 class Progress(NamedTuple):
@@ -194,14 +190,18 @@ class Lifecycle:
                 self._enter(OFFERED)
         return self._is_current(member, attempt)
 
-    def lose(self, member: int) -> None:
-        """Give up the attempt of an evicted member whose last commit is one lease time old."""
+    def lose(self, member: int, limit: int = MAX_RUN_CRASHES, is_alone: bool = False) -> None:
+        """Give up the attempt of an evicted member whose last commit is one lease time old.
+
+        `is_culprit` describes the other arguments.
+        """
         record = self._record
         if record.state == RUNNING and record.member == member:
             self._release_permit()
             record.crashes += 1
-            if record.crashes >= MAX_RUN_CRASHES and record.cancellation < FORCED:
-                self._block(_CRASHED)
+            if is_culprit(record.crashes, limit, is_alone) and record.cancellation < FORCED:
+                times = f"{record.crashes} times"
+                self._block(f"its node crashed {times} while it ran, and so it may be the cause")
             else:
                 record.error = f"its node {record.node}".rstrip() + " was lost"
                 self.activate()

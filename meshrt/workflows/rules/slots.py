@@ -38,6 +38,15 @@ def lane_of(crashes: int) -> str:
     return LANES[min(max(crashes - 1, 0), len(LANES) - 1)]
 
 
+def is_culprit(crashes: int, limit: int, is_alone: bool) -> bool:
+    """Return whether a run must not execute again after so many crashes.
+
+    A `limit` below `MAX_RUN_CRASHES` applies only if the run was alone on its node in the last
+    crash. Otherwise another run may be the cause, and the isolation of the suspects continues.
+    """
+    return crashes >= (limit if is_alone else max(limit, MAX_RUN_CRASHES))
+
+
 class Slots:
     """The slots of a node.
 
@@ -45,9 +54,11 @@ class Slots:
         workflows: The entity types of the workflows that the node hosts. They may change.
         waiting: The lanes that have a run for this node. They may change.
         on_release: A function that is called when there is more room.
+        is_limited: A function that returns whether a workflow's runs count towards `limit`.
 
     Attributes:
-        used: The number of slots that are taken.
+        used: The number of slots that are taken, including those beyond the limit.
+        paused: The workflows whose runs must wait although there is room.
     """
 
     def __init__(
@@ -56,21 +67,29 @@ class Slots:
         workflows: Collection[str],
         waiting: Collection[Lane],
         on_release: Callable[[], None],
+        is_limited: Callable[[str], bool] = lambda _workflow: True,
     ) -> None:
         self._limit = limit
         self._workflows = workflows
         self._waiting = waiting
         self._on_release = on_release
-        self.used = self._suspects = self._attempts = 0
+        self._is_limited = is_limited
+        self.used = self._limited = self._suspects = self._attempts = 0
+        self.paused: set[str] = set()
         self._running: Counter[str] = Counter()
 
     def has_room(self, lane: Lane) -> bool:
         """Return whether a run of this lane may take a slot."""
+        if lane[0] in self.paused:
+            return False
+        if not self._is_limited(lane[0]):
+            return True
         reserved = 0
         if lane[0] in self._running:
             idle = len(self._workflows) - len(self._running)
             reserved = min(idle, self._limit // _RESERVE)
-        return self.used + reserved < self._limit and self._suspects + _share(lane) <= GROUP_SIZE
+        has_slot = self._limited + reserved < self._limit
+        return has_slot and self._suspects + _share(lane) <= GROUP_SIZE
 
     def next_lane(self) -> Lane | None:
         """Return the waiting lane with room whose workflow has the fewest slots, or None."""
@@ -93,6 +112,7 @@ class Slots:
         return any(
             not _share(lane)
             and lane[0] != workflow
+            and lane[0] not in self.paused
             and self._running[lane[0]] < max(count - 1, 1)
             and not self.has_room(lane)
             for lane in self._waiting
@@ -107,7 +127,9 @@ class Slots:
     def _count(self, lane: Lane, change: int) -> None:
         workflow, _ = lane
         self.used += change
-        self._suspects += change * _share(lane)
+        if self._is_limited(workflow):
+            self._limited += change
+            self._suspects += change * _share(lane)
         self._running[workflow] += change
         if not self._running[workflow]:
             del self._running[workflow]

@@ -1,8 +1,9 @@
-"""`Lease.hold` and `run_while_member` under the scheduler, with an SQLite store in this process."""
+"""`Lease.hold` and `start_while_member` under the scheduler, with an in-process SQLite store."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -11,10 +12,11 @@ import trio
 
 from meshrt.entities import driver as drivers
 from meshrt.entities import lease_driver, runtime
-from meshrt.entities.lease_driver import hold, run_while_member
+from meshrt.entities.lease_driver import hold, start_while_member
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.process import Process, Suspending, spawn
+from meshrt.process.behaviours import job
 from meshrt.process.core.reason import KILLED
 from meshrt.program import run
 from meshrt.values import Err, Ok
@@ -110,18 +112,19 @@ def test_fenced_member_kills_its_bodies() -> None:
         yield from start_holder(me)
         driver = runtime.current_driver()
         member = driver.host.membership.me.id
-        before = yield from run_while_member(me, member, token, 7)
+        start = partial(start_while_member, me, member, "the job", is_spared=True)
+        before = yield from job.wait(me, start(token, 7))
 
         def evicted(process: Process) -> Steps:
             yield from process.trio(driver._store.select, "DELETE FROM _mesh_store_members")
             yield from process.receive()
 
-        during = yield from run_while_member(me, member, Suspending(evicted))
+        during = yield from job.wait(me, start(Suspending(evicted)))
         yield from me.trio(driver.until, lambda: driver.host.membership.me.id)
-        after = yield from run_while_member(me, member, token, 7)
+        after = start(token, 7)
         return before, during, after, (yield from me.receive())
 
-    assert result_of(main) == (Ok(7), None, None, Err("lost"))
+    assert result_of(main) == (Ok(7), Err("lost"), None, Err("lost"))
 
 
 def views(me: Process, count: int = 3) -> Steps:
