@@ -7,15 +7,18 @@ stores it with its turn, and any other process sends it and waits for the commit
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from contextlib import suppress
 from functools import partial
 from typing import Any, NoReturn
 
+from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.turn import RUNNING, encode_name, serialize
 from meshrt.entities.runtime import current_driver
 from meshrt.entities.store.interface import encode_key
 from meshrt.process.behaviours.call_failure import catch_failed_call
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic
@@ -25,7 +28,7 @@ from meshrt.workflows.client import Address
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import MAX_VALUE
-from meshrt.workflows.rules.record import TYPE_PREFIX, signal_name
+from meshrt.workflows.rules.record import RETRYING, TYPE_PREFIX, WAITING, signal_name
 
 Later = Generator[Any, Any, Any]
 
@@ -103,8 +106,24 @@ def await_run(me: Process, run: Run, ms: int) -> Later:
     try:
         record = yield from client.await_record(me, current_driver(), address, ms)
     except TimeoutError:
+        if entity_hooks.is_testing:
+            yield from _explain_timeout(me, run, ms)
         return outcomes.TIMED_OUT
     return outcomes.result_of(run, record)
+
+
+def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None]:
+    """Warn if an `await` has timed out only because the clock of a test stands still."""
+    driver = current_driver()
+    with suppress(EntityCallFailed):
+        record = yield from client.read_record(me, driver, _address(run), "status")
+        is_waiting = record is not None and record.state in (WAITING, RETRYING)
+        if record and is_waiting and (delay := record.due - driver.clock.wall()) <= ms:
+            text = (
+                f"`Workflow.await` timed out, because the run `{run.id}` waits for {delay} ms at "
+                f"`{record.pending}`. In a test, only `Entity.advance` moves its clock"
+            )
+            log.write("warning", text, logger="mesh.workflows")
 
 
 def _reject_uncommitted(me: Process, address: Address) -> None:

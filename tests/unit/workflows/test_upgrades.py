@@ -205,3 +205,14 @@ def test_damaged_entry_blocks_its_run() -> None:
         assert is_blocked((yield from api.await_run(me, RUN, 10_000)), "checksum")
 
     assert scenario(body) == ["a"]
+
+
+def test_timeout_that_the_test_clock_causes_is_explained(capfd: pytest.CaptureFixture[str]) -> None:
+    def body(me: Process) -> Steps:
+        workflow = define_workflow("Main.flow", lambda me: api.sleep(me, 1), "()", "()")
+        yield from api.start(me, "a", workflow)
+        yield from entity.advance(me, 0)
+        return (yield from api.await_run(me, RUN, 1))
+
+    assert result_of(body) == Err(workflow_error.Timeout)
+    assert "waits for 1 ms at `sleep`. In a test, only `Entity.advance`" in capfd.readouterr().err
