@@ -54,8 +54,6 @@ _MAX_ERROR: Final = 2000
 # The seconds for which a stopped step keeps its permit while one of its threads still runs.
 _THREAD_GRACE: Final = 60.0
 
-_NOTHING: Final = encode_term(None)
-
 _INTERRUPTED: Final = Reason("killed", "cancelled")
 
 SHUTDOWN_TIMEOUT: Final = Reason("killed", "its node has stopped")
@@ -178,7 +176,7 @@ class Attempt:
         self._has_failure |= entry.outcome == journal.FAILED
         return entry
 
-    def _conclude(self, operation: Operation, outcome: str, data: bytes = _NOTHING) -> Entry:
+    def _conclude(self, operation: Operation, outcome: str, data: bytes = journal.NOTHING) -> Entry:
         """Collect the outcome of the pending operation."""
         retries = self._failures + self._crashes
         error, reached = self._error if retries else "", self._reached or self.now

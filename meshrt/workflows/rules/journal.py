@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 import msgpack
 
 from meshrt.entities.rules.request_digest import is_same_content
-from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.entities.rules.serialization import UnreadableState, encode_term
 
 MAX_VALUE: Final = 1_024_000
 """The size limit of arguments, a result or a signal, in bytes. A request has room for one."""
@@ -39,6 +39,9 @@ PANIC: Final = "panic"
 RETURNED: Final = "returned"
 FAILED: Final = "failed"
 CANCELLED: Final = "cancelled"
+
+NOTHING: Final = encode_term(None)
+"""The data of an entry without a value."""
 
 # `msgpack.packb` would allocate a large buffer for each entry.
 _pack: Final = msgpack.Packer().pack

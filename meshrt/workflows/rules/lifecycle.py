@@ -305,6 +305,7 @@ class Lifecycle:
         if record.is_granted:
             context.cast(limits.TYPE, record.limiter, "start", ticket_of(record))
         record.is_protected = not is_interruptible
+        record.has_children |= operation[0] == journal.START
         return PROCEED
 
     def _wait(self, operation: tuple[Any, ...], ms: int, target: tuple[str, ...]) -> str:
@@ -469,11 +470,24 @@ class Lifecycle:
         else:
             level = ABANDONED if record.state == BLOCKED else REQUESTED
             record.cancellation = max(record.cancellation, level)
-        if record.state in (WAITING, RETRYING, QUEUED, BLOCKED) and (
-            is_forced or record.must_cancel
-        ):
+        if record.state == RUNNING or not (is_forced or record.must_cancel):
+            return
+        if not (record.has_children or (record.has_compensations and not is_forced)):
+            # The run needs no slot, for which it might wait behind a long backlog.
+            self._record_cancellation()
+            self._finish(None)
+        elif record.state in (WAITING, RETRYING, QUEUED, BLOCKED):
             record.crashes = min(record.crashes, MAX_RUN_CRASHES - 1)
             self.activate()
+
+    def _record_cancellation(self) -> None:
+        record, context = self._record, self._context
+        if (operation := record.pending) is not None:
+            times = record.reached, context.now
+            attempts = max(record.attempts, 1)
+            entry = Entry(operation, journal.CANCELLED, journal.NOTHING, *times, attempts)
+            context.append(record.uid, record.position, entry.encode())
+            record.position += 1
 
     def resume(self) -> None:
         """Continue a blocked run. A step gets all its retries again."""

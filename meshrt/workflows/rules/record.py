@@ -87,6 +87,7 @@ class Record:
         signal_count: The number of signals that have arrived.
         watchers: The entity type and id of each run that awaits this one.
         cancellation: A level of cancellation, or 0.
+        has_children, has_compensations: Whether a cancellation may have work to do.
         refused: The members whose builds cannot replay the run.
         result: The serialized result of a completed run.
     """
@@ -120,6 +121,7 @@ class Record:
     signal_count: int = 0
     watchers: tuple[tuple[str, str], ...] = ()
     cancellation: int = 0
+    has_children: bool = False
     has_compensations: bool = False
     is_compensating: bool = False
     refused: tuple[int, ...] = ()

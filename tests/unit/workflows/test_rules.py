@@ -143,6 +143,9 @@ class Owner:
     def release_request(self, type: str, key: bytes, id: bytes) -> None:
         self.released.append(id)
 
+    def set_timer(self, ms: int | None) -> None:
+        self.timer = ms
+
     def progress(self, *entries: bytes) -> Progress:
         return Progress(self.record.member, self.record.attempt, self.record.position, entries)
 
@@ -187,3 +190,12 @@ def test_refused_run_is_offered_to_each_other_host_before_it_blocks() -> None:
     assert [owner.rules.claim(1, "first", 7), owner.rules.claim(2, "second", 7)] == [False, True]
     owner.rules.advance(owner.progress(), "refuse", ("a mismatch",))
     assert (owner.record.state, owner.record.error) == (states.BLOCKED, "a mismatch")
+
+
+def test_cancellation_needs_a_slot_only_for_compensations() -> None:
+    for has_compensations, state in ((False, states.CANCELLED), (True, states.RUNNING)):
+        owner = Owner()
+        progress = owner.progress()._replace(has_compensations=has_compensations)
+        owner.rules.advance(progress, "wait", (("sleep", "", "", b""), 5, ()))
+        owner.rules.cancel(False, "")
+        assert owner.record.state == state
