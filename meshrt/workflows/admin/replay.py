@@ -80,7 +80,7 @@ class Checker:
             ids = [
                 match.id
                 for match in page
-                if match.type.startswith(TYPE_PREFIX) and match.handler in ("start", "signal")
+                if _is_declared(match.type) and match.handler in ("start", "signal")
             ]
             for start in range(0, len(ids), BATCH):
                 for cast in await messages.read(self._store, ids[start : start + BATCH]):
@@ -88,7 +88,7 @@ class Checker:
                     workflow = cast.type.removeprefix(TYPE_PREFIX)
                     yield Verdict(workflow, runs.id_of(cast.key), self._check_cast(cast))
         async for unfinished in runs.scan(self._store, runs.Filter(statuses=runs.UNFINISHED)):
-            for run in unfinished:
+            for run in [run for run in unfinished if _is_declared(run.type)]:
                 self.runs += 1
                 yield Verdict(run.workflow, run.id, await self._check_advancing(run))
 
@@ -169,6 +169,11 @@ class Checker:
             text = f"the body may loop forever: {timeout}"
             return [Problem(text, *source_of(timeout, workflow))]
         return []
+
+
+def _is_declared(type: str) -> bool:
+    """Return whether an entity type is that of a `@workflow`. Clustered work has no body."""
+    return type.startswith(TYPE_PREFIX) and not type.startswith(f"{TYPE_PREFIX}@")
 
 
 def _unknown_workflow(type: str) -> Problem:

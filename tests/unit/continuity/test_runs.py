@@ -15,6 +15,7 @@ from meshrt.continuity.record import COMPLETED, LOST, REJECTED, RUNNING, WAITING
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.turn import current_turn
+from meshrt.entities.store.tables import SqlStore
 from meshrt.entities.testing import advance, restart
 from meshrt.process import Process, spawn
 from meshrt.process.cluster_functions import DECLARED
@@ -23,6 +24,7 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import FUNCTIONS
 from meshrt.program import run
 from meshrt.workflows import client
+from meshrt.workflows.admin.replay import Checker, Verdict
 from meshrt.workflows.registry import WORKFLOWS
 from tests.support.blocked_call import BlockedCall
 
@@ -259,6 +261,22 @@ def test_work_that_was_rejected_for_lack_of_a_node_does_not_run_later() -> None:
         while (yield from node.select("SELECT key FROM _mesh_store_runs")):
             yield from advance(me, 0)
         assert ((yield from node.record()).error, started) == ("no node defines resize", [])
+
+    check(main)
+
+
+def test_check_of_a_new_build_ignores_clustered_work() -> None:
+    declare(lambda _me: None)
+
+    async def verdicts(store: SqlStore) -> list[Verdict]:
+        return [verdict async for verdict in Checker(store, {}, 60).verdicts()]
+
+    def main(me: Process) -> Steps:
+        node = Node(me, is_ready=False)
+        yield from node.submit()
+        yield from advance(me, 0)
+        assert (yield from node.select("SELECT key FROM _mesh_store_runs"))
+        assert (yield from node.driver.query(me, verdicts, 60)) == []
 
     check(main)
 
