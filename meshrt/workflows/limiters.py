@@ -72,6 +72,6 @@ def host() -> None:
     limiters = EntityType(
         limits.TYPE, lambda _me, _key: limits.EMPTY, key_type="String", state_type="StepLimiter"
     )
-    for method in (Limiter.acquire, Limiter.start, Limiter.release, Limiter.tick):
+    for method in (Limiter.acquire, Limiter.renew, Limiter.start, Limiter.release, Limiter.tick):
         limiters.cast(method.__name__, _handler(method), inline=True)
     limiters.cast("refill", _refill, suspends=True)

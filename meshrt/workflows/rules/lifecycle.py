@@ -197,7 +197,7 @@ class Lifecycle:
         """
         record = self._record
         if record.state == RUNNING and record.member == member:
-            self._release_permit()
+            self._renew_permit()
             record.crashes += 1
             if is_culprit(record.crashes, limit, is_alone) and record.cancellation < FORCED:
                 times = f"{record.crashes} times"
@@ -228,7 +228,9 @@ class Lifecycle:
             return
         if record.state in (WAITING, RETRYING):
             context.set_timer(None)
-        record.state, record.since = state, context.now
+        # Behind a burst of later runs, a holder would keep its permit unused until all had queued.
+        keeps_place = state in LANES and (record.limiter or record.crashes)
+        record.state, record.since = state, record.created if keeps_place else context.now
         record.member, record.node, record.attempt = 0, "", 0
         if state in SETTLED:
             for watcher in record.watchers:
@@ -342,7 +344,7 @@ class Lifecycle:
 
     def _release(self) -> str:
         """Hand back an attempt that its node has stopped. It does not count as a failure."""
-        self._release_permit()
+        self._renew_permit()
         self._enter(lane_of(self._record.crashes))
         return STOPPED
 
@@ -429,6 +431,14 @@ class Lifecycle:
         if record.state == QUEUED:
             self.activate()
         return True
+
+    def _renew_permit(self) -> None:
+        """Exchange a permit that may have been used for the first place in the step's queue."""
+        record, context = self._record, self._context
+        if record.is_granted:
+            used, record.ticket, record.is_granted = ticket_of(record), record.ticket + 1, False
+            waiter = ticket_of(record), context.type, context.id
+            context.cast(limits.TYPE, record.limiter, "renew", used, waiter)
 
     def _release_permit(self) -> None:
         record = self._record

@@ -77,6 +77,11 @@ class Limiter:
             self._effects.write_page(self._next_page, self._back)
             self._back, self._next_page = (), self._next_page + 1
 
+    def renew(self, ticket: str, waiter: Waiter) -> None:
+        """Take back the permit of an attempt that its node has lost, and queue its run first."""
+        self.release(ticket)
+        self._front = (waiter, *self._front)
+
     def start(self, ticket: str) -> None:
         """Record that a holder's step has started."""
         if started := tuple(waiter for waiter in self._starting if waiter[0] == ticket):

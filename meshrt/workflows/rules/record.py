@@ -70,7 +70,8 @@ class Record:
         digest: The digest of the first arguments.
         parent: The entity type, id, `uid` and `base` of the run that started this one, or `()`.
         trace: The trace context of the start, or "".
-        since: The time at which the run entered its state.
+        since: The time at which the run entered its state. Each lane is ordered by it, so it is
+            `created` while a run waits for a slot with a permit or after a crash.
         member, node, attempt: The executor, and the number that it has chosen. They are the fence.
         base, position: The positions of the journal's input and of its next entry. A tail call
             moves `base`, so no position is used twice.

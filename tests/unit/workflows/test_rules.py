@@ -114,8 +114,15 @@ def test_holder_that_may_have_been_deleted_gets_its_grant_again() -> None:
     assert queue.granted == ["0", "0"]
 
 
+def test_renewed_permit_goes_before_the_queue() -> None:
+    queue = Queue()
+    queue.fill(100, 1, 0)
+    queue.apply(Limiter.renew, "0", ("again", "type", "0"))
+    assert queue.granted == ["0", "again"]
+
+
 class Owner:
-    """A `lifecycle.Context` for the member 1, which always has a slot."""
+    """A `lifecycle.Context` for the member 1, which has a slot unless it `is_full`."""
 
     type, id, now, member, node, retention = "type", "id", 0, 1, "first", 1000
 
@@ -124,6 +131,8 @@ class Owner:
         self.lanes: list[str] = []
         self.rows: list[bytes] = []
         self.released: list[bytes] = []
+        self.casts: list[tuple[Any, ...]] = []
+        self.is_full = False
         self.record = lifecycle.start(self, None, "()", "()", b"\x90", (), "")
         self.rules = Lifecycle(self.record, self)
 
@@ -135,7 +144,10 @@ class Owner:
 
     def admit(self, lane: str) -> int:
         self.lanes.append(lane)
-        return len(self.lanes)
+        return 0 if self.is_full else len(self.lanes)
+
+    def cast(self, type: str, id: str, handler: str, *arguments: Any) -> None:
+        self.casts.append((handler, *arguments))
 
     def append(self, stream: str, position: int, data: bytes) -> None:
         self.rows.append(data)
@@ -181,6 +193,18 @@ def test_fourth_crash_at_one_operation_blocks_the_run() -> None:
         owner.rules.lose(1)
     assert owner.lanes == [READY, READY, READY, SUSPECT, ISOLATED]
     assert owner.record.state == states.BLOCKED
+
+
+def test_holder_of_a_permit_keeps_its_places_through_a_crash() -> None:
+    owner = Owner()
+    owner.rules.advance(owner.progress(), "begin", (("step", "a", "", b""), 1, 0, False, False))
+    owner.now, owner.is_full = 5000, True
+    owner.rules.grant("uid/1")
+    assert (owner.record.state, owner.record.since) == (READY, 0)
+    owner.rules.claim(1, "first", 7)
+    owner.rules.lose(1)
+    assert owner.casts[-1] == ("renew", "uid/1", ("uid/2", "type", "id"))
+    assert [owner.rules.grant("uid/1"), owner.rules.grant("uid/2")] == [False, True]
 
 
 def test_refused_run_is_offered_to_each_other_host_before_it_blocks() -> None:
