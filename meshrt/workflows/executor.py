@@ -137,6 +137,9 @@ class Executor:
         type_, key = self._address[0], encode_key(self._address[1])
         extend = partial(queries.extend_journal, type=type_, key=key, record=attempt.record)
         try:
+            if attempt.record.input:
+                entries.append(Entry.decode(attempt.record.input))
+                return ""
             while not (yield from client.query(me, self._driver, partial(extend, entries=entries))):
                 pass
         except UnreadableState as error:

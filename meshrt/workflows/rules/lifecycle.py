@@ -59,6 +59,10 @@ _NEVER: Final = 2**62
 _MAX_NAMES_SIZE: Final = 60_000
 
 
+# The bytes of a first entry up to which the record has a copy of it.
+_MAX_INPUT_COPY: Final = 512
+
+
 class Progress(NamedTuple):
     """The work of an attempt since its last advance.
 
@@ -144,9 +148,15 @@ def start(
         return stored
     uid, now = context.new_uid(), context.now
     record = Record(uid, parameters, result_type, digest, parent, trace, now, since=now)
-    context.append(uid, 0, input_entry(record, arguments, now).encode())
+    _begin_journal(context, record, arguments)
     Lifecycle(record, context).activate()
     return record
+
+
+def _begin_journal(context: Context, record: Record, arguments: bytes) -> None:
+    entry = input_entry(record, arguments, context.now).encode()
+    context.append(record.uid, record.base, entry)
+    record.input = entry if len(entry) <= _MAX_INPUT_COPY else b""
 
 
 def input_entry(record: Record, arguments: bytes, now: int) -> Entry:
@@ -272,6 +282,7 @@ class Lifecycle:
         self._release_permit()
         record.operation, record.is_protected, record.is_notified = (), False, False
         record.failures = record.crashes = record.reached = record.due = 0
+        record.input = b""
 
     def _reach(self, operation: tuple[Any, ...]) -> bool:
         """Make `operation` the pending one, and return whether it is new."""
@@ -396,10 +407,8 @@ class Lifecycle:
         record.base = record.position
         record.position += 1
         context.trim(record.uid, record.base)
-        context.append(
-            record.uid, record.base, input_entry(record, arguments, context.now).encode()
-        )
         self._pass_operation()
+        _begin_journal(context, record, arguments)
         record.has_compensations, record.refused = False, ()
         return PROCEED
 

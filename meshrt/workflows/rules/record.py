@@ -91,6 +91,7 @@ class Record:
         has_children, has_compensations: Whether a cancellation may have work to do.
         refused: The members whose builds cannot replay the run.
         result: The serialized result of a completed run.
+        input: A copy of the journal's only entry if that is small, or empty. It saves a read.
     """
 
     uid: str
@@ -127,6 +128,7 @@ class Record:
     is_compensating: bool = False
     refused: tuple[int, ...] = ()
     result: bytes = b""
+    input: bytes = b""
 
     @staticmethod
     def from_stored(state: object) -> Record:
