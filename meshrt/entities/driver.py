@@ -28,7 +28,7 @@ from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.store.interface import Store, StoreError, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
-from meshrt.entities.writer import Clock, Query, Writer
+from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
@@ -125,7 +125,7 @@ class Driver:
         self._scope = trio.CancelScope()
         self._sleep: trio.CancelScope | None = None
         self._wake_at = inf
-        self._open_queries: dict[Query, Process] = {}
+        self._open_queries: dict[object, Process] = {}
         self._stepped = trio.lowlevel.ParkingLot()
         self.synchronize()
         scheduler.nursery.start_soon(self._run, name="entities")
@@ -257,22 +257,24 @@ class Driver:
             result = await outcome.acapture(function, self._store)
             if isinstance(result, outcome.Error) and not _is_for_caller(result.error):
                 result.unwrap()
-            me.resume(attempt, result)
+            me.resume(token, result)
             return True
 
+        # If `attempt` referred to itself, it would keep `function` until the next collection.
+        token = object()
         result: outcome.Outcome[_T] | None = None
         if not self.is_stopped:
             due = time.monotonic() + timeout
-            timer = scheduler.timers.start(due, lambda _: me.resume(attempt, None), awaited=True)
-            self.writer.queries[attempt], self._open_queries[attempt] = None, me
-            me.awaiting = attempt
+            timer = scheduler.timers.start(due, lambda _: me.resume(token, None), awaited=True)
+            self.writer.queries[attempt], self._open_queries[token] = None, me
+            me.awaiting = token
             try:
                 self.wake()
                 result = yield
             finally:
                 scheduler.timers.cancel(timer)
                 self.writer.queries.pop(attempt, None)
-                del self._open_queries[attempt]
+                del self._open_queries[token]
         if result is not None:
             return result.unwrap()
         text = self.writer.error or "the store did not answer in time"
@@ -485,8 +487,8 @@ class Driver:
         self._flush()
         self.writer.discard(_STOPPED)
         self.host.fail_calls(protocol.UNAVAILABLE, _STOPPED)
-        for query, process in self._open_queries.items():
-            process.resume(query, None)
+        for token, process in self._open_queries.items():
+            process.resume(token, None)
         self._expire_at(inf)
         self._drive()
         self.notify()

@@ -105,6 +105,8 @@ class Executor:
             attempt.close()
         for assignment in self._assignments:
             assignment.slot.release()
+        # The attempt refers to this executor, and the collector of cycles runs only rarely.
+        self._attempt = None
         self._on_exit()
 
     @preemptible_passthrough

@@ -238,7 +238,9 @@ class Owner:
     def reply(self, entity: Activation, turn: Turn) -> None:
         """Deliver the outcome of a turn, and release its resources."""
         self._forget(entity, turn)
-        for effect in turn.effects or ():
+        # An effect may refer to its turn, and the collector of cycles runs only rarely.
+        effects, turn.effects = turn.effects, None
+        for effect in effects or ():
             effect()
         self._on_reply(turn)
 

@@ -1,0 +1,68 @@
+"""The memory and the reads that a waiting run costs."""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from meshrt.entities.rules.turn import Turn
+from meshrt.process import Process
+from meshrt.std import entity
+from meshrt.values import Ok
+from meshrt.workflows import api, queries
+from meshrt.workflows.attempt import Attempt
+from meshrt.workflows.definition import define_workflow
+from meshrt.workflows.rules.journal import Entry
+from tests.unit.entities.driving import Steps, result_of
+
+pytestmark = pytest.mark.usefixtures("empty_program")
+
+
+@pytest.fixture
+def garbage() -> Iterator[list[Any]]:
+    """Provide the list to which `gc.collect` adds the objects that only cycles have kept."""
+    gc.collect()
+    gc.set_debug(gc.DEBUG_SAVEALL)
+    yield gc.garbage
+    gc.set_debug(0)
+    gc.garbage.clear()
+
+
+def sleep_twice(me: Process, text: str) -> Steps:
+    yield from api.sleep(me, 1000)
+    yield from api.sleep(me, 1000)
+    return text
+
+
+def run_sleeper(me: Process, text: str) -> Steps:
+    workflow = define_workflow("Main.sleeper", sleep_twice, "(String)", "String")
+    run = yield from api.start(me, "a", workflow, text)
+    yield from entity.advance(me, 5000)
+    assert (yield from api.await_run(me, run, 1000)) == Ok(text)
+
+
+def test_run_is_freed_without_the_collector_of_cycles(garbage: list[Any]) -> None:
+    def body(me: Process) -> Steps:
+        yield from run_sleeper(me, "text")
+        gc.collect()
+        return {type(value) for value in garbage}
+
+    assert not result_of(body) & {Turn, Attempt, Entry}
+
+
+@pytest.mark.parametrize(("size", "positions"), [(10, [2]), (1000, [1, 2])])
+def test_journal_with_only_a_small_input_is_not_read(
+    monkeypatch: pytest.MonkeyPatch, size: int, positions: list[int]
+) -> None:
+    extend_journal, reads = queries.extend_journal, []
+
+    async def record_read(store: Any, **arguments: Any) -> bool:
+        reads.append(arguments["record"].position)
+        return await extend_journal(store, **arguments)
+
+    monkeypatch.setattr(queries, "extend_journal", record_read)
+    result_of(lambda me: run_sleeper(me, "x" * size))
+    assert reads == positions
