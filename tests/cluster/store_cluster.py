@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import atexit
+import json
 import os
 import shutil
 import signal
@@ -19,7 +20,7 @@ from pathlib import Path
 from typing import ClassVar, Self, TypeVar
 from urllib.parse import urlsplit
 
-from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.placement import shard_of, shards_of
 from meshrt.entities.store.interface import encode_key
 from meshrt.node.placement import rank_nodes
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
@@ -40,12 +41,10 @@ class Application:
 
     Attributes:
         builds: Its versions, each as replacements in `main.mpl`. Nodes start with `old`.
-        types: The number of its entity types.
     """
 
     folder: Path
     builds: Mapping[str, Mapping[str, str]]
-    types: int
 
 
 _compiled: set[tuple[Application, str]] = set()
@@ -329,7 +328,10 @@ class StoreCluster(ABC):
 
         def settled() -> dict[str, tuple[str | None, str]]:
             shards, names = self.shards(), [node.name for node in self.nodes]
+            lists = self.rows("SELECT types FROM _mesh_store_members")
+            types = {name for (text,) in lists for name in json.loads(str(text))}
+            expected = {shard for name in types for shard in shards_of(name)}
             placed = all(node == rank_nodes(name, names)[0] for name, (node, _) in shards.items())
-            return shards if placed and len(shards) == self.APPLICATION.types * 256 else {}
+            return shards if placed and shards.keys() == expected else {}
 
         return wait_until(settled, "all shards are placed")

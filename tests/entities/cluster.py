@@ -48,7 +48,7 @@ class Cluster(StoreCluster):
         max_entities: The value of `MESH_ENTITIES_MAX`.
     """
 
-    APPLICATION = Application(Path(__file__).with_name("bank"), _BUILDS, types=3)
+    APPLICATION = Application(Path(__file__).with_name("bank"), _BUILDS)
 
     def __init__(
         self,

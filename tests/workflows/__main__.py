@@ -1,0 +1,71 @@
+"""Long acceptance run of durable workflows: real nodes at full size, with the default timings.
+
+Usage: ./scripts/check-workflows [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
+
+A violated guarantee fails the run, which then prints the path of a folder with the provider's log
+and the logs of the nodes. Each scenario has a cluster and a store of its own.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+
+from tests.cluster.acceptance import run_command, running, say
+from tests.support.postgres.server import temporary_server
+from tests.workflows import costs, faults
+from tests.workflows.cluster import Shop
+
+Scenario = Callable[[Shop, float], str]
+
+# An idle node looks for lost runs every 30 seconds, and a measurement must include that.
+_IDLE_SECONDS = 30
+
+
+def _sized(scenario: Callable[[Shop, int], str], size: int, least: int) -> Scenario:
+    return lambda shop, scale: scenario(shop, max(round(size * scale), least))
+
+
+def _waiting(kind: str) -> Scenario:
+    return lambda shop, scale: costs.waiting_runs(
+        shop, kind, round(100_000 * scale), max(_IDLE_SECONDS * scale, 5)
+    )
+
+
+def _long(pause: str) -> Scenario:
+    return lambda shop, scale: costs.long_run(shop, pause, max(round(10_000 * scale), 200))
+
+
+_SCENARIOS: dict[str, Scenario] = {
+    "sagas": _sized(faults.sagas, 1000, 49),
+    "terminate": _sized(faults.terminate, 200, 10),
+    "poison": _sized(faults.poison, 100, 10),
+    "unpatched": _sized(faults.unpatched_upgrade, 300, 10),
+    "concurrency": _sized(faults.concurrency, 600, 100),
+    "rate": _sized(faults.rate, 300, 100),
+    "await": _sized(faults.await_across_moves, 500, 10),
+    "sleeping": _waiting("sleep"),
+    "queued-for-step": _waiting("stall-alone"),
+    "queued-for-slot": _waiting("stall"),
+    "long": _long("none"),
+    "long-sleeps": _long("sleep"),
+    "long-receives": _long("receive"),
+    "long-buffered": _long("buffered"),
+}
+
+
+def _run(store: str, names: list[str], scale: float) -> None:
+    for name in names:
+        with running(Shop, store, temporary_server) as shop:
+            text = _SCENARIOS[name](shop, scale)
+            shop.assert_no_crashes()
+            say(f"  {name:17}{text}")
+
+
+def main(arguments: list[str]) -> int:
+    """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
+    return run_command("workflows", list(_SCENARIOS), (), _run, arguments)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,36 @@
+"""Small versions of the scenarios on real nodes. `faults` has the assertions."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from tests.support.conda_forge import Missing
+from tests.support.postgres.server import temporary_server
+from tests.workflows import faults
+from tests.workflows.cluster import Shop
+
+_LEASE = 1.5
+
+
+@pytest.mark.external
+def test_each_order_is_charged_once_and_then_shipped_or_refunded(tmp_path: Path) -> None:
+    pytest.importorskip("psycopg")
+    with ExitStack() as resources:
+        try:
+            server = resources.enter_context(temporary_server())
+        except Missing as reason:
+            pytest.skip(f"no PostgreSQL: {reason}")
+        shop = resources.enter_context(Shop.running(tmp_path, server, _LEASE))
+        faults.sagas(shop, 32, max_failures=1, latency=0.1)
+        shop.assert_no_crashes()
+
+
+@pytest.mark.slow
+def test_runs_outlast_an_upgrade_without_a_patch_and_a_rollback(tmp_path: Path) -> None:
+    with Shop.running(tmp_path, None, _LEASE) as shop:
+        shop.grow(2)
+        faults.unpatched_upgrade(shop, 4)
+        shop.assert_no_crashes()
