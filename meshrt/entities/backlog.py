@@ -1,17 +1,18 @@
-"""The census of the stored messages, for the metrics of the backlog.
+"""Censuses of the store, for metrics such as the backlog of stored messages.
 
-It reads the whole table, so it runs only when the metrics are read. It takes a page at a time
+A census reads many rows, so it runs only when the metrics are read. It takes a page at a time
 between the other operations of the writer, and rests for a multiple of the time that it took.
 """
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from math import inf
 from typing import Final
 
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.store.interface import MessageCount, Store
+from meshrt.entities.store.interface import Store
 from meshrt.entities.writer import Clock, Writer
 from meshrt.observe import runtime_metrics as metrics
 
@@ -22,16 +23,8 @@ _REST_FACTOR: Final = 20
 _FULL_PAGE: Final = 2000
 
 
-class _Totals:
-    """The messages of one entity type. The attributes are those of `MessageCount`."""
-
-    def __init__(self) -> None:
-        self.waiting = self.failing = self.set_aside = 0
-        self.oldest = inf
-
-
-class Census:
-    """The counts of the messages in the shards of one member.
+class Census(ABC):
+    """A count of rows in the shards of one member. The sum of all members has each row once.
 
     Attributes:
         is_running: Whether a count is in progress.
@@ -42,54 +35,81 @@ class Census:
         self._writer = writer
         self._clock = clock
         self.is_running = False
-        self._totals: dict[str, _Totals] = {}
-        self._partial: dict[str, _Totals] = {}
-        self._last_id = self._counted_at = 0
+        self._counted_at = 0
         self._seconds = self._rests_until = 0.0
 
     def refresh(self) -> None:
         """Start a count, unless the last one is recent."""
         if not self.is_running and self._clock.now() >= self._rests_until:
-            self.is_running, self._partial, self._last_id, self._seconds = True, {}, 0, 0.0
-            self._writer.queries[self._count_page] = None
+            self.is_running, self._seconds = True, 0.0
+            self._writer.queries[self._continue] = None
 
-    async def _count_page(self, store: Store) -> bool:
+    async def _continue(self, store: Store) -> bool:
         clock = self._clock
         started_at = clock.now()
-        counts = await store.count_messages(self._last_id, clock.wall())
+        is_complete = await self._count_page(store)
         self._seconds += clock.now() - started_at
-        for count in filter(self._should_count, counts):
-            totals = self._partial.setdefault(count.type, _Totals())
-            totals.waiting += count.waiting
-            totals.failing += count.failing
-            totals.set_aside += count.set_aside
-            if count.oldest is not None:
-                totals.oldest = min(totals.oldest, count.oldest)
-        start, self._last_id = (
-            self._last_id,
-            max((type_count.last_id for type_count in counts), default=0),
-        )
-        if self._last_id - start >= _FULL_PAGE:
-            return False
-        self.is_running, self._totals, self._counted_at = False, self._partial, clock.wall()
-        self._rests_until = clock.now() + max(_MIN_REST, _REST_FACTOR * self._seconds)
-        return True
+        if is_complete:
+            self.is_running, self._counted_at = False, clock.wall()
+            self._rests_until = clock.now() + max(_MIN_REST, _REST_FACTOR * self._seconds)
+        return is_complete
 
-    def _should_count(self, count: MessageCount) -> bool:
+    def _should_count(self, shard: str) -> bool:
         # The member with the lowest id also counts the shards that have no owner.
         membership = self._membership
-        claim = membership.claims.get(count.shard)
+        claim = membership.claims.get(shard)
         return membership.me.id == ((claim and claim.owner) or min(membership.members, default=0))
 
+    def _age(self, time: float) -> float:
+        """Return the seconds from a wall-clock time in milliseconds to the last complete count."""
+        return max(self._counted_at - time, 0) / 1000
+
+    @abstractmethod
+    async def _count_page(self, store: Store) -> bool:
+        """Count the next page. After the last one, publish the results, rewind and return True."""
+
+    @abstractmethod
     def samples(self) -> Iterator[metrics.Sample]:
         """Yield the results of the last complete count."""
+
+
+class _Totals:
+    """The messages of one entity type. The attributes are those of `MessageCount`."""
+
+    def __init__(self) -> None:
+        self.waiting = self.failing = self.set_aside = 0
+        self.oldest = inf
+
+
+class MessageCensus(Census):
+    """The census of the stored messages."""
+
+    def __init__(self, membership: Membership, writer: Writer, clock: Clock) -> None:
+        super().__init__(membership, writer, clock)
+        self._totals: dict[str, _Totals] = {}
+        self._partial: dict[str, _Totals] = {}
+        self._last_id = 0
+
+    async def _count_page(self, store: Store) -> bool:
+        counts = await store.count_messages(self._last_id, self._clock.wall())
+        for count in counts:
+            if self._should_count(count.shard):
+                totals = self._partial.setdefault(count.type, _Totals())
+                totals.waiting += count.waiting
+                totals.failing += count.failing
+                totals.set_aside += count.set_aside
+                if count.oldest is not None:
+                    totals.oldest = min(totals.oldest, count.oldest)
+        start, self._last_id = self._last_id, max((count.last_id for count in counts), default=0)
+        if self._last_id - start >= _FULL_PAGE:
+            return False
+        self._totals, self._partial, self._last_id = self._partial, {}, 0
+        return True
+
+    def samples(self) -> Iterator[metrics.Sample]:
         for name in dict.fromkeys([*self._membership.me.types, *self._totals]):
             totals = self._totals.get(name) or _Totals()
             yield metrics.ENTITY_BACKLOG, (name,), totals.waiting
-            yield (
-                metrics.ENTITY_BACKLOG_AGE,
-                (name,),
-                max(self._counted_at - totals.oldest, 0) / 1000,
-            )
+            yield metrics.ENTITY_BACKLOG_AGE, (name,), self._age(totals.oldest)
             yield metrics.ENTITY_FAILING, (name,), totals.failing
             yield metrics.ENTITY_SET_ASIDE, (name,), totals.set_aside

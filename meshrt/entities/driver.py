@@ -18,7 +18,7 @@ import trio
 
 from meshrt import log
 from meshrt.crash.report import report
-from meshrt.entities.backlog import Census
+from meshrt.entities.backlog import Census, MessageCensus
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import MAX_LOST_OWNERS, Call
 from meshrt.entities.rules.host import Host
@@ -83,7 +83,7 @@ class Driver:
 
     Attributes:
         clock: The source of time, which a test controls.
-        census: The counts of the stored messages.
+        censuses: The counts of rows that a reader of the metrics refreshes.
         started_at: The monotonic time at which the driver was created.
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
             member still owns its shards. They share a timeout of 3 seconds.
@@ -103,7 +103,7 @@ class Driver:
         self.clock = clock
         self.host = Host(types, settings, self._log)
         self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
-        self.census = Census(self.host.membership, self.writer, clock)
+        self.censuses: list[Census] = [MessageCensus(self.host.membership, self.writer, clock)]
         self.started_at = time.monotonic()
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
         self.before_leave: list[Callable[[], Awaitable[object]]] = []

@@ -42,7 +42,7 @@ ON_START: Final[list[Callable[[], None]]] = []
 # The seconds for which a program may take to start its node before it counts as not being one.
 _START_DELAY: Final = 1.0
 
-# The seconds for which a reader of the metrics waits for a new count of the stored messages.
+# The seconds for which a reader of the metrics waits for new counts of the stored rows.
 _CENSUS_TIMEOUT: Final = 2.0
 
 
@@ -172,15 +172,21 @@ def _samples() -> Iterator[Sample | None]:
         writer = driver.writer
         silence = time.monotonic() - max(writer.committed_at, driver.started_at)
         yield from store_samples(silence, writer.clock_offset)
-        yield from driver.census.samples()
+        for census in driver.censuses:
+            yield from census.samples()
         yield from host_samples(driver.host)
 
 
-async def _count_messages() -> None:
+async def _count_rows() -> None:
     if driver := running_driver():
-        census, writer = driver.census, driver.writer
-        census.refresh()
-        await driver.until(lambda: not census.is_running or writer.error, _CENSUS_TIMEOUT)
+        censuses, writer = driver.censuses, driver.writer
+        for census in censuses:
+            census.refresh()
+
+        def is_done() -> object:
+            return writer.error or not any(census.is_running for census in censuses)
+
+        await driver.until(is_done, _CENSUS_TIMEOUT)
 
 
 async def _measure_memory(meter: Any) -> list[dict[str, Any]]:
@@ -211,7 +217,7 @@ def _reaches_peers() -> bool:
     return driver is None or not driver.host.membership.is_isolated
 
 
-REFRESHERS.append(_count_messages)
+REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _reaches_store
 health.BUILT_IN["entity_peers"] = _reaches_peers
 entity_hooks.program_started = _start_later
