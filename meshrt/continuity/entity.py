@@ -199,7 +199,7 @@ def _store(state: State, record: Record) -> State:
     if is_new and record.runs:
         data = encode_term((key, record.run_uid))
         parent = _RECORDS, key, record.run_uid, 0
-        client.cast(turn, _run_address(key, record), "start", (*RUN_TYPES, data, parent, ""))
+        client.cast(turn, _run_address(key, record), "start", (*RUN_TYPES, data, parent))
     if is_new or record.is_finished:
         _schedule(record)
     if before is not None and before.phase == RUNNING and before.attempt != record.attempt:

@@ -40,6 +40,12 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 MAX_HOPS: Final = 32
 """The number of stored messages in a row, and of the attempts of each, that a trace follows."""
 
+NAMERS: Final[list[Callable[[str, str], str | None]]] = []
+"""Functions of higher layers that name the spans of their entity types' handlers.
+
+They take the type and the handler, and return "" for no span, or None for a type of another layer.
+"""
+
 _HOPS: Final = re.compile(r"(?:^|,) *mesh=([0-9]{1,9}) *(?:,|$)")
 
 # The limits of a `tracestate`, beyond which a receiver discards all of it.
@@ -65,7 +71,7 @@ def install() -> None:
 
 class _Tracer(EntityInstrument):
     def call_started(self, me: Pid, call: Call, steps: Steps) -> Steps:
-        parent = CURRENT.get(me)
+        parent = _current_span(me, call)
         if parent is None:
             return steps
         span = Span(parent, _name(call.fields[0], call.fields[2]), CLIENT)
@@ -78,11 +84,11 @@ class _Tracer(EntityInstrument):
         return run_in(span, record_status)
 
     def local_request_sent(self, request: Request, call: Call) -> Request:
-        span = CURRENT.get(call.waiter)
+        span = _current_span(call.waiter, call)
         return request if span is None else _with_parent_span(request, span)
 
     def remote_request_sent(self, request: Request, call: Call) -> str | None:
-        span = CURRENT.get(call.waiter)
+        span = _current_span(call.waiter, call)
         return None if span is None else f"{_HINT}{request.number} {span.context}"
 
     def batch_received(self, node: str, items: list[Item]) -> None:
@@ -115,7 +121,16 @@ class _Tracer(EntityInstrument):
         return run if parent is None else partial(call_in, _start_turn_span(turn, parent), run)
 
 
+def _current_span(caller: object, call: Call) -> Span | None:
+    """Return the span of the caller, unless its call is hidden."""
+    span = CURRENT.get(caller)
+    return span if span is not None and _name(call.fields[0], call.fields[2]) else None
+
+
 def _name(entity: str, handler: str) -> str:
+    for namer in NAMERS:
+        if (name := namer(entity, handler)) is not None:
+            return name
     return f"{entity.removeprefix('Main.')}.{handler}"
 
 
@@ -148,13 +163,23 @@ def _with_current_context(message: Message) -> Message:
 
 def _with_context(message: Message, span: Span) -> Message:
     """Return `message` with the context of `span` and one more hop, unless that is too many."""
-    traceparent, _, state = span.context.partition(" ")
-    hops = int(match[1]) if (match := _HOPS.search(state)) else 0
-    if hops >= MAX_HOPS:
+    if hops_of(span) >= MAX_HOPS or not _name(message.type, message.handler):
         return message
+    return message._replace(trace=next_hop(span))
+
+
+def hops_of(span: Span) -> int:
+    """Return the number of hops that precede a span in its trace."""
+    return int(match[1]) if (match := _HOPS.search(span.trace[2])) else 0
+
+
+def next_hop(span: Span) -> str:
+    """Return the context of a span with one more hop."""
+    traceparent, _, state = span.context.partition(" ")
+    hops = hops_of(span)
     # W3C Trace Context puts a changed entry first, and drops entries from the end.
     others = [entry for entry in map(str.strip, state.split(",")) if entry]
     entries = [f"mesh={hops + 1}", *(entry for entry in others if not entry.startswith("mesh="))]
     while len(entries) > _MAX_STATE_ENTRIES or len(",".join(entries)) > _MAX_STATE_LENGTH:
         entries.pop()
-    return message._replace(trace=f"{traceparent} {','.join(entries)}")
+    return f"{traceparent} {','.join(entries)}"

@@ -15,7 +15,7 @@ from typing import Any, Final
 from meshrt.json.numerals import Numeral
 from meshrt.json.parse import parse
 from meshrt.json.strict_parser import JsonSyntaxError
-from meshrt.log.formats import json_line, text_line, without_reserved_names
+from meshrt.log.formats import TEXT_CONTEXT, json_line, text_line, without_reserved_names
 from meshrt.log.handler import (
     CONTEXT,
     HANDLER,
@@ -69,11 +69,13 @@ def write(level: str, text: str, fields: str = "{}", logger: str = _PROGRAM_LOGG
     if logger != _PROGRAM_LOGGER:
         text, user_fields = redact(text), redact_data(user_fields)
     members = context() | without_reserved_names(user_fields)
-    line = (
-        json_line(level, logger, text, members)
-        if is_json()
-        else text_line(level, text, user_fields)
-    )
+    if is_json():
+        line = json_line(level, logger, text, members)
+    else:
+        # The runtime's own lines about a run name it in their text.
+        names = TEXT_CONTEXT if logger == _PROGRAM_LOGGER else ()
+        run_fields = {name: members[name] for name in names if name in members}
+        line = text_line(level, text, user_fields | run_fields)
     _emit(
         level, logger, text if logger == _PROGRAM_LOGGER else escape_controls(text), members, line
     )

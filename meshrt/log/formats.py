@@ -15,10 +15,13 @@ from meshrt.values.collections.chunked import convert_text
 
 __mesh_preemptible__ = True
 
+TEXT_CONTEXT: Final = ("workflow", "workflow_run", "workflow_step")
+"""The fields of the context that the text format also shows."""
+
 # The keys of a JSON line that only the runtime may set.
 _RESERVED: Final = frozenset(
     {"time", "level", "message", "logger", "node", "pid", "process", "file", "line"}
-    | {"trace_id", "span_id", "stack", "last_message", "state"}
+    | {"trace_id", "span_id", "stack", "last_message", "state", *TEXT_CONTEXT}
 )
 
 # A value that needs no quotes after `name=`.

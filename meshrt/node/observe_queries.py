@@ -19,6 +19,7 @@ from meshrt.observe.metrics import Metric
 from meshrt.observe.overview import ORDERS, definitions, processes
 from meshrt.observe.process_info import information, stack
 from meshrt.observe.timing import enable_timing
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 
 if TYPE_CHECKING:
@@ -35,11 +36,12 @@ async def handle_query(
 ) -> str:
     """Return the reply to a query. Raises ValueError if it is invalid or names no live process.
 
-    `shows_values` says whether the node may reveal the values in messages and crash reports.
+    `shows_values` says whether the node may reveal the values in messages, crashes and runs.
     """
 
     def names(process: Process) -> list[str]:
-        return list(dict.fromkeys([*NAMES.of(process), *cluster.names_of(process.number)]))
+        registered = list(dict.fromkeys([*NAMES.of(process), *cluster.names_of(process.number)]))
+        return [*registered, title] if (title := entity_hooks.title_of(process)) else registered
 
     match subject, *arguments:
         case "processes", "definitions", int():
@@ -48,6 +50,10 @@ async def handle_query(
             return json.dumps(await processes(order, limit, names))
         case "snapshot", str(), int():
             return json.dumps(await _snapshot(shows_values))
+        case "runs" | "run", str(request), int(limit) if limit > 0:
+            if entity_hooks.query_runs is None:
+                raise ValueError("this program has no workflows")
+            return json.dumps(await entity_hooks.query_runs(subject, request, limit, shows_values))
         case "process", str(name_or_pid), int(depth) if depth > 0:
             process = _find(cluster, name_or_pid)
             if isinstance(process, str):

@@ -15,6 +15,7 @@ from meshrt.crash.report import Context, mesh_steps, node_name, title, traceback
 from meshrt.observe.value_preview import UNAVAILABLE, message_name, preview, type_name
 from meshrt.process.behaviours.service import Request, serve
 from meshrt.process.behaviours.supervisor import supervisor_state
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NAMES, TIMEOUT, Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import call_bounded
@@ -52,7 +53,7 @@ def describe(failure: BaseException, with_values: bool) -> tuple[Context, Contex
     """
     process = scheduler.running if isinstance(scheduler.running, Process) else None
     activity = _entity_turn(failure) or _service(failure) or _actor(failure)
-    process_labels, supervisor = [activity.definition], ""
+    process_labels, supervisor = [entity_hooks.title_of(process) or activity.definition], ""
     if process is not None:
         names = ", ".join(NAMES.of(process))
         process_labels.insert(0, f"{process} ({names})" if names else str(process))
@@ -63,16 +64,17 @@ def describe(failure: BaseException, with_values: bool) -> tuple[Context, Contex
         ", ".join(filter(None, process_labels)), activity.definition, "", "", supervisor, waiting
     )
     named = _with_activity(base, activity, None)
-    return named, _with_activity(base, activity, _Previews().show) if with_values else named
+    return named, _with_activity(base, activity, Previews().show) if with_values else named
 
 
-class _Previews:
+class Previews:
     """A source of previews that never raises."""
 
     is_interrupted = False
 
     @preemptible_in_callback
     def show(self, values: Sequence[Any]) -> str:
+        """Return the `preview` of `values`, or a note if that fails or takes too long."""
         try:
             if not self.is_interrupted:
                 return call_bounded(partial(preview, values), _PREVIEW_TICKS)

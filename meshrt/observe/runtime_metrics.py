@@ -182,6 +182,33 @@ WORKFLOW_RUNS = _counter(
     "workflow",
     "event",
 )
+WORKFLOW_UNFINISHED = _gauge(
+    "mesh_workflow_unfinished_runs",
+    "Runs that are queued, running, waiting or blocked.",
+    "workflow",
+    "state",
+)
+WORKFLOW_QUEUE_AGE = _gauge(
+    "mesh_workflow_queue_age_seconds", "Longest wait of a queued run.", "workflow"
+)
+WORKFLOW_SLOTS = _gauge("mesh_workflow_used_slots", "Runs that this node executes.", "workflow")
+WORKFLOW_SLOT_LIMIT = _optional_gauge(
+    "mesh_workflow_slots", "Runs that this node can execute at once."
+)
+WORKFLOW_STEPS = _counter(
+    "mesh_workflow_steps_total", "Attempts of steps that are over.", "workflow", "step", "outcome"
+)
+WORKFLOW_STEP_DURATION = _declare(
+    "histogram",
+    "mesh_workflow_step_duration_seconds",
+    "Duration of an attempt of a step.",
+    "workflow",
+    "step",
+    buckets=(*_SECONDS[2:], 30.0, 60.0, 150.0, 300.0, 600.0),
+)
+WORKFLOW_MISMATCHES = _counter(
+    "mesh_workflow_mismatches_total", "Times that this node could not replay a run.", "workflow"
+)
 ENTITY_BACKLOG = _gauge(
     "mesh_entity_backlog_messages", "Stored casts and due timers that are not handled.", "entity"
 )

@@ -16,7 +16,11 @@
     limiters     the entity type that enforces the limits of steps
     schedules    the entity type that starts the runs of cron schedules
     queries      the SQL that finds runs
-    admin        the operations of `meshc workflows`
+    metrics      the census of the unfinished runs
+    logs         the names of runs in logs and crash reports, and the log of their failures
+    instrument   the events to which tracing listens
+    spans        the spans of runs, steps and waits
+    admin        the operations of `meshc workflows` and of the dashboard
 
 docs/internals/workflows.md describes the design.
 """

@@ -48,7 +48,7 @@ def start(me: Process, id: str, workflow: Workflow, *arguments: Any) -> Later:
     if (execution := EXECUTIONS.get(me)) is not None:
         yield from execution.start(me, workflow, id, data)
     else:
-        yield from _send(me, address, "start", (workflow.parameters, run.type, data, (), ""))
+        yield from _send(me, address, "start", (workflow.parameters, run.type, data, ()))
     return run
 
 

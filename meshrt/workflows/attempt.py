@@ -21,6 +21,11 @@ from meshrt.entities.rules.serialization import UnreadableState, decode_term, en
 from meshrt.entities.rules.turn import serialize
 from meshrt.entities.store.interface import decode_key, encode_key
 from meshrt.entities.store.tables import SqlStore
+from meshrt.observe.runtime_metrics import (
+    WORKFLOW_MISMATCHES,
+    WORKFLOW_STEP_DURATION,
+    WORKFLOW_STEPS,
+)
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import await_quiescence
@@ -31,13 +36,14 @@ from meshrt.system.redaction import redact
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run
-from meshrt.workflows import client, outcomes, queries
+from meshrt.workflows import client, logs, outcomes, queries
 from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.instrument import INSTRUMENTS, Launch
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation
 from meshrt.workflows.rules.lifecycle import CANCEL, PROCEED, STOPPED, SUSPENDED, Progress
-from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, signal_name
+from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, short_name, signal_name
 from meshrt.workflows.rules.slots import Slot
 from meshrt.workflows.steps import StepContext, run_attempt
 
@@ -81,7 +87,7 @@ class Attempt:
     The attempt then continues with that, and saves the replay of `length` entries.
 
     Attributes:
-        record: The record at the start of the attempt. Only its `base` is kept up to date.
+        record: The record at the start of the attempt. Only `base` and `trace` are updated.
         has_compensations, is_compensating: The state of the body, which each advance reports.
         last_step: The step that the attempt has reached last, or None.
         step_process: The process of the running step, or None.
@@ -131,11 +137,15 @@ class Attempt:
             *(record.member, record.attempt, self._position, entries, self._signal, self._request),
             *(self.has_compensations, self.is_compensating),
         )
-        verdict, self._reached, self._failures, self._crashes, self._error = yield from (
+        verdict, self._reached, self._failures, self._crashes, self._error, trace = yield from (
             client.deliver(
                 me, self._driver, self._address, "advance", tuple(progress), command, arguments
             )
         )
+        if trace != record.trace:
+            record.trace = trace
+            for instrument in INSTRUMENTS:
+                instrument.trace_received(me, trace)
         self._position += len(entries)
         self._discard_progress()
         if entries:
@@ -244,25 +254,31 @@ class Attempt:
         """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
         record, (_, id_) = self.record, self._address
         context = StepContext(id_, f"{record.uid}-{self._position}")
-        title = f"the step `{step.name.removeprefix('Main.')}` of the run `{id_}`"
+        title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments
-        process = start_while_member(
-            me, record.member, title, *call, is_spared=step.delays_shutdown
+        launch: Launch = partial(
+            start_while_member, me, record.member, title, *call, is_spared=step.delays_shutdown
         )
+        for instrument in INSTRUMENTS:
+            number = self._failures + self._crashes + 1
+            launch = partial(instrument.step_started, me, step, number, launch)
+        started_at, process = monotonic(), launch()
         if process is None:
             yield from self.release(me)
         assert process is not None
+        logs.label(process, self._address, step.name)
         self.step_process = process
         if step.interruptible:
             watcher = spawn(self._interrupt_on_cancel, process)
             process.at_exit(lambda _process: watcher.interrupt(KILLED))
         outcome = yield from job.wait(me, process, step.timeout)
-        if process.alive and outcome.__class__ is not Ok:
+        if is_late := process.alive and outcome.__class__ is not Ok:
             text = f"it did not finish within {step.timeout} ms"
             process.interrupt(Reason("killed", text))
             outcome = yield from job.wait(me, process)
-            address = self._address[0], encode_key(id_)
-            self._driver.host.failures.write(address, f"step {step.name}: {text}", monotonic())
+            line = f"{title} was stopped after its timeout of {step.timeout} ms"
+            logs.write_failure("warning", "timeouts of steps", self._address, line)
+        self._report_step(me, step, monotonic() - started_at, *_describe(process, outcome, is_late))
         self.step_process = None
         if step.failover is not None:
             yield from await_quiescence(me, process)
@@ -277,6 +293,15 @@ class Attempt:
         if reason is _INTERRUPTED:
             return None
         return outcome if step.failover is None else Err(step.failover.explain(reason))
+
+    def _report_step(
+        self, me: Process, step: Step, seconds: float, outcome: str, error: str
+    ) -> None:
+        labels = short_name(self._address[0]), short_name(step.name)
+        WORKFLOW_STEPS.add((*labels, outcome))
+        WORKFLOW_STEP_DURATION.observe(labels, seconds)
+        for instrument in INSTRUMENTS:
+            instrument.step_finished(me, outcome, error)
 
     def _interrupt_on_cancel(self, me: Process, process: Process) -> Generator[Any, Any, None]:
         try:
@@ -419,6 +444,7 @@ class Attempt:
 
     def refuse(self, me: Process, error: str) -> Generator[Any, Any, None]:
         """Report that this build cannot replay the run."""
+        WORKFLOW_MISMATCHES.add((short_name(self._address[0]),))
         yield from self._advance(me, "refuse", _storable(error))
 
     def release(self, me: Process) -> Generator[Any, Any, None]:
@@ -437,6 +463,17 @@ class Attempt:
         """Complete the run with a serialized result, or without one as cancelled."""
         yield from self._make_room(me, len(result or b""))
         yield from self._advance(me, "finish", result)
+
+
+def _describe(process: Process, outcome: Any, is_late: bool) -> tuple[str, str]:
+    """Return the label `outcome` and the error for the job of a step's attempt."""
+    if outcome.__class__ is Ok:
+        return ("returned", "") if outcome._0.__class__ is Ok else ("retry", outcome._0._0)
+    if process.exit_reason is _INTERRUPTED:
+        return "cancelled", ""
+    if process.exit_reason is LOST or process.exit_reason is SHUTDOWN_TIMEOUT:
+        return "stopped", outcome._0
+    return "timeout" if is_late else "crashed", outcome._0
 
 
 def _address(run: Run) -> Address:

@@ -38,6 +38,7 @@ from meshrt.workflows import client, queries
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.client import Address, Stopped
 from meshrt.workflows.executor import Executor
+from meshrt.workflows.metrics import RunCensus
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.record import LANES, READY, Record
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
@@ -99,6 +100,7 @@ class Dispatcher:
         self._progress = trio.Event()
         driver.host.on_view.append(self._on_view)
         driver.idle_checks.append(self._is_idle)
+        driver.censuses.append(RunCensus(driver, self._slots))
         driver.before_leave.append(self._finish_steps)
         scheduler.before_shutdown(self._finish_steps)
 

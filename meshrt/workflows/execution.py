@@ -10,7 +10,6 @@ from collections.abc import Callable, Generator, Sequence
 from types import GeneratorType
 from typing import Any, Final
 
-from meshrt import log
 from meshrt.crash.report import message_of, position_of, report
 from meshrt.entities.definition import RECORDED_CALLERS
 from meshrt.entities.rules.request_digest import content_digest
@@ -25,9 +24,10 @@ from meshrt.values import Err, display
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import client
+from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Attempt, Blocked, Operating
 from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import Step, TailCall, Workflow
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Mismatch, Operation, Replay
@@ -185,8 +185,9 @@ class Execution:
                 result = yield from call(me, self._compensations.pop())
                 if result.__class__ is Err and not self.is_replaying:
                     text = f"a compensation returned {display(result)}"
-                    name = self._workflow.name.removeprefix("Main.")
-                    log.write("error", f"{name} `{self.id}`: {text}", logger="mesh.workflows")
+                    address = self._workflow.type, self.id
+                    line = f"in {logs.title(address)}, {text}"
+                    logs.write_failure("error", "failed compensations", address, line)
                     yield from self._live.note(me, text)
         except Exception as failure:
             yield from self._on_panic(me, failure)
@@ -206,6 +207,9 @@ class Execution:
         entry = self._replay.take(operation)
         if entry is None:
             entry = yield from action(self._live, me, operation, *arguments)
+            if INSTRUMENTS and operation.kind in journal.WAITS:
+                for instrument in INSTRUMENTS:
+                    instrument.wait_finished(me, entry)
         if entry.outcome == journal.CANCELLED:
             raise _Cancelled
         return entry, _decode(entry.data, f"the outcome of `{operation}`")
@@ -242,7 +246,7 @@ class Execution:
         """Start a child run with serialized arguments."""
         record = self._record
         parent = self._workflow.type, self.id, record.uid, self._base
-        arguments = workflow.parameters, workflow.result_type, data, parent, record.trace
+        arguments = workflow.parameters, workflow.result_type, data, parent
         types = f"{workflow.parameters} -> {workflow.result_type}"
         operation = _operation(journal.START, (workflow.type, id), types, data)
         return self._request(

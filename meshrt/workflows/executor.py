@@ -21,10 +21,11 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.values.preemption_marks import preemptible_passthrough
-from meshrt.workflows import client, queries
+from meshrt.workflows import client, logs, queries
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt
 from meshrt.workflows.client import Address, Stopped
 from meshrt.workflows.execution import Execution, located
+from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.journal import Entry, Mismatch
 from meshrt.workflows.rules.record import FORCED
@@ -57,6 +58,7 @@ class Executor:
 
     def _spawn(self) -> None:
         self.process = spawn(self._serve)
+        logs.label(self.process, self._address)
         self.process.at_exit(self._after_exit)
 
     def assign(self, assignment: Assignment) -> None:
@@ -114,6 +116,8 @@ class Executor:
         self, me: Process, attempt: Attempt, input: Entry | None
     ) -> Generator[Any, Any, None]:
         (type_, id_), record = self._address, attempt.record
+        for instrument in INSTRUMENTS:
+            instrument.trace_received(me, record.trace)
         if record.cancellation == FORCED:
             yield from attempt.cancel_children(me)
             yield from attempt.finish(me, None)

@@ -20,6 +20,12 @@ PAGE_SIZE: Final = 256
 
 JOURNAL_PAGE_SIZE: Final = 2000
 
+# The number of rows of the index that one query counts.
+_COUNT_PAGE_SIZE: Final = 2000
+
+Position = tuple[str, int, bytes]
+"""The `type`, `since` and `key` of a run, by which the runs with one state are ordered."""
+
 _SELECT: Final = "SELECT type, key, since, member FROM _mesh_store_runs"
 _IS_OWNER: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
 
@@ -31,6 +37,15 @@ class IndexedRun(NamedTuple):
     key: bytes
     since: int
     member: int
+
+
+class RunCount(NamedTuple):
+    """The number of runs in a shard, and their earliest `since`."""
+
+    type: str
+    shard: str
+    runs: int
+    since: int
 
 
 class _LaneRow(NamedTuple):
@@ -77,6 +92,23 @@ async def has_active_runs(store: SqlStore, member: int) -> bool:
     is_active = _one_of([RUNNING, *LANES, OFFERED, QUEUED, RETRYING])
     sql = f"SELECT 1 FROM _mesh_store_runs WHERE {is_active} AND {_IS_OWNER} LIMIT 1"
     return bool(await store.select(sql, member))
+
+
+async def count_page(
+    store: SqlStore, state: str, after: Position | None
+) -> tuple[list[RunCount], Position | None]:
+    """Count a page of the runs in a state. Also return the next page's `after`, or None."""
+    order = "ORDER BY type, since, key"
+    rest = f"WHERE state = $1 AND (type, since, key) > ($2, $3, $4) {order}"
+    parameters = state, *(after or ("", 0, b""))
+    page = f"SELECT type, shard, since FROM _mesh_store_runs {rest} LIMIT {_COUNT_PAGE_SIZE}"
+    sql = f"SELECT type, shard, count(*), min(since) FROM ({page}) AS page GROUP BY type, shard"
+    counts = store.records(RunCount, await store.select(sql, *parameters))
+    if sum(count.runs for count in counts) < _COUNT_PAGE_SIZE:
+        return counts, None
+    sql = f"{_SELECT} {rest} LIMIT 1 OFFSET {_COUNT_PAGE_SIZE - 1}"
+    last = await store.select_records(IndexedRun, sql, *parameters)
+    return counts, next(((run.type, run.since, run.key) for run in last), None)
 
 
 async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[IndexedRun]:

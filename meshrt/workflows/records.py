@@ -11,15 +11,17 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final
 
-from meshrt import log
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.turn import Refusal, current_turn, defer_effect
 from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
-from meshrt.workflows import client
+from meshrt.system.tracing_switch import is_tracing
+from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.client import Address
 from meshrt.workflows.dispatcher import current_dispatcher
+from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import lifecycle, limits
 from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle, Progress
@@ -29,11 +31,18 @@ from meshrt.workflows.rules.record import (
     RUNNING,
     SETTLED,
     STATE_TYPE,
-    TYPE_PREFIX,
     Record,
     State,
+    short_name,
 )
 from meshrt.workflows.rules.slots import Slot
+
+if is_tracing():
+    from meshrt.workflows import spans
+
+    spans.install()
+
+__mesh_preload__ = ("meshrt.workflows.admin.dashboard",)
 
 _TIMER: Final = "wake"
 
@@ -124,25 +133,29 @@ class _Turn:
 
     def _on_committed(self, record: Record) -> None:
         self._dispatcher.on_indexed(self.type, record.state, record.since)
-        name = self.type.removeprefix(TYPE_PREFIX).removeprefix("Main.")
+        name, address = short_name(self.type), (self.type, self.id)
         if not self._state:
             WORKFLOW_RUNS.add((name, "started"))
         if record.state in SETTLED:
             WORKFLOW_RUNS.add((name, record.state))
+            for instrument in INSTRUMENTS:
+                instrument.run_settled(address, record)
         if record.state == BLOCKED and WORKFLOWS[self.type].on_settled is None:
             text = (
-                f"the run `{self.id}` of {name} is blocked: {record.error}. Fix the cause and run "
+                f"{logs.title(address)} is blocked: {record.error}. Fix the cause and run "
                 "`meshc workflows resume`, or run `meshc workflows cancel`"
             )
-            log.write("error", text, logger="mesh.workflows")
+            logs.write_failure("error", "blocked runs", address, text)
 
 
 # Requests of programs and operators.
 
 
-def _start(
-    turn: _Turn, parameters: str, result: str, data: bytes, parent: tuple[Any, ...], trace: str
-) -> None:
+def _start(turn: _Turn, parameters: str, result: str, data: bytes, parent: tuple[Any, ...]) -> None:
+    trace = ""
+    if turn.record is None:
+        for instrument in INSTRUMENTS:
+            trace = instrument.run_started((turn.type, turn.id))
     turn.record = lifecycle.start(turn, turn.record, parameters, result, data, parent, trace)
     turn.execute_new_run(data)
 
@@ -188,11 +201,15 @@ def _lose(turn: _Turn, member: int, is_alone: bool) -> None:
 
 def _advance(
     turn: _Turn, progress: tuple[Any, ...], command: str, arguments: tuple[Any, ...]
-) -> tuple[str, int, int, int, str]:
+) -> tuple[str, int, int, int, str, str]:
     if (record := turn.record) is None:
-        return lifecycle.STOPPED, 0, 0, 0, ""
+        return lifecycle.STOPPED, 0, 0, 0, "", ""
+    base = record.base
     verdict = turn.rules.advance(Progress(*progress), command, arguments)
-    return verdict, record.reached, record.failures, record.crashes, record.error
+    if record.base != base:
+        for instrument in INSTRUMENTS:
+            record.trace = instrument.run_restarted((turn.type, turn.id), record)
+    return verdict, record.reached, record.failures, record.crashes, record.error, record.trace
 
 
 def _is_cancelled(state: State | None, _arguments: object) -> bool:
@@ -269,6 +286,16 @@ def _handler(function: Callable[..., Any]) -> Callable[..., tuple[State, Any]]:
         return turn.finish(), reply
 
     return handle
+
+
+async def _reply_to_dashboard(*query: Any) -> dict[str, Any]:
+    # Only a node is ever asked.
+    from meshrt.workflows.admin import dashboard
+
+    return await dashboard.handle_query(*query)
+
+
+entity_hooks.query_runs = _reply_to_dashboard
 
 
 def host(workflow: Workflow) -> EntityType:

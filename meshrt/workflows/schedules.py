@@ -52,7 +52,7 @@ def _fire(_me: Process, state: State, arguments: tuple[Any, ...]) -> tuple[State
         raise Refusal(f"its schedule is invalid: {error}") from None
     if (slot := decision.slot) is not None:
         address = f"{TYPE_PREFIX}{turn.key}", format_instant(slot)
-        client.cast(turn, address, "start", (parameters, result_type, encode_term((slot,)), (), ""))
+        client.cast(turn, address, "start", (parameters, result_type, encode_term((slot,)), ()))
     return state if decision.state == state else decision.state, decision.next_slot - now
 
 

@@ -248,7 +248,7 @@ def test_running_program_applies_requests_at_once(operator: Operator) -> None:
 def test_check_names_each_run_and_line_without_any_effect(operator: Operator) -> None:
     async def store_starts(store: SqlStore) -> None:
         for name, parameters, value in (("parameters", "(Int)", 1), ("same", "(Int)", 2)):
-            arguments = parameters, "Option<Bool>", encode_term((value,)), (), ""
+            arguments = parameters, "Option<Bool>", encode_term((value,)), ()
             await requests.send(store, [runs.address_of(f"Main.{name}", "z")], "start", arguments)
         signal = "go :: Int", encode_term(1)
         await requests.send(store, [runs.address_of("Main.patched", "a")], "signal", signal)

@@ -8,38 +8,53 @@ from typing import Final
 from meshrt.entities.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 
-# Each entity type gets this many lines in each interval of this many seconds.
-_LINES: Final = 10
-_INTERVAL: Final = 60.0
+LINES: Final = 10
+"""The number of lines that each entity type gets in an interval."""
+
+INTERVAL: Final = 60.0
+"""The seconds of an interval."""
 
 _MAX_KEY_LENGTH: Final = 80
 
 
 class FailureLog:
-    """A writer of lines about single entities to `log`."""
+    """A writer of lines about single entities to `log`.
 
-    def __init__(self, log: Callable[[str], None]) -> None:
+    The line about the failures that were left out calls them `kind`, and recommends `command`.
+    """
+
+    def __init__(
+        self,
+        log: Callable[[str], None],
+        kind: str = "failures",
+        command: str = "meshc entities failed",
+    ) -> None:
         self._log = log
+        self._kind = kind
+        self._command = command
         # For each type, the start of its interval and the number of failures in it.
         self._intervals: dict[str, tuple[float, int]] = {}
 
     def write(self, address: Address, text: str, now: float) -> None:
         """Log `text` about an entity, or only count it if its type has had too many lines."""
-        name = address[0]
+        if self.count(address[0], now) <= LINES:
+            self._log(f"{entity_name(address)}: {text}")
+
+    def count(self, name: str, now: float) -> int:
+        """Count a failure of the type `name`, and return its number in the interval, from 1."""
         since, count = self._intervals.get(name, (now, 0))
         self._intervals[name] = since, count + 1
-        if count < _LINES:
-            self._log(f"{entity_name(address)}: {text}")
+        return count + 1
 
     def flush(self, now: float) -> None:
         """Close the intervals that are over, and log how many lines they have left out."""
         for name, (since, count) in list(self._intervals.items()):
-            if now - since >= _INTERVAL:
+            if now >= since + INTERVAL:
                 del self._intervals[name]
-                if count > _LINES:
+                if count > LINES:
                     self._log(
-                        f"{name.removeprefix('Main.')}: {count - _LINES} more failures within "
-                        f"{_INTERVAL:.0f} s were not logged. Run `meshc entities failed`"
+                        f"{name.removeprefix('Main.')}: {count - LINES} more {self._kind} within "
+                        f"{INTERVAL:.0f} s were not logged. Run `{self._command}`"
                     )
 
 

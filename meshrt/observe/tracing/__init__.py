@@ -6,5 +6,5 @@
     collector  the collector's URL and headers, and the protection of their credentials
     export     the OTLP export with the OpenTelemetry SDK
 
-The packages `node`, `web`, `sql` and `entities` each have a module `spans` for their operations.
+The packages `node`, `web`, `sql`, `entities` and `workflows` each have a module `spans`.
 """

@@ -32,6 +32,8 @@ class EntityHooks:
         exit_requested: Called when the running process stops the program.
         reset_test: Called before and after each test.
         measure_memory: Awaited with a `Meter`. It returns the memory usage of each entity type.
+        title_of: Returns the run or the step for which a process works, or "".
+        query_runs: Awaited with a query of the dashboard about runs. It returns the reply.
     """
 
     def __init__(self) -> None:
@@ -46,6 +48,8 @@ class EntityHooks:
         self.exit_requested: Callable[[], None] = _nothing
         self.reset_test: Callable[[], None] = _nothing
         self.measure_memory: Callable[[Any], Awaitable[list[dict[str, Any]]]] | None = None
+        self.title_of: Callable[[Any], str] = lambda _process: ""
+        self.query_runs: Callable[..., Awaitable[dict[str, Any]]] | None = None
 
 
 entity_hooks: Final = EntityHooks()

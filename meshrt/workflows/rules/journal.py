@@ -31,6 +31,7 @@ SLEEP: Final = "sleep"
 RECEIVE: Final = "receive"
 NOW: Final = "now"
 PATCH: Final = "patch"
+WAITS: Final = (AWAIT, SLEEP, RECEIVE)
 # These have an entry only if a cancellation has taken their place.
 TAIL_CALL: Final = "tail call"
 PANIC: Final = "panic"
@@ -60,6 +61,14 @@ class Operation(NamedTuple):
     name: str = ""
     types: str = ""
     digest: bytes = b""
+
+    @property
+    def target(self) -> tuple[str, str] | None:
+        """The workflow and the id of the run to which the operation refers, or None."""
+        if self.kind not in (START, SIGNAL, CANCEL, STATUS, AWAIT):
+            return None
+        workflow, _, id_ = self.name.partition(" ")
+        return workflow, id_
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name.removeprefix('Main.')}".rstrip()

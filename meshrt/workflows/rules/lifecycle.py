@@ -271,7 +271,8 @@ class Lifecycle:
             context.release_request(*progress.request)
         # An attempt that stops during its replay has not seen all compensations.
         record.has_compensations |= progress.has_compensations
-        record.is_compensating |= progress.is_compensating
+        if progress.is_compensating and not record.is_compensating:
+            record.is_compensating, record.first_compensation = True, record.position
         if record.cancellation == FORCED and command not in ("cancel_children", "finish"):
             self.activate()
             return STOPPED

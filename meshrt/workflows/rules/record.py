@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.entities.store.interface import INTERNAL_PREFIX
 from meshrt.workflows.rules.journal import Operation
 
 TYPE_PREFIX: Final = WORKFLOW_PREFIX
@@ -69,7 +70,7 @@ class Record:
         parameters, result_type: The printed types of the workflow.
         digest: The digest of the first arguments.
         parent: The entity type, id, `uid` and `base` of the run that started this one, or `()`.
-        trace: The trace context of the start, or "".
+        trace: The identity of the run's span, or "". See `instrument`.
         since: The time at which the run entered its state. Each lane is ordered by it, so it is
             `created` while a run waits for a slot with a permit or after a crash.
         member, node, attempt: The executor, and the number that it has chosen. They are the fence.
@@ -92,6 +93,7 @@ class Record:
         refused: The members whose builds cannot replay the run.
         result: The serialized result of a completed run.
         input: A copy of the journal's only entry if that is small, or empty. It saves a read.
+        first_compensation: The position at which the compensations start, if `is_compensating`.
     """
 
     uid: str
@@ -129,6 +131,7 @@ class Record:
     refused: tuple[int, ...] = ()
     result: bytes = b""
     input: bytes = b""
+    first_compensation: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -167,6 +170,16 @@ class Record:
 
 _FIELDS: Final = tuple(field.name for field in fields(Record))
 _values: Final = attrgetter(*_FIELDS)
+
+
+def is_clustered_work(type: str) -> bool:
+    """Return whether the runs with this entity type implement a `@cluster` function."""
+    return type.startswith(TYPE_PREFIX + INTERNAL_PREFIX)
+
+
+def short_name(name: str) -> str:
+    """Return the name that users see for a step, a workflow or a workflow's entity type."""
+    return name.removeprefix(TYPE_PREFIX).removeprefix("Main.")
 
 
 def signal_name(text: str, type_: str) -> str:

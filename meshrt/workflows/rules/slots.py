@@ -57,6 +57,7 @@ class Slots:
         is_limited: A function that returns whether a workflow's runs count towards `limit`.
 
     Attributes:
+        limit: The number of slots.
         used: The number of slots that are taken, including those beyond the limit.
         paused: The workflows whose runs must wait although there is room.
     """
@@ -69,7 +70,7 @@ class Slots:
         on_release: Callable[[], None],
         is_limited: Callable[[str], bool] = lambda _workflow: True,
     ) -> None:
-        self._limit = limit
+        self.limit = limit
         self._workflows = workflows
         self._waiting = waiting
         self._on_release = on_release
@@ -77,6 +78,10 @@ class Slots:
         self.used = self._limited = self._suspects = self._attempts = 0
         self.paused: set[str] = set()
         self._running: Counter[str] = Counter()
+
+    def used_by(self, workflow: str) -> int:
+        """Return the slots within the limit that the runs with this entity type have."""
+        return self._running[workflow] if self._is_limited(workflow) else 0
 
     def has_room(self, lane: Lane) -> bool:
         """Return whether a run of this lane may take a slot."""
@@ -87,8 +92,8 @@ class Slots:
         reserved = 0
         if lane[0] in self._running:
             idle = len(self._workflows) - len(self._running)
-            reserved = min(idle, self._limit // _RESERVE)
-        has_slot = self._limited + reserved < self._limit
+            reserved = min(idle, self.limit // _RESERVE)
+        has_slot = self._limited + reserved < self.limit
         return has_slot and self._suspects + _share(lane) <= GROUP_SIZE
 
     def next_lane(self) -> Lane | None:

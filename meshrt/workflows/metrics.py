@@ -1,0 +1,75 @@
+"""The metrics of workflows that are read at a scrape: the unfinished runs, and the slots."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from math import inf
+from typing import Final
+
+from meshrt.entities.backlog import Census
+from meshrt.entities.driver import Driver
+from meshrt.entities.store.interface import Store
+from meshrt.entities.store.tables import SqlStore
+from meshrt.observe import runtime_metrics as metrics
+from meshrt.workflows import queries
+from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.rules.record import (
+    FINISHED,
+    PUBLIC_STATES,
+    QUEUED,
+    SETTLED,
+    short_name,
+)
+from meshrt.workflows.rules.slots import Slots
+
+_STATES: Final = [state for state in PUBLIC_STATES if state not in FINISHED]
+_STATUSES: Final = [*dict.fromkeys(PUBLIC_STATES[state] for state in _STATES)]
+
+
+class RunCensus(Census):
+    """The census of the unfinished runs. It never reads the finished ones, which are many more."""
+
+    def __init__(self, driver: Driver, slots: Slots) -> None:
+        super().__init__(driver.host.membership, driver.writer, driver.clock)
+        self._slots = slots
+        # The runs by entity type and status, and the time of the oldest queued run of each type.
+        self._runs: Counter[tuple[str, str]] = Counter()
+        self._oldest: dict[str, float] = {}
+        self._rewind()
+
+    def _rewind(self) -> None:
+        self._partial_runs: Counter[tuple[str, str]] = Counter()
+        self._partial_oldest: dict[str, float] = {}
+        self._states = list(_STATES)
+        self._after: queries.Position | None = None
+
+    async def _count_page(self, store: Store) -> bool:
+        assert isinstance(store, SqlStore)
+        status, oldest = PUBLIC_STATES[self._states[-1]], self._partial_oldest
+        counts, self._after = await queries.count_page(store, self._states[-1], self._after)
+        for type_, shard, runs, since in counts:
+            if self._should_count(shard):
+                self._partial_runs[type_, status] += runs
+                if status == QUEUED:
+                    oldest[type_] = min(oldest.get(type_, inf), since)
+        if self._after is None:
+            self._states.pop()
+        if self._states:
+            return False
+        self._runs, self._oldest = self._partial_runs, oldest
+        self._rewind()
+        return True
+
+    def samples(self) -> Iterator[metrics.Sample]:
+        yield metrics.WORKFLOW_SLOT_LIMIT, (), self._slots.limit
+        for type_ in dict.fromkeys([*WORKFLOWS, *(type_ for type_, _ in self._runs)]):
+            name = short_name(type_)
+            for status in _STATUSES:
+                yield metrics.WORKFLOW_UNFINISHED, (name, status), self._runs[type_, status]
+            yield metrics.WORKFLOW_QUEUE_AGE, (name,), self._age(self._oldest.get(type_, inf))
+            yield metrics.WORKFLOW_SLOTS, (name,), self._slots.used_by(type_)
+            # `increase` would miss the first event of a series that does not start at zero.
+            yield metrics.WORKFLOW_MISMATCHES, (name,), 0
+            for event in ("started", *SETTLED):
+                yield metrics.WORKFLOW_RUNS, (name, event), 0
