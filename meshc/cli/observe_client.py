@@ -7,6 +7,7 @@ keys), `(shape,)` for a value that may be null or missing, or a function that co
 
 from __future__ import annotations
 
+import json
 from types import FunctionType
 from typing import Any
 
@@ -57,6 +58,50 @@ _METRIC = {"name": str, "kind": str, "help": str, "labels": [str], "buckets": [f
 _HISTOGRAM = {"counts": [float], "sum": (float,)}
 _CRASH = {"time": float, "position": str, "process": str, "summary": str, "text": str, "count": int}
 _CRASH["cause"] = str
+
+# The runs in a page of the list, and the operations in a page of the timeline.
+_RUNS_PAGE = 50
+_JOURNAL_PAGE = 200
+
+# A node gives a query about runs this many seconds.
+_RUNS_TIMEOUT = 30.0
+
+_LINK = {"workflow": str, "id": str}
+_SUMMARY = {
+    **_LINK,
+    **dict.fromkeys(("status", "state", "operation", "error"), str),
+    "since": int,
+    "created": (int,),
+}
+_RUNS = {
+    "counts": [{"workflow": str, "status": str, "runs": int}],
+    "runs": [_SUMMARY],
+    "next": (str,),
+}
+_OPERATION = {
+    "number": int,
+    "kind": str,
+    "name": str,
+    "target": (_LINK,),
+    "started": (int,),
+    "attempts": (int,),
+}
+_ENTRY = {**_OPERATION, "outcome": str, "finished": (int,), "error": (str,), "value": (str,)}
+_RUN = {
+    **_SUMMARY,
+    **dict.fromkeys(("is_cancelled", "has_more_children", "shows_values"), bool),
+    "node": str,
+    "parent": (_LINK,),
+    "arguments": str,
+    "result": (str,),
+    "restarted": (int,),
+    "first_compensation": (int,),
+    "length": int,
+    "entries": [_ENTRY],
+    "pending": ({**_OPERATION, "due": (int,)},),
+    "signals": [{"name": str, "count": int}],
+    "children": [_LINK],
+}
 
 _ENTITY_FIGURES = {
     "mesh_entity_shards": "shards",
@@ -119,6 +164,26 @@ def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """
     reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
     return _validate_reply(reply, {"metrics": [_metric], "crashes": [_CRASH]}, target)
+
+
+def query_runs(fields: dict[str, str], target: str, cookie: str, timeout: float) -> dict[str, Any]:
+    """Return the `counts` of all runs, a page of the matching `runs`, and the `next` cursor.
+
+    The optional `fields` are `workflow`, `status`, the `prefix` of the id, and the cursor `after`.
+    """
+    request, timeout = json.dumps(fields), timeout + _RUNS_TIMEOUT
+    reply = query_subject("runs", request, _RUNS_PAGE, target, cookie, timeout)
+    return _validate_reply(reply, _RUNS, target)
+
+
+def query_run(fields: dict[str, str], target: str, cookie: str, timeout: float) -> dict[str, Any]:
+    """Return the `run` with the `workflow` and the `id` in `fields`. It is None if there is none.
+
+    Its page of the journal starts at the number `first`, and by default is the last page.
+    """
+    request, timeout = json.dumps(fields), timeout + _RUNS_TIMEOUT
+    reply = query_subject("run", request, _JOURNAL_PAGE, target, cookie, timeout)
+    return _validate_reply(reply, {"run": (_RUN,)}, target)
 
 
 def entity_figures(metrics: list[dict[str, Any]]) -> list[dict[str, Any]]:

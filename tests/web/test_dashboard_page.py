@@ -161,6 +161,7 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
             ("Supervisors", ".tree .leaf", "1 restart"),
             ("Charts", ".chart:has(canvas)", "Memory"),
             ("Entities", "main", "No entities"),
+            ("Workflows", "main", "No workflows"),
             ("Overview", ".tiles", "3 of 3"),
         ]:
             click(page, "nav a", view)
@@ -271,3 +272,56 @@ def test_banner_reports_an_outage_and_a_backlog_until_they_end(
 
         readings |= {name: healthy_readings() for name in readings}
         page.wait("!document.querySelector('#banner').textContent")
+
+
+WORKFLOWS = f"""\
+@step(retries: 0) fn parse(text :: String) -> Int = panic(text)
+
+@workflow fn child(text :: String) = parse(text)
+
+@workflow fn parent(secret :: String) do
+  for _ in 0..250 do
+    let _ = Workflow.now()
+  end
+  let _ = Workflow.await(Workflow.start("{MARKUP}", child, "{MARKUP}"), 60000)
+  Workflow.sleep(86400000)
+end
+
+fn main() do
+  let _ = Node.start(Env.args().get(0), "{COOKIE}")
+  let _ = Workflow.start("first", parent, "a secret")
+  println("ready")
+end
+"""
+
+
+@pytest.mark.external
+def test_page_lists_runs_and_draws_their_timelines(tmp_path: Path) -> None:
+    path = tmp_path / "main.mpl"
+    path.write_text(WORKFLOWS)
+    with reserved_ports(1) as ports, killing_programs(), running_browser() as browser:
+        name = f"a@127.0.0.1:{ports[0]}"
+        Program(path, name, MESH_STORE=f"sqlite:{tmp_path}/store.db").expect("ready")
+        with running_dashboard(name) as (_, url):
+            page = browser.open(f"{url}&view=entities")
+            wait_for_text(page, "main", "No entities")
+            click(page, "#banner a", "1 blocked run of child")
+            click(page, "tbody .pid", MARKUP)
+            wait_for_text(page, ".failure", f"failed after 1 attempt: {MARKUP}")
+            wait_for_text(page, ".operation.blocked:has(rect)", "step parse")
+            assert page.value("document.querySelectorAll('main img').length") == 0
+
+            click(page, "dd a", "parent first")
+            wait_for_text(page, ".operation.pending", "wakes in 23 h 59 min")
+            wait_for_text(page, ".heading", "Operations 53 to 252 of 252")
+            wait_for_text(page, ".operation a", f"child {MARKUP}")
+            assert "secret" not in page.value("document.body.textContent")
+            click(page, "a.button", "First")
+            wait_for_text(page, ".heading", "Operations 1 to 200 of 252")
+            page.resize(360, 700)
+            page.wait("document.documentElement.scrollWidth <= 360")
+
+            click(page, "nav a", "Workflows")
+            page.wait("document.querySelectorAll('tbody .pid').length === 2")
+            page.type("input", "fir")
+            page.wait("document.querySelectorAll('tbody .pid').length === 1")

@@ -18,7 +18,13 @@ from urllib.parse import parse_qsl
 
 from meshc.cli.dashboard.monitor import Monitor
 from meshc.cli.node_client import cookie_source, exit_on_interrupt, failure, try_write
-from meshc.cli.observe_client import NoSuchProcess, query_process, query_processes
+from meshc.cli.observe_client import (
+    NoSuchProcess,
+    query_process,
+    query_processes,
+    query_run,
+    query_runs,
+)
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.observe.overview import ORDERS
@@ -128,16 +134,22 @@ class _Handler(BaseHTTPRequestHandler):
             if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", since := query.get("since", "0")):
                 return 400, {"error": "`since` must be a Unix time in seconds"}
             return 200, monitor.view(float(since))
-        if path not in ("/api/processes", "/api/process"):
+        if path not in ("/api/processes", "/api/process", "/api/runs", "/api/run"):
             return 404, {"error": "no such route"}
         if (order := query.get("by", "mailbox")) not in ORDERS:
             return 400, {"error": f"by= must be one of {', '.join(ORDERS)}"}
         if path == "/api/process" and "process" not in query:
             return 400, {"error": "process= must be a pid or a name"}
+        if not re.fullmatch(r"[0-9]{1,18}", query.get("first", "1")):
+            return 400, {"error": "first= must be the number of an operation"}
         # The browser only selects a node. It cannot make the tool connect to a new address.
         address = monitor.address_of(query.get("node", ""))
         if address is None:
             return 404, {"error": "no such node"}
+        if path == "/api/runs":
+            return 200, monitor.run_query(query_runs, query, address)
+        if path == "/api/run":
+            return 200, monitor.run_query(query_run, query, address)
         if path == "/api/process":
             return 200, monitor.run_query(query_process, query["process"], address)
         return 200, monitor.run_query(query_processes, order, _PROCESS_LIMIT, address)

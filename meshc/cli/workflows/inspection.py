@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import argparse
 import re
-from base64 import urlsafe_b64decode, urlsafe_b64encode
 from contextlib import suppress
 from typing import Final
 
 from meshc.cli.entities.reports import Rejected, Report, instant_text, limited_table, message_row
 from meshc.cli.term_text import term_text
 from meshc.cli.workflows.selection import missing, named_run, run_filter
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import details, runs
@@ -45,7 +43,7 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
     after = None if options.after is None else _parse_cursor(options.after)
     page = await runs.list_runs(store, criteria, options.limit + 1, after)
     report = limited_table("runs", list(map(run_row, page)), options.limit)
-    return report | ({"next": _cursor_text(page[-2].cursor)} if report["more"] else {})
+    return report | ({"next": page[-2].cursor.text} if report["more"] else {})
 
 
 def run_row(run: StoredRun) -> Report:
@@ -61,16 +59,9 @@ def run_row(run: StoredRun) -> Report:
     }
 
 
-def _cursor_text(cursor: Cursor) -> str:
-    # An id can have any characters, and the shell must pass the cursor back unchanged.
-    data = f"{cursor.since} {cursor.type.removeprefix(TYPE_PREFIX)}\0".encode() + cursor.key
-    return urlsafe_b64encode(data).decode()
-
-
 def _parse_cursor(text: str) -> Cursor:
     with suppress(ValueError):
-        if parts := re.fullmatch(rb"(-?\d{1,18}) ([^\0]*)\0(.*)", urlsafe_b64decode(text), re.S):
-            return Cursor(int(parts[1]), TYPE_PREFIX + parts[2].decode(), parts[3])
+        return Cursor.parse(text)
     raise Rejected("--after needs the cursor that an earlier `list` has printed as `next`")
 
 
@@ -142,7 +133,6 @@ def _entry_row(number: int, entry: Entry | None) -> Report:
         return {"number": number} | dict.fromkeys(columns) | {"outcome": _DAMAGED}
     operation, has_value = entry.operation, entry.outcome == journal.RETURNED
     type_ = "DateTime" if operation.kind == journal.NOW else operation.types.rpartition(" -> ")[2]
-    error = _failure_text(entry.data) if entry.outcome == journal.FAILED else entry.error
     return {
         "number": number,
         "operation": str(operation),
@@ -151,17 +141,8 @@ def _entry_row(number: int, entry: Entry | None) -> Report:
         "ms": entry.finished - entry.started,
         "attempts": entry.attempts,
         "value": _typed_text(entry.data, type_) if has_value else None,
-        "error": hide_passwords(error) or None,
+        "error": hide_passwords(details.error_of(entry)) or None,
     }
-
-
-def _failure_text(data: bytes) -> str:
-    """Return the reason why a step or a request has failed."""
-    with suppress(UnreadableState):
-        match decode_term(data):
-            case str(text) | (int(), str(text)):
-                return text
-    return term_text(data)
 
 
 def _typed_text(data: bytes | None, type: str) -> str:

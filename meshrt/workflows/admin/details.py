@@ -12,7 +12,7 @@ from meshrt.entities.store.interface import Address, JournalRow, StoreUnavailabl
 from meshrt.entities.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin.runs import StoredRun, find_run
-from meshrt.workflows.rules.journal import Entry
+from meshrt.workflows.rules.journal import FAILED, Entry
 from meshrt.workflows.rules.record import Record
 
 MAX_READS: Final = 20
@@ -104,6 +104,17 @@ async def casts(store: SqlStore, address: Address, limit: int = 100) -> list[mes
         AND handler IN ('start', 'signal', 'cancel', 'resume') ORDER BY id LIMIT $4"""
     parameters = address[0], shard_of(*address), address[1], limit
     return await store.select_records(messages.Pending, sql, *parameters)
+
+
+def error_of(entry: Entry) -> str:
+    """Return the reason why the last unsuccessful attempt of an operation has failed, or ""."""
+    if entry.outcome != FAILED:
+        return entry.error
+    with suppress(UnreadableState):
+        match decode_term(entry.data):
+            case str(text) | (int(), str(text)):
+                return text
+    return "the reason cannot be read"
 
 
 def arguments_of(cast: messages.Pending) -> tuple[Any, ...] | None:

@@ -6,6 +6,8 @@ those two reads, so its record decides whether it matches.
 
 from __future__ import annotations
 
+import re
+from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections import Counter
 from collections.abc import AsyncGenerator, Sequence
 from typing import Final, NamedTuple
@@ -42,6 +44,19 @@ class Cursor(NamedTuple):
     since: int
     type: str
     key: bytes
+
+    @property
+    def text(self) -> str:
+        """The form for a shell or a URL, which an id with any characters survives."""
+        data = f"{self.since} {self.type.removeprefix(TYPE_PREFIX)}\0".encode() + self.key
+        return urlsafe_b64encode(data).decode()
+
+    @staticmethod
+    def parse(text: str) -> Cursor:
+        """Invert `text`. Raises ValueError."""
+        if parts := re.fullmatch(rb"(-?\d{1,18}) ([^\0]*)\0(.*)", urlsafe_b64decode(text), re.S):
+            return Cursor(int(parts[1]), TYPE_PREFIX + parts[2].decode(), parts[3])
+        raise ValueError("invalid cursor")
 
 
 class StoredRun(NamedTuple):

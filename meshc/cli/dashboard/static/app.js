@@ -7,12 +7,16 @@ import {clock, compact} from "./format.js"
 import {banner} from "./health.js"
 import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
+import {workflowNode, workflowQuery, workflowSearch, workflows} from "./workflow_views.js"
 
-const VIEWS = {overview, charts, processes, supervisors, entities, crashes}
+const VIEWS = {overview, charts, processes, supervisors, entities, workflows, crashes}
 // The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
 const POLL_MS = 500
 const HISTORY_SECONDS = 600
 const LISTED_PER_SECOND = 20_000
+// A query about runs can read much of the store, so the next one waits for a multiple of its time.
+const RUNS_REST_MS = 1500
+const RUNS_REST_FACTOR = 10
 const COLORS = 8
 
 const main = document.querySelector("main")
@@ -69,6 +73,8 @@ async function poll() {
   // scans all processes, so a large node is asked less often.
   const seconds = Math.ceil((state.listing.data?.total || 1) / LISTED_PER_SECOND)
   query(order() === "memory" || polls++ % (seconds * 1000 / POLL_MS) ? null : "listing")
+  const {took, repliedAt} = state.runs
+  if (performance.now() - repliedAt > Math.max(RUNS_REST_MS, RUNS_REST_FACTOR * took)) query("runs")
   render()
 }
 
@@ -80,18 +86,25 @@ function query(repeat) {
   // A pid means another process on another node, so the default node must not change later.
   if (wanted && !route().node) history.replaceState(null, "", link({node: node.name}))
   const {process} = route()
+  const reader = currentView() === "workflows" && workflowNode()
   const paths = {
+    runs: reader && workflowQuery(reader),
     listing: wanted && `processes?${new URLSearchParams({node: node.name, by: order()})}`,
     details: wanted && process && `process?${new URLSearchParams({node: node.name, process})}`,
   }
   for (const [name, path] of Object.entries(paths)) {
     if (state[name].path !== path) state[name] = {path}
     const reply = state[name]
-    if (!path || node.state !== "up" || reply.pending || (reply.sent && name !== repeat)) continue
+    if (!path || (name !== "runs" && node.state !== "up") || reply.pending || (reply.sent && name !== repeat)) continue
     reply.pending = reply.sent = true
+    const sentAt = performance.now()
     get(path, 120_000)
       .then(data => ({data, error: null}), error => ({error}))
-      .then(result => { Object.assign(reply, result, {pending: false}); render() })
+      .then(result => {
+        const repliedAt = performance.now()
+        Object.assign(reply, result, {pending: false, repliedAt, took: repliedAt - sentAt})
+        render()
+      })
   }
 }
 
@@ -143,7 +156,8 @@ main.addEventListener("input", ({target}) => {
 })
 main.addEventListener("submit", event => {
   event.preventDefault()
-  if (state.filter.trim()) location.hash = link({process: state.filter.trim()})
+  if (currentView() === "workflows") location.hash = workflowSearch(event.target.querySelector("input").value)
+  else if (state.filter.trim()) location.hash = link({process: state.filter.trim()})
 })
 main.addEventListener("click", ({target}) => {
   if (!target.dataset.reload) return

@@ -4,7 +4,7 @@ import {chart} from "./charts.js"
 import {card, dot, empty, html, svg, table} from "./dom.js"
 import {FIGURES, latest, overall, programFigures, steadyGrowth, sum} from "./figures.js"
 import {bytes, clock, duration, number, plural, seconds} from "./format.js"
-import {isHealthy, status, unreadyReason} from "./health.js"
+import {OLD_BACKLOG_SECONDS, isHealthy, status, unreadyReason} from "./health.js"
 import {link, route, state, viewLink} from "./state.js"
 import {connections, topology} from "./topology.js"
 
@@ -110,17 +110,22 @@ export function charts() {
 }
 
 export function entities() {
+  const troubled = new Set(state.nodes.flatMap(node => node.entities)
+    .filter(row => row.failing > 0 || row.set_aside > 0 || row.backlog_age >= OLD_BACKLOG_SECONDS).map(row => row.type))
   const rows = state.nodes.filter(node => node.state === "up")
     .flatMap(node => node.entities.map(entity => ({...entity, node})))
+    // The types that store workflows appear only if they need attention.
+    .filter(row => !row.type.startsWith("@") || troubled.has(row.type))
   if (!rows.length) return empty("No entities", "No running node has a service marked ", html("code", "@entity"), ".")
   const types = [...Map.groupBy(rows, row => row.type)].map(([type, owners]) => {
     const total = field => sum(owners.map(owner => owner[field]))
     const backlog = owners.some(owner => owner.backlog !== null) ? `${number(total("backlog"))} in the backlog, ` : ""
+    const shardCount = type.startsWith("@workflow ") ? 64 : 256
     const bars = owners.map(({node, shards}, at) => svg(`rect.${node.color}`,
       {x: sum(owners.slice(0, at).map(owner => owner.shards)), width: Math.max(0, shards - 0.7), height: 1}))
     return card(type.replace(/^Main\./, ""),
-      `${number(total("active"))} active, ${backlog}${total("shards")} of 256 shards owned`,
-      svg("svg.shards", {viewBox: "0 0 256 1", preserveAspectRatio: "none", "aria-hidden": "true"}, bars),
+      `${number(total("active"))} active, ${backlog}${total("shards")} of ${shardCount} shards owned`,
+      svg("svg.shards", {viewBox: `0 0 ${shardCount} 1`, preserveAspectRatio: "none", "aria-hidden": "true"}, bars),
       table([
         ["Node", owner => nodeName(owner.node)],
         ["Shards", owner => number(owner.shards), "number"],

@@ -52,6 +52,9 @@ export const FIGURES = {
   backlogAge: figure("Age of the entity backlog", seconds, gauge("mesh_entity_backlog_age_seconds"), max),
   commitAge: figure("Time since the last commit", seconds, gauge("mesh_store_last_commit_age_seconds"), max),
   storeErrors: figure("Store errors", rate, counter("mesh_store_errors_total")),
+  queueAge: figure("Age of the oldest queued run", seconds, gauge("mesh_workflow_queue_age_seconds"), max),
+  steps: figure("Step attempts", rate, counter("mesh_workflow_steps_total")),
+  stepDuration: figure("Step duration, p95", seconds, percentile95("mesh_workflow_step_duration_seconds"), max),
   connections: figure("Database connections", compact, gauge("db_client_connections")),
   waiting: figure("Waiting for a database connection", compact, gauge("db_client_connection_pending_requests")),
 }
@@ -68,6 +71,10 @@ export function programFigures(nodes) {
         : figure(`${name}, p95`, name.endsWith("_seconds") ? seconds : compact, percentile95(name), max),
     }))
 }
+
+/** Return the latest series of a metric on the running nodes, each with `labels` and a `value`. */
+export const series = (nodes, name) => nodes.filter(node => node.state === "up")
+  .flatMap(node => node.metrics.find(metric => metric.name === name)?.series ?? [])
 
 /** Return the current value on one node, or null if the node is down. */
 export const latest = (figure, {state, samples}) =>

@@ -1,4 +1,4 @@
-// Number formats. A missing value is shown as a dash.
+// Formats of numbers and names. A missing number is shown as a dash.
 
 const format = write => value => Number.isFinite(value) ? write(value) : "–"
 const digits = value => value.toLocaleString("en",
@@ -22,3 +22,21 @@ export const duration = format(value => {
   const [size, unit] = [[86400, "d"], [3600, "h"], [60, "min"]].find(([size]) => value >= 2 * size) ?? [1, "s"]
   return `${Math.floor(Math.max(value, 0) / size)} ${unit}`
 })
+
+/** Format milliseconds with up to two units, such as "5 ms", "1.2 s" or "1 d 3 h". */
+export const span = format(ms => {
+  const units = [[86_400_000, "d"], [3_600_000, "h"], [60_000, "min"], [1000, "s"]]
+  const at = units.findIndex(([size]) => ms >= size)
+  if (at < 0) return `${Math.max(0, Math.round(ms))} ms`
+  if (at === 3) return `${(ms / 1000).toLocaleString("en", {maximumSignificantDigits: 3})} s`
+  const rest = Math.floor(ms % units[at][0] / units[at + 1][0])
+  return `${Math.floor(ms / units[at][0])} ${units[at][1]}${rest ? ` ${rest} ${units[at + 1][1]}` : ""}`
+})
+
+export const instant = ms => new Date(ms).toLocaleString("en-GB", {dateStyle: "medium", timeStyle: "medium"})
+
+export const shortName = name => name.replace(/^Main\./, "")
+
+// A name can come from a client, so it must not fill the page or reverse the text around it.
+export const printable = (text, limit) => (text.length > limit ? `${text.slice(0, limit)}…` : text)
+  .replace(/[\p{Cc}\p{Bidi_Control}]/gu, char => `\\u{${char.codePointAt(0).toString(16)}}`)

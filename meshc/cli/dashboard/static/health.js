@@ -1,7 +1,7 @@
 // The health of the nodes and of their store, and the banner that every view shows about it.
 
 import {html} from "./dom.js"
-import {FIGURES, latest, overall, sum} from "./figures.js"
+import {FIGURES, latest, overall, series, sum} from "./figures.js"
 import {duration, plural} from "./format.js"
 import {viewLink} from "./state.js"
 
@@ -9,7 +9,7 @@ import {viewLink} from "./state.js"
 const STORE_SILENCE_SECONDS = 3
 // A single failed operation is repeated at once, and needs no attention.
 const STORE_ERRORS_PER_SECOND = 1.5
-const OLD_BACKLOG_SECONDS = 60
+export const OLD_BACKLOG_SECONDS = 60
 const MAX_NAMES = 5
 
 const CHECKS = new Map([
@@ -55,6 +55,7 @@ export function banner(nodes) {
   const old = entities.filter(row => row.backlog_age >= OLD_BACKLOG_SECONDS)
   const waiting = sum(entities.filter(row => old.some(({type}) => type === row.type)).map(row => row.backlog))
   const aside = entities.filter(row => row.set_aside > 0), asideCount = sum(aside.map(row => row.set_aside))
+  const blocked = series(nodes, "mesh_workflow_unfinished_runs").filter(({labels, value}) => labels.state === "blocked" && value > 0)
   const silence = duration(Math.min(...silent.map(node => latest(FIGURES.commitAge, node))))
   // Only a node with entity types uses the store.
   const isOutage = running.every(node => lacksStore(node) || !node.entities.length)
@@ -70,5 +71,8 @@ export function banner(nodes) {
       `${plural(waiting, "message")} waiting, the oldest for ${duration(overall(FIGURES.backlogAge, nodes))}.`),
     aside.length > 0 && notice("warning", "entities", `${plural(asideCount, "message")} set aside in ${types(aside)}`,
       "Nodes crashed repeatedly during the handler. Use ", html("code", "meshc entities retry"), " or ", html("code", "discard"), "."),
+    blocked.length > 0 && html("a.notice.warning", {href: viewLink("workflows", {status: "blocked"})},
+      html("b", `${plural(sum(blocked.map(({value}) => value)), "blocked run")} of ${list([...new Set(blocked.map(({labels}) => labels.workflow))])}`),
+      html("span", "A blocked run waits for ", html("code", "meshc workflows resume"), " or ", html("code", "cancel"), ".")),
   ]
 }

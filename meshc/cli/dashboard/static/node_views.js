@@ -2,14 +2,10 @@
 
 import {shortPath} from "./cluster_views.js"
 import {card, dot, empty, html, table} from "./dom.js"
-import {bytes, number, percent, plural} from "./format.js"
+import {bytes, number, percent, plural, printable} from "./format.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 
 export const order = () => route().by || "mailbox"
-
-// A name can come from a client, so it must not fill the page or reverse the text around it.
-const printable = (text, limit) => (text.length > limit ? `${text.slice(0, limit)}…` : text)
-  .replace(/[\p{Cc}\p{Bidi_Control}]/gu, char => `\\u{${char.codePointAt(0).toString(16)}}`)
 
 const processLink = (pid, node = route().node) =>
   html("a.pid", {href: link({node, process: pid}), "aria-current": pid === route().process}, pid)

@@ -5,9 +5,10 @@ export const state = {
   time: 0,
   nodes: [],
   filter: "",
-  // The replies to the queries of the current view: {path, data, error, sent, pending}.
+  // The replies to the queries of the current view: {path, data, error, sent, pending, repliedAt, took}.
   listing: {},
   details: {},
+  runs: {},
 }
 
 export const route = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
@@ -17,7 +18,11 @@ export const link = changes => "#" + new URLSearchParams(
   Object.entries({...route(), ...changes}).filter(([, value]) => value != null))
 
 /** Return the URL of another view. */
-export const viewLink = (view, parameters) => link({view, process: null, by: null, ...parameters})
+export const viewLink = (view, parameters) => link({view, process: null, by: null,
+  workflow: null, status: null, prefix: null, after: null, of: null, run: null, first: null, ...parameters})
+
+/** Return the URL of a run. It keeps the filters of the list. */
+export const runLink = ({workflow, id}) => link({of: workflow, run: id, first: null})
 
 export const selectedNode = () => state.nodes.find(node => node.name === route().node)
   ?? state.nodes.find(node => node.state === "up") ?? state.nodes[0]

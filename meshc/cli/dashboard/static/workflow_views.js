@@ -1,0 +1,142 @@
+// The view of workflows: the counts, the list of runs, and one run.
+
+import {chart} from "./charts.js"
+import {card, empty, html, table} from "./dom.js"
+import {FIGURES, series} from "./figures.js"
+import {duration, instant, number, plural, printable, shortName, span} from "./format.js"
+import {link, route, runLink, state} from "./state.js"
+import {timeline} from "./timeline.js"
+
+const STATUSES = ["queued", "running", "waiting", "blocked", "completed", "cancelled"]
+const PAGE = 200
+
+// The stored states that say more than their status.
+const REASONS = new Map([
+  ["ready", "for a slot"], ["suspect", "after a crash"], ["isolated", "after crashes"],
+  ["offered", "for another build"], ["queued", "for a permit"], ["retrying", "to retry"],
+])
+
+const capitalize = word => word[0].toUpperCase() + word.slice(1)
+const isFinished = run => ["completed", "cancelled"].includes(run.status)
+const statusBadge = ({status}) => html(`span.badge.${STATUSES.includes(status) ? status : ""}`, status)
+const statusText = run => [statusBadge(run), REASONS.has(run.state) && html("span.muted.wide", ` ${REASONS.get(run.state)}`)]
+const runAnchor = run => html("a", {href: runLink(run)}, `${shortName(run.workflow)} `, html("code", printable(run.id, 60)))
+
+/** Return a running node that has workflows. Every such node reads the same store. */
+export const workflowNode = () =>
+  state.nodes.find(node => node.state === "up" && series([node], "mesh_workflow_slots").length)
+
+/** Return the path of the query for the current URL. */
+export function workflowQuery(node) {
+  const {of, run, first, workflow, status, prefix, after} = route()
+  const fields = run === undefined ? {workflow, status, prefix, after} : {workflow: of, id: run, first}
+  const entries = Object.entries({node: node.name, ...fields}).filter(([, value]) => value !== undefined)
+  return `${run === undefined ? "runs" : "run"}?${new URLSearchParams(entries)}`
+}
+
+export function workflows() {
+  if (!workflowNode()) return empty("No workflows", "No running node has a function marked ", html("code", "@workflow"), ".")
+  const {data, error} = state.runs
+  if (error) return empty("The query failed", `${error.message}. `, html("a", {href: listLink({})}, "Show all runs"))
+  if (!data) return empty("Loading…", `Waiting for ${workflowNode().name}.`)
+  return "run" in data ? runView(data.run) : [counts(data.counts), list(data), charts()]
+}
+
+const listLink = filter =>
+  link({of: null, run: null, first: null, after: null, workflow: null, status: null, prefix: null, ...filter})
+
+function counts(all) {
+  const byWorkflow = Map.groupBy(all, count => count.workflow)
+  const ages = series(state.nodes, "mesh_workflow_queue_age_seconds")
+  const cell = status => workflow => {
+    const runs = byWorkflow.get(workflow).find(count => count.status === status)?.runs
+    return runs ? html(`a.${status === "blocked" ? "badge.blocked" : ""}`, {href: listLink({workflow, status})}, number(runs))
+      : html("span.muted", "0")
+  }
+  const oldest = workflow => Math.max(0, ...ages.filter(({labels}) => labels.workflow === shortName(workflow)).map(({value}) => value))
+  return byWorkflow.size > 0 && card("Workflows", "Finished runs count until they expire", table([
+    ["Workflow", workflow => html("a.plain", {href: listLink({workflow})}, html("b", shortName(workflow)))],
+    ...STATUSES.map(status => [capitalize(status), cell(status), "number"]),
+    ["Oldest queued", workflow => duration(oldest(workflow) || null), "number"],
+  ], [...byWorkflow.keys()], workflow => workflow))
+}
+
+function list({runs, next}) {
+  const {workflow, status, prefix, after} = route(), now = state.time * 1000
+  const choice = (value, label) =>
+    html("a", {href: link({status: value, after: null}), "aria-current": value === (status ?? null)}, label)
+  const chip = (name, text) => html("a.button", {href: link({[name]: null, after: null}), title: "Remove this filter"}, text, " ✕")
+  return [
+    html("div.toolbar",
+      html("div.choices", choice(null, "All"), STATUSES.map(value => choice(value, capitalize(value)))),
+      html("div.filters", workflow && chip("workflow", shortName(workflow)), prefix && chip("prefix", `${printable(prefix, 30)}…`)),
+      html("form", {role: "search"}, html("input", {type: "search", placeholder: "Filter by the start of the id", "aria-label": "Filter the runs by the start of their ids"}))),
+    card("Runs", "The latest change of status is first",
+      runs.length ? table([
+        ["Id", run => html("a.pid", {href: runLink(run)}, printable(run.id, 40) || "(empty)")],
+        ["Workflow", run => shortName(run.workflow)],
+        ["Status", statusText],
+        ["Since", run => html("span", {title: instant(run.since)}, `${duration((now - run.since) / 1000)} ago`), "number.muted"],
+        ["Duration", run => span(run.created && (isFinished(run) ? run.since : now) - run.created), "number.wide"],
+        ["Operation", run => printable(run.operation, 40), "wide"],
+        ["Last error", run => printable(run.error, 110), "fill.muted.wide"],
+      ], runs, run => `${run.workflow} ${run.id}`) : html("p.muted", "No run matches."),
+      html("div.actions.pager",
+        after && html("a.button", {href: link({after: null})}, "Newest"),
+        next && html("a.button", {href: link({after: next})}, "Older"))),
+  ]
+}
+
+const charts = () => html("div.grid", [FIGURES.queueAge, FIGURES.steps, FIGURES.stepDuration]
+  .map(figure => chart(figure, state.nodes, state.time, 60)))
+
+function runView(run) {
+  const back = html("div", html("a", {href: link({of: null, run: null, first: null})}, "← Runs"))
+  if (!run) return [back, empty("No such run", "It has not started yet, or it has finished and expired.")]
+  const now = Math.max(state.time * 1000, run.since)
+  const field = (name, ...value) => [html("dt", name), html("dd", value)]
+  const isCompensating = run.first_compensation !== null && !isFinished(run)
+  return [
+    back,
+    html("section.card.run",
+      html("div.title", html("h2", `${shortName(run.workflow)} `, html("code", printable(run.id, 200))), html("span", statusText(run)),
+        run.is_cancelled && run.status !== "cancelled" && html("span.badge.cancelled", "cancellation requested"),
+        isCompensating && html("span.badge.compensation", "compensating")),
+      run.status === "blocked" && html("div.failure", html("b", "Blocked: "), printable(run.error, 2000),
+        html("p.muted", "Fix the cause and run ", html("code", "meshc workflows resume"), ", or run ", html("code", "meshc workflows cancel"), ".")),
+      html("dl.fields",
+        field("Started", instant(run.created), !isFinished(run) && html("span.muted", `, ${span(now - run.created)} ago`)),
+        isFinished(run) && field("Duration", span(run.since - run.created)),
+        run.restarted !== null && field("Last tail call", instant(run.restarted)),
+        run.node !== "" && field("Node", run.node),
+        field("Arguments", html("code", printable(run.arguments, 1000))),
+        run.result !== null && field("Result", html("code", printable(run.result, 1000))),
+        run.error !== "" && run.status !== "blocked" && field("Last error", printable(run.error, 2000)),
+        run.parent && field("Parent", runAnchor(run.parent)),
+        run.children.length > 0 && field("Unfinished children", html("span.badges", run.children.slice(0, 20).map(runAnchor),
+          (run.children.length > 20 || run.has_more_children) && html("span.muted", "and more"))),
+        run.signals.length > 0 && field("Unread signals", html("span.badges",
+          run.signals.map(({name, count}) => html("span.badge", `${printable(name, 80)} × ${number(count)}`))))),
+      !run.shows_values && html("p.muted", "Only constructors and types are shown. A node reveals values with ", html("code", "MESH_REPL=allow"), ".")),
+    journal(run, now),
+  ]
+}
+
+function journal(run, now) {
+  const first = run.entries[0]?.number ?? run.length + 1, last = run.entries.at(-1)?.number ?? run.length
+  const isLinear = route().scale === "linear", isPaged = first > 1 || last < run.length
+  const operations = [...run.entries, ...run.pending && last === run.length ? [{...run.pending, outcome: run.status === "blocked" ? "blocked" : "pending"}] : []]
+  const page = (label, start, isEnabled) => html(`${isEnabled ? "a" : "span.muted"}.button`, {href: isEnabled && link({first: start})}, label)
+  const tools = html("div.toolbar",
+    html("div.choices", [[null, "Shorten long waits"], ["linear", "Linear"]].map(([scale, label]) =>
+      html("a", {href: link({scale}), "aria-current": isLinear === (scale === "linear")}, label))),
+    isPaged && html("form.actions", page("First", 1, first > 1), page("Earlier", Math.max(1, first - PAGE), first > 1),
+      page("Later", last + 1, last < run.length), page("Latest", null, last < run.length),
+      html("input", {type: "number", min: 1, max: run.length, placeholder: "Go to", "aria-label": "Go to the operation with this number"})))
+  return card("Timeline", isPaged ? `Operations ${number(first)} to ${number(last)} of ${number(run.length)}` : plural(operations.length, "operation"),
+    operations.length || isPaged ? [tools, timeline(run, operations, now, isLinear)] : html("p.muted", "The journal has no operations."))
+}
+
+/** Return the URL for the text that the user has entered into the form of this view. */
+export const workflowSearch = text => route().run === undefined
+  ? link({prefix: text || null, after: null}) : link({first: text || null})

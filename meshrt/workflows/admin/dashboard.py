@@ -1,0 +1,184 @@
+"""The replies of a node to the dashboard's queries about runs.
+
+Each query has a connection of its own. A list sorts many rows, and on the writer's connection that
+would delay the node's commits and its heartbeat.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from typing import Any, Final
+
+import trio
+
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.store.interface import StoreError
+from meshrt.entities.store.opening import configured_store
+from meshrt.entities.store.tables import SqlStore
+from meshrt.observe.crash_context import Previews
+from meshrt.observe.value_preview import message_name
+from meshrt.process.core.run_state import RunLocal
+from meshrt.workflows.admin import details, runs
+from meshrt.workflows.admin.runs import Cursor, StoredRun
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.record import COMPLETED, RETRYING, TYPE_PREFIX, WAITING, Record
+
+MAX_ROWS: Final = 500
+"""The largest number of runs or entries in a reply."""
+
+# The bytes beyond which a value is described by its size. Deserializing it would stall the node.
+_MAX_VALUE: Final = 16_384
+
+# The seconds that a query may take, including its wait for the earlier ones.
+_TIMEOUT: Final = 30.0
+
+_lock: Final[RunLocal[trio.Lock]] = RunLocal()
+
+Reply = dict[str, Any]
+_Show = Callable[[Any], str]
+
+
+async def handle_query(subject: str, request: str, limit: int, shows_values: bool) -> Reply:
+    """Return `reply_to` a query from the program's store. Raises ValueError with the reason."""
+    if _lock.value is None:
+        _lock.value = trio.Lock()
+    try:
+        with trio.fail_after(_TIMEOUT):
+            async with _lock.value:
+                store = configured_store()
+                store.may_create = store.may_migrate = False
+                try:
+                    await store.open()
+                    return await reply_to(store, subject, request, limit, shows_values)
+                finally:
+                    with trio.CancelScope(shield=True):
+                        await store.aclose()
+    except trio.TooSlowError:
+        raise ValueError(f"the store has not replied within {_TIMEOUT:g} s") from None
+    except StoreError as error:
+        raise ValueError(str(error)) from None
+
+
+async def reply_to(
+    store: SqlStore, subject: str, request: str, limit: int, shows_values: bool
+) -> Reply:
+    """Return the reply to `runs` or `run`, which the cluster protocol reference describes.
+
+    `request` is a JSON object with strings. Without `shows_values`, the reply has only the
+    constructor or the type of each value. Raises ValueError and `StoreError`.
+    """
+    fields = json.loads(request)
+    if not isinstance(fields, dict) or not all(isinstance(v, str) for v in fields.values()):
+        raise ValueError("invalid query from meshc observe")
+    limit = min(limit, MAX_ROWS)
+    if subject == "runs":
+        return await _list_runs(store, fields, limit)
+    address = runs.address_of(fields.get("workflow", ""), fields.get("id", ""))
+    first = max(int(fields["first"]), 1) if "first" in fields else None
+    stored = await details.read_details(store, address, limit, first)
+    if stored is None:
+        return {"run": None}
+    if stored.run.record is None:
+        raise ValueError(stored.run.error)
+    previews = Previews()
+    show: _Show = (lambda value: previews.show([value])) if shows_values else message_name
+    return {"run": _describe(stored, stored.run.record, show) | {"shows_values": shows_values}}
+
+
+async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Reply:
+    if (status := fields.get("status")) not in (None, *runs.STATUSES):
+        raise ValueError(f"the status must be one of {', '.join(runs.STATUSES)}")
+    statuses = () if status is None else (status,)
+    criteria = runs.Filter(fields.get("workflow", ""), statuses, prefix=fields.get("prefix", ""))
+    after = Cursor.parse(fields["after"]) if "after" in fields else None
+    page = await runs.list_runs(store, criteria, limit + 1, after)
+    return {
+        "counts": [count._asdict() for count in await runs.count_runs(store)],
+        "runs": [*map(_summary, page[:limit])],
+        "next": page[-2].cursor.text if len(page) > limit else None,
+    }
+
+
+def _summary(run: StoredRun) -> Reply:
+    record = run.record
+    return {
+        "workflow": run.workflow,
+        "id": run.id,
+        "status": run.status,
+        "state": run.state,
+        "since": run.since,
+        "created": record and record.created,
+        "operation": str((record and record.pending) or ""),
+        "error": run.error,
+    }
+
+
+def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
+    pending, parent = record.pending, record.parent
+    return _summary(stored.run) | {
+        "node": record.node,
+        "parent": _link(*parent[:2]) if parent else None,
+        "arguments": _arguments(stored.input, show),
+        "result": _value(record.result, show) if record.state == COMPLETED else None,
+        "restarted": stored.input.started if record.base and stored.input else None,
+        "is_cancelled": bool(record.cancellation),
+        "first_compensation": (
+            record.first_compensation - record.base if record.is_compensating else None
+        ),
+        "length": stored.length,
+        "entries": [_entry(number, entry, show) for number, entry in stored.entries.items()],
+        "pending": pending
+        and {
+            **_operation(stored.length + 1, pending),
+            "started": record.reached,
+            "due": record.due if record.state in (WAITING, RETRYING) else None,
+            "attempts": record.attempts,
+        },
+        "signals": [{"name": name, "count": count} for name, count in record.signals],
+        "children": [_link(child.type, runs.id_of(child.key)) for child in stored.children],
+        "has_more_children": stored.has_more_children,
+    }
+
+
+def _arguments(input: Entry | None, show: _Show) -> str:
+    if input is None:
+        return "(damaged)"
+    return _value(input.data, lambda values: f"({', '.join(map(show, values))})")
+
+
+def _entry(number: int, entry: Entry | None, show: _Show) -> Reply:
+    if entry is None:
+        return _operation(number, Operation("damaged entry")) | {"outcome": "damaged"}
+    return _operation(number, entry.operation) | {
+        "outcome": entry.outcome,
+        "started": entry.started,
+        "finished": entry.finished,
+        "attempts": entry.attempts,
+        "error": details.error_of(entry),
+        "value": _value(entry.data, show) if entry.outcome == journal.RETURNED else None,
+    }
+
+
+def _operation(number: int, operation: Operation) -> Reply:
+    target = operation.target
+    return {
+        "number": number,
+        "kind": operation.kind,
+        "name": operation.name,
+        "target": target and _link(*target),
+    }
+
+
+def _link(workflow: str, id: str) -> Reply:
+    return {"workflow": workflow.removeprefix(TYPE_PREFIX), "id": id}
+
+
+def _value(data: bytes, show: _Show) -> str:
+    if len(data) > _MAX_VALUE:
+        return f"({len(data):,} bytes)"
+    try:
+        return show(decode_term(data))
+    except UnreadableState as error:
+        return f"({error})"
