@@ -241,7 +241,7 @@ EXECUTED = {
     "python": {
         *("docs/internals/generated-code.md", "docs/internals/scheduler.md"),
         "docs/guide/from-python.md",
-        *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md"),
+        *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md", "docs/how-to/chat.md"),
     },
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-go.md"},
