@@ -171,7 +171,9 @@ class Execution:
         attempt = self._live
         # Each attempt of a step has been reported, and so has a panic that a cancellation repeats.
         is_reported = isinstance(failure, StepFailed) or self._record.cancellation
-        text = message_of(failure) if is_reported else report(failure)
+        # A result that is too large has no stack to report, because the body has returned.
+        has_no_stack = isinstance(failure, Panic) and not position_of(failure)[1]
+        text = message_of(failure) if is_reported or has_no_stack else report(failure)
         yield from attempt.fail(me, located(text, failure, self._workflow))
 
     @preemptible_in_callback

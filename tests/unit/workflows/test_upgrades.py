@@ -195,6 +195,16 @@ def test_endless_loop_needs_constant_space() -> None:
     assert scenario(body) == ["a"] * 11
 
 
+def test_oversized_result_has_no_crash_report(capfd: pytest.CaptureFixture[str]) -> None:
+    def body(me: Process) -> Steps:
+        workflow = define_workflow("Main.flow", lambda _me: "x" * 2_000_000, "()", "()")
+        yield from api.start(me, "a", workflow)
+        return (yield from api.await_run(me, RUN, 10_000))
+
+    assert is_blocked(result_of(body), "the result would take")
+    assert "<unknown>" not in capfd.readouterr().err
+
+
 def test_damaged_entry_blocks_its_run() -> None:
     def body(me: Process, builds: Builds) -> Steps:
         yield from api.start(me, "a", (yield from builds.deploy(me, "a wait")))
