@@ -29,11 +29,12 @@ _Entries = list[tuple[Any, Any]]
 _SIZE: Final = 16
 _LEGACY_SIZE: Final = 3 * _SIZE
 
-# The key of an optional field has a suffix that starts with `#`.
+_pack: Final = msgpack.Packer().pack
+
+# The fields of a struct for the first two hashes. An optional field has a `#` in its key.
 _SELECTIONS: Final[tuple[Callable[[_Entries], _Entries], ...]] = (
     lambda fields: [(key, value) for key, value in fields if "#" not in key],
     lambda fields: [(key, None if "#" in key else value) for key, value in fields],
-    lambda fields: fields,
 )
 
 
@@ -67,10 +68,20 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
 
 def content_digest(data: bytes, head: object = None, *, is_legacy: bool = False) -> bytes:
     """Return the three hashes of serialized arguments, and of the plain value `head`."""
-    if b"#" not in data:
+    all_fields: dict[object, object] = {}
+
+    def select_all(fields: _Entries) -> _Entries:
+        all_fields.update(fields)
+        return fields
+
+    def hash_of(select: Callable[[_Entries], _Entries]) -> bytes:
+        return _hash((head, _canonical(data, select, is_legacy)))
+
+    complete = hash_of(select_all)
+    if all(isinstance(key, str) and "#" not in key for key in all_fields):
         # There is no optional field, so all selections are the same.
-        return 3 * _hash((head, _canonical(data, _SELECTIONS[-1], is_legacy)))
-    return b"".join(_hash((head, _canonical(data, select, is_legacy))) for select in _SELECTIONS)
+        return 3 * complete
+    return b"".join([*map(hash_of, _SELECTIONS), complete])
 
 
 def is_same_content(first: bytes, second: bytes) -> bool:
@@ -110,11 +121,11 @@ def _reduce_value(entries: _Entries) -> object:
         case [(terms.DECIMAL, str(digits))]:
             content = terms.DECIMAL, digits.rstrip("0").rstrip(".") if "." in digits else digits
         case [(terms.SET, _), *_]:
-            content = terms.SET, sorted(map(msgpack.packb, _items(entries)))
+            content = terms.SET, sorted(map(_pack, _items(entries)))
         case [(terms.MAP, _), *_]:
             items = _items(entries)
             pairs = zip(items[::2], items[1::2], strict=True)
-            content = terms.MAP, sorted(map(msgpack.packb, pairs))
+            content = terms.MAP, sorted(map(_pack, pairs))
         case _:
             content = [_normalize_floats([*entry]) for entry in entries]
     # A term cannot contain an extension type, so the result differs from every `Bytes` value.
@@ -146,7 +157,7 @@ def _unpack(data: bytes, map_hook: Callable[[_Entries], object], list_hook: Any 
 
 
 def _hash(value: object) -> bytes:
-    return blake2b(msgpack.packb(value), digest_size=_SIZE).digest()
+    return blake2b(_pack(value), digest_size=_SIZE).digest()
 
 
 # ---------------------------------------------------------------- reply types

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import Any
+from unittest.mock import patch
 
 import msgpack
 import pytest
@@ -54,6 +55,12 @@ def test_repetition_from_a_compatible_build_is_the_same_request(fields: dict[str
 @pytest.mark.parametrize("change", [{"count": 2}, {"note#a": "x"}, {"count": 2, "gift#b": True}])
 def test_changed_field_is_a_different_request(change: dict[str, object]) -> None:
     assert not is_same_request(adding(TEA), adding(TEA | change))
+
+
+def test_struct_without_optional_fields_is_decoded_once() -> None:
+    with patch.object(msgpack, "unpackb", wraps=msgpack.unpackb) as unpack:
+        request_digest(adding({"name": "tea #1", "count": 1}))
+    assert unpack.call_count == 1
 
 
 def test_another_handler_is_a_different_request() -> None:
