@@ -1,0 +1,208 @@
+"""The systems of the workflow benchmark: finding, starting and measuring them."""
+
+from __future__ import annotations
+
+import os
+import select
+import shutil
+import signal
+import sqlite3
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import NamedTuple
+
+from scripts.benchmarks.command import ROOT
+from scripts.benchmarks.entities.__main__ import DURABLE
+from scripts.benchmarks.remote.sides import Failed
+from tests.support.cpu_time import cpu_seconds
+from tests.support.postgres import databases
+from tests.support.postgres.server import temporary_server
+
+PROGRAM = Path(__file__).with_name("workflows.mpl")
+
+# The prefix of a command that can reach only its own loopback interface. Restate's server attempts
+# an outbound request even with telemetry off.
+_ISOLATED = [
+    "unshare",
+    "--net",
+    "--map-root-user",
+    "sh",
+    "-c",
+    'ip link set lo up && exec "$@"',
+    "-",
+]
+
+# The seconds that a measurement may take, including the start of its system.
+_TIMEOUT = 300.0
+
+
+class Task(NamedTuple):
+    """A workload. `workload.py` describes the fields after the title."""
+
+    title: str
+    mode: str
+    steps: int
+    callers: int
+
+
+class Result(NamedTuple):
+    """The elapsed milliseconds, CPU milliseconds and commits, divided by the number of runs."""
+
+    time: float
+    cpu: float
+    commits: float | None
+
+
+Measure = Callable[[Task, float], Result]
+"""A function that runs a task for about the given seconds. It raises `Failed`."""
+
+
+@dataclass(frozen=True, slots=True)
+class System:
+    """A system to measure.
+
+    Attributes:
+        store: "postgres", "sqlite", or the name of the system's own server program.
+        packages: The Python packages that a system other than Mesh needs, with its own first.
+        has_queue: Whether it runs the mode `queue`.
+    """
+
+    name: str
+    title: str
+    store: str
+    packages: tuple[str, ...] = ()
+    has_queue: bool = True
+
+    @property
+    def has_server(self) -> bool:
+        """Whether it has a server of its own, which must be isolated."""
+        return self.store not in ("postgres", "sqlite")
+
+    def version(self) -> str:
+        """Return the version of its package. Raises `LookupError` with a reason to skip it."""
+        code = "import sys, importlib.metadata as m; print(*map(m.version, sys.argv[1:]))"
+        versions = _output([_peer_python(), "-c", code, *self.packages])
+        if versions is None:
+            raise LookupError(f"{_peer_python()} needs the packages: {' '.join(self.packages)}")
+        if self.has_server and shutil.which(self.store) is None:
+            raise LookupError(f"`{self.store}` is not on the PATH")
+        if self.has_server and _output([*_ISOLATED, "true"]) is None:
+            raise LookupError("`unshare` and `ip` cannot create a network namespace")
+        return f"{self.packages[0]} {versions.split()[0]}"
+
+
+SYSTEMS = {
+    system.name: system
+    for system in (
+        System("postgres", "Mesh, PostgreSQL", "postgres"),
+        System("sqlite", "Mesh, SQLite", "sqlite"),
+        System("dbos", "DBOS", "postgres", ("dbos",)),
+        System(
+            "restate", "Restate", "restate-server", ("restate-sdk", "aiohttp", "granian"), False
+        ),
+        System("temporal", "Temporal", "temporal", ("temporalio",), False),
+    )
+}
+
+
+def _peer_python() -> str:
+    return os.environ.get("MESH_BENCH_WORKFLOWS_PYTHON", sys.executable)
+
+
+def _output(command: list[str]) -> str | None:
+    try:
+        return subprocess.check_output(command, stderr=subprocess.DEVNULL, text=True, timeout=60)
+    except (OSError, subprocess.SubprocessError):
+        return None
+
+
+class _Store(NamedTuple):
+    """A URL or a folder, a count of its commits if there is one, and its server's process."""
+
+    location: str
+    commits: Callable[[], int] | None = None
+    pids: tuple[int, ...] = ()
+
+
+@contextmanager
+def _store(kind: str) -> Iterator[_Store]:
+    if kind == "postgres":
+        # A server for each system keeps their CPU times and their transactions apart.
+        with temporary_server(**DURABLE) as server:
+            control = databases.connect(server.url)
+
+            def transactions() -> int:
+                # Only a transaction that writes gets an id.
+                result = control.exec_(b"SELECT pg_snapshot_xmax(pg_current_snapshot())")
+                return int(result.get_value(0, 0))
+
+            yield _Store(server.url, transactions, (server.process.pid,))
+        return
+    with tempfile.TemporaryDirectory() as folder:
+
+        def commits() -> int:
+            with closing(sqlite3.connect(f"{folder}/store.db")) as database:
+                return database.execute("SELECT seq FROM _mesh_store_members").fetchone()[0]
+
+        yield _Store(f"sqlite:{folder}/store.db", commits) if kind == "sqlite" else _Store(folder)
+
+
+def _command(system: System, location: str) -> list[str]:
+    if not system.packages:
+        return [sys.executable, "-m", "meshc", "run", str(PROGRAM)]
+    command = [_peer_python(), "-m", f"{__package__}.{system.name}_side", location]
+    return [*_ISOLATED, *command] if system.has_server else command
+
+
+def _kill(process: subprocess.Popen[str]) -> None:
+    with suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+
+
+@contextmanager
+def running(system: System) -> Iterator[Measure]:
+    """Start a system on an empty store, and kill its processes afterwards. Raises `Failed`."""
+    with ExitStack() as stack:
+        store = stack.enter_context(_store(system.store))
+        errors = stack.enter_context(tempfile.TemporaryFile("w+"))
+        process = subprocess.Popen(
+            _command(system, store.location),
+            cwd=ROOT,
+            env=os.environ | {"MESH_STORE": store.location, "MESH_CORES": "1"},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=errors,
+            text=True,
+            start_new_session=True,
+        )
+        stack.enter_context(process)
+        stack.callback(_kill, process)
+
+        def request(task: Task, seconds: float) -> list[int]:
+            assert process.stdin is not None and process.stdout is not None
+            line = f"{task.mode} {task.steps} {task.callers} {round(seconds * 1000)}\n"
+            with suppress(BrokenPipeError):
+                os.write(process.stdin.fileno(), line.encode())
+            has_output, _, _ = select.select([process.stdout], [], [], _TIMEOUT)
+            if has_output and (reply := process.stdout.readline()):
+                return list(map(int, reply.split()))
+            errors.seek(0)
+            problem = "exited" if has_output else "timed out"
+            raise Failed(f"{system.title} {problem}: {errors.read().strip()}")
+
+        def measure(task: Task, seconds: float) -> Result:
+            pids, count = (process.pid, *store.pids), store.commits
+            commits, cpu = count() if count else 0, cpu_seconds(*pids)
+            runs, microseconds = request(task, seconds)
+            cpu = cpu_seconds(*pids) - cpu
+            commits_per_run = (count() - commits) / runs if count else None
+            return Result(microseconds / 1000 / runs, cpu * 1000 / runs, commits_per_run)
+
+        # The first run waits until the system has started and has created its tables.
+        request(Task("", "direct", 1, 1), 0)
+        yield measure

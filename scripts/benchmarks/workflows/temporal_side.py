@@ -1,0 +1,66 @@
+"""The workloads on Temporal: python -m scripts.benchmarks.workflows.temporal_side FOLDER
+
+It starts the development server, which stores its data in SQLite. The steps are ordinary
+activities. The ports are fixed, because the program has a network namespace of its own.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from datetime import timedelta
+
+from temporalio import activity, workflow
+from temporalio.client import Client
+from temporalio.worker import UnsandboxedWorkflowRunner, Worker
+
+from scripts.benchmarks.workflows.workload import Order, Receipt, receipt, serve, when_ready
+
+_QUEUE = "bench"
+
+
+@activity.defn
+async def process(order: Order, stage: int) -> Receipt:
+    return receipt(order, stage)
+
+
+@workflow.defn
+class Checkout:
+    @workflow.run
+    async def run(self, order: Order, steps: int) -> int:
+        cents = 0
+        for stage in range(steps):
+            result = await workflow.execute_activity(
+                process, args=(order, stage), start_to_close_timeout=timedelta(seconds=60)
+            )
+            cents += result["cents"]
+        return cents
+
+
+async def main(folder: str) -> None:
+    await asyncio.create_subprocess_exec(
+        *("temporal", "server", "start-dev", "--headless", "--ip", "127.0.0.1"),
+        *("--db-filename", f"{folder}/temporal.db", "--log-level", "never"),
+        *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=FULL"),
+        stdin=asyncio.subprocess.DEVNULL,
+        stdout=sys.stderr,
+    )
+    client = await when_ready(lambda: Client.connect("127.0.0.1:7233"), RuntimeError)
+
+    async def run(_mode: str, steps: int, order: Order) -> int:
+        return await client.execute_workflow(
+            Checkout.run, args=(order, steps), id=order["id"], task_queue=_QUEUE
+        )
+
+    async with Worker(
+        client,
+        task_queue=_QUEUE,
+        workflows=[Checkout],
+        activities=[process],
+        workflow_runner=UnsandboxedWorkflowRunner(),
+    ):
+        await serve(run)
+
+
+if __name__ == "__main__":
+    asyncio.run(main(sys.argv[1]))
