@@ -17,4 +17,5 @@ process_callbacks             callbacks that run in another process and may rece
 typed_monitors                monitors that deliver a message of the caller's message type
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
 sendable                      the types that can be sent to other processes and nodes
+stored_types                  the types that entities and workflows can store
 """
