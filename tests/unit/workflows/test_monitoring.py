@@ -213,14 +213,14 @@ def test_log_names_the_run_and_limits_its_failures(
     monkeypatch.setenv("MESH_CRASH", "stack")
     titles: list[str] = []
     failing, late = (
-        workflow("failing", crash),
+        workflow("failing", step("crash", crash, retries=0)),
         workflow("late", step("slow", slow, timeout=1, retries=0)),
     )
     result_of(body)
     text = "\n".join(record.mesh_line for record in caplog.records)
-    assert text.count("of failing is blocked: broken") == 10
+    assert text.count("of failing is blocked: ") == 10
     assert "failing: 2 more blocked runs within 60 s were not logged. Run `meshc workflows" in text
-    assert ">, the run `0` of failing\n" in text
+    assert ">, the step `crash` in the run `0` of failing\n" in text
     assert 'in the step workflow=late workflow_run="a\\n" workflow_step=slow' in text
     assert "the step `slow` in the run `a\\n` of late was stopped after its timeout of 1 ms" in text
     assert titles == ["the step `slow` in the run `a\n` of late"]
@@ -244,6 +244,8 @@ def test_dashboard_gets_pages_and_values_only_if_they_are_allowed() -> None:
         assert [page["runs"][0]["id"] for page in (first, second)] == ["b", "a"]
         assert second["next"] is None
         assert (yield from ask("run", 1, workflow="Main.order", id="c")) == {"run": None}
+        with pytest.raises(ValueError, match="invalid cursor"):
+            yield from ask("runs", 1, after="zz")
         with pytest.raises(ValueError, match="the status must be"):
             yield from ask("runs", 1, status="' OR 1")
         hidden = yield from ask("run", 1, workflow="Main.order", id="a", first="1")
