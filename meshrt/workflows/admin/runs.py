@@ -10,6 +10,7 @@ import re
 from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections import Counter
 from collections.abc import AsyncGenerator, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from meshrt.entities.admin.statements import BATCH, PAGE, Parameters
@@ -54,8 +55,10 @@ class Cursor(NamedTuple):
     @staticmethod
     def parse(text: str) -> Cursor:
         """Invert `text`. Raises ValueError."""
-        if parts := re.fullmatch(rb"(-?\d{1,18}) ([^\0]*)\0(.*)", urlsafe_b64decode(text), re.S):
-            return Cursor(int(parts[1]), TYPE_PREFIX + parts[2].decode(), parts[3])
+        with suppress(ValueError):
+            data = urlsafe_b64decode(text)
+            if parts := re.fullmatch(rb"(-?\d{1,18}) ([^\0]*)\0(.*)", data, re.S):
+                return Cursor(int(parts[1]), TYPE_PREFIX + parts[2].decode(), parts[3])
         raise ValueError("invalid cursor")
 
 
