@@ -492,7 +492,12 @@ class Lifecycle:
             record.cancellation = max(record.cancellation, level)
         if record.state == RUNNING or not (is_forced or record.must_cancel):
             return
-        if not (record.has_children or (record.has_compensations and not is_forced)):
+        # Between two operations, the body may still register a compensation for the last one.
+        is_between = record.state != BLOCKED and not record.operation
+        may_compensate = record.has_compensations or (
+            is_between and record.position > record.base + 1
+        )
+        if not (record.has_children or (may_compensate and not is_forced)):
             # The run needs no slot, for which it might wait behind a long backlog.
             self._record_cancellation()
             self._finish(None)

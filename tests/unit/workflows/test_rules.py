@@ -223,3 +223,12 @@ def test_cancellation_needs_a_slot_only_for_compensations() -> None:
         owner.rules.advance(progress, "wait", (("sleep", "", "", b""), 5, ()))
         owner.rules.cancel(False, "")
         assert owner.record.state == state
+
+
+def test_cancellation_between_operations_lets_the_body_register_its_compensation() -> None:
+    owner = Owner()
+    owner.rules.advance(owner.progress(b"a large result"), "note", ("",))
+    owner.is_full = True
+    owner.rules.lose(1)
+    owner.rules.cancel(False, "")
+    assert (owner.record.state, owner.record.cancellation) == (states.READY, states.REQUESTED)
