@@ -47,16 +47,11 @@ _CENSUS_TIMEOUT: Final = 2.0
 
 
 class Sandbox:
-    """The in-memory store of a test. Creating it stops the wall clock until the test is over.
-
-    Attributes:
-        stubs: The function values that replace steps, by the name of the step.
-    """
+    """The in-memory store of a test. Creating it stops the wall clock until the test is over."""
 
     def __init__(self) -> None:
         wall_clock.stop()
         self.store = memory_store(wall_clock.now)
-        self.stubs: dict[str, Callable[..., Any]] = {}
 
 
 _driver: Final[RunLocal[Driver]] = RunLocal()
@@ -163,6 +158,7 @@ def _reset_test() -> None:
         if driver := running_driver():
             driver.stop()
         _sandbox.clear()
+        entity_hooks.stubs.clear()
         wall_clock.clear()
 
 

@@ -29,9 +29,12 @@ class _Pickler(pickle.Pickler):
         self.closures: list[FunctionType] = []
 
     def reducer_override(self, value: Any) -> Any:
+        if value.__class__.__module__ == "meshrt.workflows.registry":
+            # The function value of a step captures its definition.
+            return value.__class__, tuple(value)
         if value.__class__ is not FunctionType:
             return self.values.reduce_value(value)
-        if getattr(sys.modules.get(value.__module__), value.__name__, None) is value:
+        if getattr(sys.modules.get(value.__module__), value.__qualname__, None) is value:
             return NotImplemented
         self.closures.append(value)
         return self.values.reduce_closure(value)
@@ -78,3 +81,11 @@ def pack(value: object, description: str = "the function") -> bytes:
         f"{next(culprits, description)} cannot be copied to another machine, because it contains "
         f"{obstacle}. Create or look up that value on the machine that uses it"
     )
+
+
+def pack_stub(step: str, fake: object) -> bytes:
+    """Serialize the fake of the step with this stored name, like `pack`."""
+    try:
+        return pack(fake)
+    except Panic as failure:
+        raise Panic(f"the stub of `{step.removeprefix('Main.')}`: {failure.message}") from None

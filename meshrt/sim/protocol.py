@@ -17,6 +17,7 @@ class Request(NamedTuple):
 
     Attributes:
         function: The serialized function.
+        stubs: The serialized fakes that the test has set with `Test.stub`, by the name of the step.
         seeds: The seeds to run.
         seconds: Further seeds run until this much real time has passed.
         replay: The only run to perform instead of a search, or None.
@@ -29,6 +30,7 @@ class Request(NamedTuple):
     """
 
     function: bytes
+    stubs: dict[str, bytes]
     seeds: range
     seconds: int
     replay: Options | None

@@ -14,7 +14,7 @@ from typing import Final
 from greenlet import greenlet
 
 from meshrt import loader, values
-from meshrt.sim import clocks, failures, files, machines, patches
+from meshrt.sim import clocks, failures, files, machines, patches, stubs
 from meshrt.sim.isolates import IMPORTER
 from meshrt.sim.kernel import Machine, sim
 from meshrt.sim.results import TEST, Options, Result
@@ -35,6 +35,7 @@ _SUBJECTS: Final = (
     "stdio",
     "servers",
     "sqlite",
+    "stubs",
 )
 
 # The recursion limit of processes in production, and a thread's stack that is large enough for it.
@@ -74,13 +75,14 @@ def reserve(count: int) -> None:
     gc.enable()
 
 
-def run_seed(function: bytes, options: Options) -> Result:
+def run_seed(function: bytes, fakes: Mapping[str, bytes], options: Options) -> Result:
     """Run a function from `copying.pack` on the test's machine, in any thread.
 
-    An OS process can do this only once. It must then exit without finalizing the interpreter,
-    because that would run the `finally` blocks of the machines.
+    `fakes` is `Request.stubs`. An OS process can do this only once. It must then exit without
+    finalizing the interpreter, because that would run the `finally` blocks of the machines.
     """
     sim.options = options
+    stubs.COPIES.update(fakes)
     random.seed(options.seed)
     # The scheduler collects garbage at fixed steps. Older garbage must not be finalized then.
     gc.disable()

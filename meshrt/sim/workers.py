@@ -169,7 +169,7 @@ class Workers:
             os.chdir(directory)
             if self._request.measures:
                 sys.settrace(self._trace)
-            return run_seed(self._request.function, task.options)
+            return run_seed(self._request.function, self._request.stubs, task.options)
         except BaseException as defect:
             return _failure_result("internal error", describe_defect(defect))
 

@@ -8,7 +8,6 @@ from collections.abc import Callable, Generator
 from types import GeneratorType
 from typing import Any, Final
 
-from meshrt.entities.runtime import sandbox
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
@@ -53,7 +52,11 @@ def stub(step: Step, fake: Callable[..., Any]) -> None:
     """Replace a step with a function value until the running test has finished."""
     if not entity_hooks.is_testing:
         raise Panic("`Test.stub` can be used only in a test")
-    sandbox().stubs[step.name] = fake
+    entity_hooks.stubs[step.name] = fake
+
+
+def _fake_of(step: Step) -> Callable[..., Any] | None:
+    return entity_hooks.stubs.get(step.name)
 
 
 @preemptible_in_callback
@@ -62,7 +65,7 @@ def _invoke(
 ) -> Generator[Any, Any, Any]:
     outer, _contexts[me] = _contexts.get(me), context
     try:
-        if entity_hooks.is_testing and (fake := sandbox().stubs.get(step.name)) is not None:
+        if (fake := _fake_of(step)) is not None:
             return (yield from call(me, fake, *arguments))
         result = step.function(me, *arguments)
         return (yield from result) if result.__class__ is GeneratorType else result

@@ -12,7 +12,7 @@ from meshrt.sim.protocol import Request, Verdict
 from meshrt.sim.results import Event, Failure, Fault, Options, Result
 from meshrt.sim.workers import Task
 
-REQUEST = Request(b"", range(100), 0, None, True, 1, 10, False, False, "")
+REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "")
 
 
 @pytest.fixture(autouse=True)

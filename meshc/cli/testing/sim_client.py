@@ -32,8 +32,9 @@ from meshc.discovery import ProjectError, project_root
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
 from meshrt.multicore.driver import available
 from meshrt.process import Process
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.sim import diagram, report
-from meshrt.sim.copying import pack
+from meshrt.sim.copying import pack, pack_stub
 from meshrt.sim.protocol import Request, Verdict
 from meshrt.sim.results import Options, Position, Result
 from meshrt.std import test
@@ -181,6 +182,7 @@ class SimClient:
             seeds = range(first, first + seeds)
         return Request(
             function,
+            {name: pack_stub(name, fake) for name, fake in entity_hooks.stubs.items()},
             seeds,
             options.seconds,
             options.replay and Options(*options.replay),

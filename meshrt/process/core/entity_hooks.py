@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from typing import Any, Final
 
-from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.run_state import RunLocal, per_run
 
 ENTITY_RECEIVER: Final = 2**63 - 1
 """The process number to which other nodes address the entity runtime."""
@@ -24,6 +24,7 @@ class EntityHooks:
     Attributes:
         node: The program's `Node`, once it exists.
         is_testing: Whether entities use an in-memory store and a clock that tests control.
+        stubs: The function values that replace steps in the running test, by the name of the step.
         program_started, node_started: Called after the start.
         program_finished: Called when the program stops because it has nothing left to do.
         node_stopping: Awaited before the node closes its connections.
@@ -39,6 +40,7 @@ class EntityHooks:
     def __init__(self) -> None:
         self.node: RunLocal[Any] = RunLocal()
         self.is_testing = False
+        self.stubs: dict[str, Callable[..., Any]] = per_run({})
         self.program_started: Callable[[], None] = _nothing
         self.program_finished: Callable[[], None] = _nothing
         self.node_started: Callable[[], None] = _nothing
