@@ -156,7 +156,7 @@ def _row(event: Event, only: str) -> _Row | None:
     if event.kind == "panic":
         return _Row(event.time, f"panic: {event.text}", event.machine)
     if event.kind != "message":
-        return _Row(event.time, event.text, "" if event.kind == "fault" else event.machine)
+        return _Row(event.time, event.text, event.machine)
     ends = (end.partition(" ") for end in (event.source, event.target))
     source, target = (pid if pid and machine == only else machine for machine, _, pid in ends)
     if source != target:

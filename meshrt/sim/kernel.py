@@ -158,6 +158,7 @@ class Simulation:
 
     Attributes:
         now: The virtual time in seconds.
+        jumped: The seconds by which `Entity.advance` has moved all wall clocks.
         current: The running incarnation. It is None in a scheduled event, before the run, and
             while a private module is being imported.
         machines: The machines by name, in the order of their first start, including `TEST`.
@@ -171,7 +172,7 @@ class Simulation:
 
     def __init__(self) -> None:
         self.options = Options(0)
-        self.now = 0.0
+        self.now = self.jumped = 0.0
         self.current: Incarnation | None = None
         self.machines: dict[str, Machine] = {}
         self.incarnations: list[Incarnation] = []
@@ -218,7 +219,7 @@ class Simulation:
 
     def wall_time(self, machine: Machine | None) -> float:
         """Return the wall clock of `machine` in Unix seconds."""
-        return _EPOCH if machine is None else _EPOCH + self.now + machine.skew
+        return _EPOCH if machine is None else _EPOCH + self.now + self.jumped + machine.skew
 
     def record(
         self, machine: str, kind: str, text: str, source: str = "", target: str = ""

@@ -35,6 +35,7 @@ _SUBJECTS: Final = (
     "stdio",
     "servers",
     "sqlite",
+    "advancing",
     "stubs",
 )
 

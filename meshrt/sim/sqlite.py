@@ -274,14 +274,3 @@ def _reject_private_store(module: Any) -> None:
         return real()
 
     real = patches.replace(module, "current_driver", current_driver)
-
-
-@patches.each_copy("meshrt.entities.testing")
-def _reject_test_clock(module: Any) -> None:
-    def require_test(me: object, function: str) -> None:
-        if len(sim.machines) > 1:
-            advice = "Use `Timer.sleep` or `Sim.skew` for timers, and `Sim.restart` for restarts"
-            guard.reject(f"`{function}`", advice)
-        real(me, function)
-
-    real = patches.replace(module, "_require_test", require_test)

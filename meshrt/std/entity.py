@@ -76,6 +76,8 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     stored cast or timer has failed since the last call, and after 20,000 rounds of casts and
     timers. Also panics outside of a test, or if `ms` is negative.
 
+    In a simulation with machines, it moves their wall clocks and that of their store.
+
     Example: Entity.advance(60000) == ()
     """
     from meshrt.entities import testing

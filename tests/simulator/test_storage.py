@@ -86,7 +86,7 @@ def test_second_server_on_a_port_fails() -> None:
 
 SUBJECTS = {
     "entity in the test": "an entity or a lease outside the machines",
-    "Entity.advance": "`Entity.advance`. Use `Timer.sleep`",
+    "Entity.advance": "`Entity.advance` on a machine. Call it in the function of `Sim.run`",
     "Pg.connect": "PostgreSQL",
     "Pool.open": "PostgreSQL",
     "HTTP.get": "the HTTP client",
@@ -226,12 +226,12 @@ def test_chaos_strikes_right_after_a_commit() -> None:
 SELF_CONTAINED = """
 base64 bytes changeset csv decimal expr float health hex html int iter json list list_groups
 list_search map math option orm pg_expressions query queue range regex request response result
-service set sql string string_lazy_split supervisor test test_runner traits tuple url
+service set signal sql string string_lazy_split supervisor test test_runner traits tuple url
 """
 SIMULATED = """
 blocking_calls continuity crypto datetime debug entity env file global_names group http_server io
 job lease log metric migration name node path pool prelude process random repo sim sim_run sqlite
-test_properties timer trace ws
+test_properties timer trace workflow ws
 """
 NOT_SIMULATED = "command http_client http_shortcuts pg pg_schema test_snapshots ws_client"
 

@@ -62,5 +62,8 @@ test("a cluster runs each slot once") do
     skip(72 * hour)
     Sim.restart("a")
     assert_eq(days_after(1000), ["16", "17", "20"])
+    Sim.restart("b")
+    Entity.advance(48 * hour)
+    assert_eq(days_after(0), ["16", "17", "20", "21", "22"])
   end)
 end
