@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from functools import cache
 from typing import Any, Final
 
-from meshrt.sim import environment, patches
+from meshrt.sim import environment, patches, workflow_events
 from meshrt.sim.kernel import Incarnation, sim
 
 # The machine whose messages an incarnation is delivering now.
@@ -126,36 +126,53 @@ def _trace_peers() -> None:
 def _trace_entity_calls(_module: object) -> None:
     from meshrt.entities.rules.client import Call
     from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
+    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
     from meshrt.entities.rules.protocol import OK, REDIRECTED, Item, Reply, Request
     from meshrt.entities.rules.serialization import decode_term
     from meshrt.entities.store.interface import decode_key
 
     def entity(type_: str, key: bytes) -> str:
-        return f"{type_}({_show((decode_key(key),)) if key else ''})".removeprefix("Main.")
+        name = type_.removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
+        return f"{name}({_show((decode_key(key),)) if key else ''})"
 
     # These are generators, so that `_show` handles data that cannot be decoded.
     def arguments(request: Request) -> Iterable[object]:
         yield from decode_term(request.data)
 
-    def decode_reply(call: Any) -> Iterable[object]:
-        yield call.value if call.data is None else decode_term(call.data)
+    def decode_reply(reply: Any) -> Iterable[object]:
+        yield reply.value if reply.data is None else decode_term(reply.data)
+
+    def request_text(type_: str, key: bytes, handler: str, values: Iterable[Any]) -> str:
+        if type_.startswith(WORKFLOW_PREFIX):
+            (fields,) = values
+            return entity(type_, key) + workflow_events.request_text(handler, fields, _show)
+        return _call_text(entity(type_, key), handler or "send", values)
+
+    def reply_text(call: Call | None, reply: Any) -> str:
+        if call is not None and call.address[0].startswith(WORKFLOW_PREFIX):
+            (value,) = decode_reply(reply)
+            return workflow_events.reply_text(call.fields[2], value, _show)
+        return _show(decode_reply(reply))
 
     class Recorder(EntityInstrument):
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:
             target = entity(*call.address)
-            _record(_call_text(target, call.fields[2] or "send", call.arguments), me, target)
+            _record(request_text(*call.address, call.fields[2], call.arguments), me, target)
             yield from steps
-            reply = _show(decode_reply(call)) if call.status == OK else f"failed: {call.value}"
+            reply = reply_text(call, call) if call.status == OK else f"failed: {call.value}"
             _record(f"reply {reply}", target, me)
 
         def batch_received(self, node: str, items: list[Item]) -> None:
+            from meshrt.entities.runtime import running_driver
+
+            driver = running_driver()
             for item in items:
                 if isinstance(item, Request):
-                    target = entity(item.type, item.key)
-                    text = _call_text(target, item.handler or "send", arguments(item))
-                    _record(text, None, target)
+                    text = request_text(item.type, item.key, item.handler, arguments(item))
+                    _record(text, None, entity(item.type, item.key))
                 elif isinstance(item, Reply) and item.status == OK:
-                    _record(f"entity reply {_show(decode_reply(item))}")
+                    call = driver.host.client.calls.get(item.number) if driver else None
+                    _record(f"entity reply {reply_text(call, item) if call else '(too late)'}")
                 elif isinstance(item, Reply):
                     outcome = "redirected" if item.status == REDIRECTED else "failed"
                     _record(f"entity call {outcome}")
