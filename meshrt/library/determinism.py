@@ -110,6 +110,7 @@ _TABLES: Final = {
         "": "print println",
         "IO": "eprintln inspect puts",
         "Log": "debug error info warning",
+        "Sim": "note sometimes",
     },
     Determinism.RECORDED: {"Entity": "attempt", "Workflow": "await cancel signal start status"},
     Determinism.BODY_ONLY: {"Workflow": "attempt now on_failure patched receive sleep"},

@@ -8,6 +8,7 @@ from __future__ import annotations
 import sys
 
 from meshrt.library.functions import mesh
+from meshrt.system.muting import MUTED
 from meshrt.values import List, Map, Panic
 
 TYPE_CHECKING = False
@@ -304,7 +305,7 @@ def note(key: str, text: str) -> None:
 
     Example: Sim.note("role", "leader") == ()
     """
-    if active_simulation() is not None:
+    if active_simulation() is not None and not (MUTED and MUTED[0]()):
         from meshrt.sim import invariants
 
         invariants.note(key, text)
