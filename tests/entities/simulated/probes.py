@@ -62,8 +62,10 @@ class FaultyStore:
         self._rejected_key = random.choice((None, None, None, b"sk0"))
         self._rejects_until = time.monotonic() + lease * random.choice((0.5, 3))
 
-    def __getattr__(self, name: str) -> Callable[..., Awaitable[Any]]:
+    def __getattr__(self, name: str) -> Any:
         operation = getattr(self._store, name)
+        if not callable(operation):
+            return operation
 
         async def perform(*arguments: Any) -> Any:
             if name == "commit":
@@ -130,20 +132,26 @@ def _check_commit(commit: Any) -> None:
             raise ValueError(f"a commit affects a row twice: {rows}")
 
 
+def economize() -> None:
+    """Give the calling machine fewer shards and polls, which makes a seed several times cheaper."""
+    from meshrt.entities import writer
+    from meshrt.entities.rules import placement
+    from meshrt.entities.rules.settings import Settings
+
+    placement.SHARDS = 8
+    Settings.heartbeat = property(lambda self: self.lease / 3)
+    writer._VIEW_INTERVAL = 0.06
+
+
 def install(removed: str) -> None:
     """Instrument the calling machine, and remove "fence", "deduplication" or "read gate"."""
-    from meshrt.entities import runtime, writer
-    from meshrt.entities.rules import placement
+    from meshrt.entities import runtime
     from meshrt.entities.rules.owner import Owner
     from meshrt.entities.rules.replies import Replies
     from meshrt.entities.rules.settings import Settings
     from meshrt.entities.store import tables
 
-    # Fewer shards and fewer polls of the store make a seed several times cheaper.
-    placement.SHARDS = 8
-    Settings.heartbeat = property(lambda self: self.lease / 3)
-    writer._VIEW_INTERVAL = 0.06
-
+    economize()
     store, lease = runtime.configured_store, Settings.from_environment().lease
     runtime.configured_store = lambda: FaultyStore(store(), lease)
     find, defer_reply, refuse = Replies.find, Owner.defer_reply, Owner._refuse
