@@ -308,11 +308,13 @@ class Dispatcher:
         running = partial(self._count_slots_except, lambda step: not step.delays_shutdown)
         log_at = min(monotonic() + _LOG_DELAY, self._stop_at)
         if not await self._drained(running, log_at) and is_first:
-            self._log(f"waiting up to {self._drain_time:g} s for {running()} running steps")
+            self._log(f"waiting up to {self._drain_time:g} s for running steps ({running()})")
         if not await self._drained(running, self._stop_at) and (
             count := sum([executor.stop_step() for executor in self._executors.values()])
         ):
-            self._log(f"stopped {count} steps after {CLUSTER_DRAIN_MS}. They will run again")
+            self._log(
+                f"stopped the steps that outlasted {CLUSTER_DRAIN_MS} ({count}). They run again"
+            )
         if not self.driver.writer.error:
             deadline = min(monotonic(), self._stop_at) + _REPORT_TIMEOUT
             await self._drained(lambda: self._slots.used, deadline)

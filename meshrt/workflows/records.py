@@ -143,7 +143,7 @@ class _Turn:
         if record.state == BLOCKED and WORKFLOWS[self.type].on_settled is None:
             text = (
                 f"{logs.title(address)} is blocked: {record.error}. Fix the cause and run "
-                "`meshc workflows resume`, or run `meshc workflows cancel`"
+                f"`meshc workflows resume {name} ID`, or run `meshc workflows cancel {name} ID`"
             )
             logs.write_failure("error", "blocked runs", address, text)
 
