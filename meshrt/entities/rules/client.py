@@ -244,11 +244,15 @@ class Client:
         return not call.is_long_poll and (call.route is not None or call.doubt_since is not None)
 
     def on_membership_lost(self, text: str) -> None:
-        """Fail the calls in doubt with `text`. The others are sent after the next join."""
+        """Fail the calls in doubt and the retained ones. The others are sent after the join."""
         for call in list(self.calls.values()):
             # The owners forget this member's replies, so its calls cannot be repeated safely.
             if self.is_in_doubt(call):
                 self.fail(call, UNKNOWN, text)
+            elif call.is_retained:
+                # Another member takes over the caller's work, and may release the reply before this
+                # call arrives. It would then be retained forever.
+                self.fail(call, UNAVAILABLE, text)
             else:
                 call.route = None
 

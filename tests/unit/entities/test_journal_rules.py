@@ -191,3 +191,10 @@ def test_repetition_retains_an_existing_row(
         assert cluster.outcome(retain(node, 2))[0] == protocol.REFUSED
         assert expiries(cluster) != [NEVER]
     assert cluster.outcome(retain(node)) == (protocol.OK, 1) and expiries(cluster) == [NEVER]
+
+
+def test_retained_call_is_not_sent_after_an_eviction(node: Node) -> None:
+    node.host.client.is_paused = True
+    retained, plain = retain(node), node.call(BOX, "add", 1)
+    node.writer.discard("evicted")
+    assert (retained.status, plain.status) == (protocol.UNAVAILABLE, None)
