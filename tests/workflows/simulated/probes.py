@@ -209,8 +209,12 @@ def _leftovers() -> Iterator[str]:
     for row in _select("SELECT type, handler FROM _mesh_store_messages WHERE timer IS NULL"):
         yield f"unfinished cast: {row}"
     for key, state in _select("SELECT key, state FROM _mesh_store_states WHERE type = '@step'"):
-        if any(decode_term(state)[index] for index in (2, 3, 5, 6)):
-            yield f"a limiter has holders or waiters: {key} {decode_term(state)}"
+        _, _, starting, running, _, front, back, *_ = decode_term(state)
+        if starting or running:
+            yield f"a permit of {key} is not released: {starting + running}"
+        if front or back:
+            # A cancelled run leaves the queue only when it is its turn.
+            yield f"unfinished queue of {key}: {front + back}"
     if not _blocked:
         for row in _select(f"SELECT type, key FROM _mesh_store_requests WHERE expiry = {_NEVER}"):
             yield f"a reply is kept forever: {row}"
