@@ -105,7 +105,7 @@ def sandbox() -> Sandbox:
     return _sandbox.value
 
 
-def _start() -> None:
+def start_hosting() -> None:
     """Start to host the entity types, if there are any."""
     if running_driver() or (TYPES and not entity_hooks.is_testing and not scheduler.stopping):
         try:
@@ -121,7 +121,7 @@ def _start_later() -> None:
         if EVALUATING_LETS or (node is not None and node.is_starting):
             _start_later()
         else:
-            _start()
+            start_hosting()
 
     if TYPES:
         scheduler.timers.start(time.monotonic() + _START_DELAY, start)
@@ -217,7 +217,7 @@ REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _reaches_store
 health.BUILT_IN["entity_peers"] = _reaches_peers
 entity_hooks.program_started = _start_later
-entity_hooks.node_started = _start
+entity_hooks.node_started = start_hosting
 entity_hooks.node_stopping = _leave
 entity_hooks.connections_changed = _connections_changed
 entity_hooks.received = _on_batch

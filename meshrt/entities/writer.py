@@ -265,6 +265,11 @@ class Writer:
         is_needed = host.membership.me.node or host.client.calls or host.on_failure
         return bool(is_needed) and now - self._refused_since >= host.settings.settling_time
 
+    @property
+    def is_refused(self) -> bool:
+        """Whether the member's last attempt to join was refused."""
+        return self._refused_since < inf
+
     def restart_join(self) -> None:
         """Try to join at once, because the member's name has changed."""
         self._viewed_at, self._refused_since = -inf, inf

@@ -26,13 +26,15 @@ import trio
 
 from meshrt import log
 from meshrt.entities.driver import Driver
-from meshrt.entities.runtime import current_driver
+from meshrt.entities.runtime import current_driver, start_hosting
+from meshrt.entities.store import opening
 from meshrt.entities.store.interface import decode_key
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
 from meshrt.workflows import client, queries
 from meshrt.workflows.attempt import Assignment
@@ -46,6 +48,9 @@ from meshrt.workflows.rules.slots import Lane, Slot, Slots
 # The leases between two surveys without a reason, and the heartbeats between searches for offers.
 _SURVEY_LEASES: Final = 6
 _OFFER_HEARTBEATS: Final = 4
+
+# The leases for which a program whose `main` has returned tries to join the store.
+_JOIN_LEASES: Final = 2
 
 # The seconds for which a shutdown waits until the store knows how each attempt has ended.
 _REPORT_TIMEOUT: Final = 10.0
@@ -266,8 +271,17 @@ class Dispatcher:
 
     def is_busy(self) -> bool:
         """Return whether the program must not exit yet. A sleep or a `receive` does not count."""
-        if not self._is_open or self.driver.writer.error or entity_hooks.is_testing:
+        driver, host = self.driver, self.driver.host
+        if driver.writer.error or driver.is_stopped or entity_hooks.is_testing:
             return False
+        if not (host.held or host.membership.me.node or driver.writer.is_refused):
+            # The member is still joining, so it does not know the runs of earlier programs yet.
+            is_patient = monotonic() < driver.started_at + _JOIN_LEASES * host.settings.lease
+            return is_patient and not scheduler.draining
+        if not self._is_open:
+            return False
+        if not host.inbox.is_idle:
+            return True
         if self._has_active_runs is None and not self._wants_census:
             self._wants_census = True
             # The scheduler sleeps after this check, unless a task wakes it.
@@ -352,7 +366,15 @@ def current_dispatcher() -> Dispatcher:
 
 
 def _is_busy() -> bool:
+    if _dispatcher.value is None and WORKFLOWS and _has_returned() and opening.may_exist():
+        # A short `main` has not started the runtime, but earlier programs may have left runs.
+        start_hosting()
     return _dispatcher.value is not None and _dispatcher.value.is_busy()
+
+
+def _has_returned() -> bool:
+    main = scheduler.main
+    return RUN_MODE.is_standalone and main is not None and not (main.alive or scheduler.draining)
 
 
 scheduler.add_wait_check(_is_busy)

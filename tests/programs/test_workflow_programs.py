@@ -1,4 +1,4 @@
-"""End-to-end tests of the code that is generated for steps, which need `Test.stub`."""
+"""End-to-end tests of workflows that need `Test.stub` or several starts of a program."""
 
 from __future__ import annotations
 
@@ -43,3 +43,38 @@ def test_optimizer_treats_a_step_as_unknown_code(tmp_path: Path) -> None:
     (tmp_path / "steps.test.mpl").write_text(TESTS)
     done = forking.meshc(["test", "."], tmp_path, dict(os.environ), late_preemption=True)
     assert (done.returncode, "4 passed" in done.stdout) == (0, True), done.stdout + done.stderr
+
+
+RESTARTED = """\
+@step fn crash_once() do
+  if not File.exists("crashed") do
+    File.write("crashed", "").unwrap()
+    crash(3)
+  end
+end
+
+@python("os._exit") fn crash(status :: Int)
+
+@workflow fn job() do
+  crash_once()
+  println("recovered")
+end
+
+fn main() do
+  if Env.args().contains("start") do
+    Workflow.start("a", job)
+    ()
+  end
+end
+"""
+
+
+def test_program_whose_main_returns_at_once_finishes_earlier_runs(tmp_path: Path) -> None:
+    def run(*arguments: str) -> tuple[int, str]:
+        environment = {**os.environ, "MESH_LEASE_MS": "500"}
+        done = forking.meshc(["run", ".", "--", *arguments], tmp_path, environment)
+        return done.returncode, done.stdout
+
+    (tmp_path / "main.mpl").write_text(RESTARTED)
+    assert (run(), (tmp_path / ".mesh" / "store.db").exists()) == ((0, ""), False)
+    assert [run("start"), run()] == [(3, ""), (0, "recovered\n")]

@@ -48,6 +48,13 @@ def configured_store() -> SqlStore:
     return store
 
 
+def may_exist() -> bool:
+    """Return false if the environment selects a SQLite file that does not exist."""
+    setting = STORE.get()
+    is_sqlite = setting is None or setting.startswith(_SQLITE)
+    return not is_sqlite or os.path.exists(_sqlite_path(setting))
+
+
 class MemoryStore(SqliteStore):
     """The store of a test.
 
