@@ -46,6 +46,10 @@ __mesh_preload__ = ("meshrt.workflows.admin.dashboard",)
 
 _TIMER: Final = "wake"
 
+# A stored request may overtake the start of its run, so it is retried for about a minute. Any later
+# run with that id is unrelated.
+_MAX_EARLY_ATTEMPTS: Final = 7
+
 
 class _Turn:
     """The `lifecycle.Context` of the running turn, whose entity has the state `state`.
@@ -76,7 +80,7 @@ class _Turn:
     def existing(self) -> Record:
         """The run. Raises `Refusal` if it does not exist."""
         if self.record is None:
-            raise Refusal(NOT_FOUND)
+            raise Refusal(NOT_FOUND, max_attempts=_MAX_EARLY_ATTEMPTS)
         return self.record
 
     @property
@@ -105,6 +109,11 @@ class _Turn:
         else:
             message = client.message_to((self.type, self.id), "wake", (), _TIMER.encode())
             self._turn.cast(message, ms)
+
+    def warn(self, text: str) -> None:
+        address = self.type, self.id
+        line = f"{logs.title(address)} {text}"
+        defer_effect(partial(logs.write_failure, "warning", "likely mistakes", address, line))
 
     def execute_new_run(self, arguments: bytes) -> None:
         """Start the executor of a new run now, so that its first advance shares this commit."""

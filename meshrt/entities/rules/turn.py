@@ -20,6 +20,7 @@ from meshrt.entities.rules.protocol import (
     REFUSED,
     Request,
 )
+from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.row_changes import RowChanges, check_indexed_text
 from meshrt.entities.rules.serialization import (
     UnknownFields,
@@ -59,7 +60,14 @@ _MAX_WRITE_BYTES: Final = 64 << 20
 
 
 class Refusal(Exception):
-    """An exception that fails a handler's turn with `REFUSED` and its text, and is no crash."""
+    """An exception that fails a handler's turn with `REFUSED` and its text, and is no crash.
+
+    A stored message is set aside after `max_attempts` failed attempts, unless that is 0.
+    """
+
+    def __init__(self, text: str, *, max_attempts: int = 0) -> None:
+        super().__init__(text)
+        self.max_attempts = max_attempts
 
 
 class Handler(NamedTuple):
@@ -290,7 +298,7 @@ class Turn:
                 return
             self._complete(state, self.handler.function(None, state.value, *self.arguments or ()))
         except Refusal as refusal:
-            self.fail(str(refusal), REFUSED)
+            self._refuse(refusal)
         except Exception as failure:
             self._note_crash(failure, state)
             raise
@@ -342,12 +350,17 @@ class Turn:
             if self.handler.suspends:
                 result = yield from result
         except Refusal as refusal:
-            self.fail(str(refusal), REFUSED)
+            self._refuse(refusal)
             return
         except Exception as failure:
             self._note_crash(failure, state)
             raise
         self._complete(state, result)
+
+    def _refuse(self, refusal: Refusal) -> None:
+        self.fail(str(refusal), REFUSED)
+        if self.message is not None and 0 < refusal.max_attempts <= self.message.attempts + 1:
+            self.crashes = MAX_CRASHES
 
     def _note_crash(self, failure: Any, state: State) -> None:
         """Add this turn and its state to the crash report, and keep the position for the caller."""

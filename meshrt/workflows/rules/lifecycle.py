@@ -15,7 +15,7 @@ Each request may be repeated after an unknown outcome.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Final, NamedTuple, Protocol
 
 from meshrt.entities.rules.request_digest import content_digest, is_same_content
@@ -39,6 +39,7 @@ from meshrt.workflows.rules.record import (
     WAITING,
     Record,
     signal_name,
+    split_signal_name,
 )
 from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, is_culprit, lane_of
 
@@ -125,6 +126,9 @@ class Context(Protocol):
     def set_timer(self, ms: int | None) -> None:
         """Replace the run's timer, which calls `Lifecycle.wake`. None cancels it."""
 
+    def warn(self, text: str) -> None:
+        """Log a likely mistake of the program. `text` is a sentence whose subject is the run."""
+
     def delete(self) -> None:
         """Delete the record and its rows."""
 
@@ -141,10 +145,18 @@ def start(
     """Return a new run, or `stored` if it has the same arguments. Raises `Refusal`."""
     digest = content_digest(arguments)
     if stored is not None:
-        if (stored.parameters, stored.result_type) != (parameters, result_type):
-            raise Refusal(f"the run `{context.id}` exists, and was started with other types")
-        if not is_same_content(stored.digest, digest):
-            raise Refusal(f"the run `{context.id}` exists, and was started with other arguments")
+        has_same_types = (stored.parameters, stored.result_type) == (parameters, result_type)
+        if not (has_same_types and is_same_content(stored.digest, digest)):
+            difference = "arguments" if has_same_types else "types"
+            # A stored start that was retried would succeed when the run has expired.
+            text = f"the run `{context.id}` exists, and was started with other {difference}"
+            raise Refusal(text, max_attempts=1)
+        is_earlier_child = parent and stored.parent[:3] == parent[:3] and stored.parent != parent
+        if is_earlier_child and stored.state in FINISHED:
+            context.warn(
+                "does not run again, although its parent has started it again after a tail call. "
+                "To start a new run in each round, make the round a part of its id"
+            )
         return stored
     uid, now = context.new_uid(), context.now
     record = Record(uid, parameters, result_type, digest, parent, trace, now, since=now)
@@ -328,6 +340,7 @@ class Lifecycle:
         kind, name, type_, _ = operation
         if self._reach(operation):
             record.due, record.is_notified = min(context.now + max(ms, 0), _NEVER), bool(target)
+            self._check_signal_types(unread for unread, _ in record.signals)
         if record.must_cancel:
             return CANCEL
         if record.is_notified or (kind == journal.RECEIVE and _has_signal(record, name, type_)):
@@ -469,9 +482,19 @@ class Lifecycle:
         self._context.append(record.signal_stream(name), record.signal_count, data)
         record.signal_count += 1
         if record.state == WAITING:
+            self._check_signal_types([name])
             kind, text, type_, _ = record.operation
             if kind == journal.RECEIVE and _has_signal(record, text, type_):
                 self.activate()
+
+    def _check_signal_types(self, names: Iterable[str]) -> None:
+        kind, text, type_, _ = self._record.operation
+        for other_text, other_type in map(split_signal_name, names):
+            if kind == journal.RECEIVE and other_text == text and other_type != type_:
+                self._context.warn(
+                    f"waits for the signal `{text}` of type {type_}, and does not receive the one "
+                    f"of type {other_type} that it was sent. Use one `Signal.of` on both sides"
+                )
 
     def _count_signal(self, name: str, change: int) -> None:
         counts = dict(self._record.signals)

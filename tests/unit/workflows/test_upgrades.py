@@ -8,6 +8,8 @@ from typing import Any
 import pytest
 
 from meshrt.entities import runtime
+from meshrt.entities.definition import EntityType
+from meshrt.entities.store.interface import NEVER
 from meshrt.process import Process
 from meshrt.std import entity
 from meshrt.std.prelude import println
@@ -226,3 +228,52 @@ def test_timeout_that_the_test_clock_causes_is_explained(capfd: pytest.CaptureFi
 
     assert result_of(body) == Err(workflow_error.Timeout)
     assert "waits for 1 ms at `sleep`. In a test, only `Entity.advance`" in capfd.readouterr().err
+
+
+def test_signal_of_another_type_is_logged(capfd: pytest.CaptureFixture[str]) -> None:
+    def body(me: Process, builds: Builds) -> Steps:
+        yield from api.start(me, "a", (yield from builds.deploy(me, "wait wait")))
+        yield from entity.advance(me, 0)
+        yield from api.signal(me, RUN, Signal("go", "Int"), 1)
+        yield from api.signal(me, RUN, GO, None)
+        yield from entity.advance(me, 0)
+
+    scenario(body)
+    assert capfd.readouterr().err.count("does not receive the one of type Int") == 2
+
+
+def test_reused_id_of_a_child_after_a_tail_call_is_logged(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
+    def loop(me: Process, rounds: int) -> Steps:
+        yield from api.await_run(me, (yield from api.start(me, "a", child)), 10_000)
+        return TailCall((rounds - 1,)) if rounds else None
+
+    def body(me: Process) -> Steps:
+        run = yield from api.start(me, "a", define_workflow("Main.loop", loop, "(Int)", "()"), 1)
+        return (yield from api.await_run(me, run, 10_000))
+
+    child = define_workflow("Main.flow", lambda _me: None, "()", "()")
+    assert result_of(body) == Ok(None)
+    assert capfd.readouterr().err.count("`a` of flow does not run again") == 1
+
+
+def test_failed_requests_of_a_handler_do_not_affect_a_later_run() -> None:
+    def request(me: Process, state: int) -> Steps:
+        yield from api.start(me, "a", workflow, 2)
+        yield from api.cancel(me, api.handle("b", workflow))
+        return state
+
+    def body(me: Process) -> Steps:
+        yield from api.start(me, "a", workflow, 1)
+        yield from send(me, 0)
+        with pytest.raises(Panic, match=r"other arguments.*does not exist"):
+            yield from entity.advance(me, 30 * 86_400_000)
+        count = f"SELECT count(*) FROM _mesh_store_messages WHERE due = {NEVER}"
+        return (yield from me.trio(runtime.sandbox().store.select, count))
+
+    starts: list[int] = []
+    workflow = define_workflow("Main.flow", lambda _me, n: starts.append(n), "(Int)", "()")
+    shop = EntityType("Main.Shop", lambda _me, _key: 0, key_type="Int", state_type="Int")
+    send = shop.cast("request", request, suspends=True)
+    assert (result_of(body), starts) == ([(2,)], [1])
