@@ -17,12 +17,12 @@ _REFERENCE_SECONDS = 0.005
 
 
 def cpu_seconds(*pids: int) -> float:
-    """Return the CPU time of processes and their running descendants, or 0 without `/proc`."""
+    """Return the CPU time of processes and their descendants, or 0 without `/proc`."""
     total = 0.0
     for pid in pids:
         with suppress(OSError):
             fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-            total += (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+            total += sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
             for children in Path(f"/proc/{pid}/task").glob("*/children"):
                 total += cpu_seconds(*map(int, children.read_text().split()))
     return total
