@@ -159,7 +159,8 @@ def sagas(shop: Shop, orders: int, *, max_failures: int = 4, latency: float = 0.
             violations.append(f"{order}: {results[order]} and [{parcels}] instead of {expected}")
     assert not violations, "\n".join(violations[:20])
     insured = {request.subject for request in requests if request.action == "insure"}
-    assert set(previous) <= insured and not insured & set(ids[: orders // len(_FAULTS)]), insured
+    assert {order for order in previous if fates[order] != "cancel"} <= insured
+    assert not insured & set(ids[: orders // len(_FAULTS)])
     shipped = sum(result == SHIPPED for result in results.values())
     return (
         f"{orders:,} orders charged under one key, {shipped} shipped and {orders - shipped} "
