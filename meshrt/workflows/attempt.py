@@ -288,6 +288,12 @@ class Attempt:
         assert reason is not None
         if step.concurrency and reason is not SHUTDOWN_TIMEOUT:
             yield from await_quiescence(me, process, _THREAD_GRACE)
+        if step.is_repeatable and reason is LOST:
+            line = (
+                f"{title} was stopped and will run again, because this node could not commit to "
+                "the store within its lease (MESH_LEASE_MS)"
+            )
+            logs.write_failure("warning", "steps that lost their lease", self._address, line)
         if step.is_repeatable and (reason is LOST or reason is SHUTDOWN_TIMEOUT):
             yield from self.release(me)
         if reason is _INTERRUPTED:
