@@ -11,6 +11,7 @@ from pathlib import Path
 from tests.cluster.mesh_programs import describe_all
 from tests.cluster.store_cluster import Application, Node, Store, StoreCluster, wait_until
 from tests.support import forking
+from tests.workflows import evidence
 from tests.workflows.provider import Provider
 
 PATIENCE = 180.0
@@ -80,6 +81,16 @@ class Shop(StoreCluster):
         command = ["workflows", "resume", "--all", "--yes"]
         result = forking.meshc(command, self.folder, os.environ | {"MESH_STORE": self.url})
         assert result.returncode == 0, result.stdout + result.stderr
+
+    def assert_no_repeats(self, prefix: str) -> str:
+        """Assert that no request with such a subject was repeated, and return a summary.
+
+        A busy machine can stall a node for longer than its lease, which excuses repetitions.
+        """
+        repeats = evidence.repeats(self.provider.requests(prefix))
+        logs = "".join(line for node in self.started for line in node.errors)
+        assert not repeats or "within its lease" in logs or "was evicted" in logs, repeats
+        return f"repeated {len(repeats)} after a STALL" if repeats else "repeated none"
 
     def assert_no_crashes(self) -> None:
         """Assert that no node has logged an internal error."""

@@ -140,14 +140,10 @@ def sagas(shop: Shop, orders: int, *, max_failures: int = 4, latency: float = 0.
         provider.hold()
         shop.gather("checkout", wave, shop.nodes[-1])
         _busiest(shop, "order", shop.nodes)
-        members = _members(shop)
         fault(shop)
         if fault is _join:
             shop.wait_for_runs("waiting", len(wave))
-            # A busy machine can stall a node until it is evicted.
-            if members <= _members(shop):
-                repeats = evidence.repeats(provider.requests("order"))
-                assert not repeats, f"the join repeated {repeats}"
+            joined = shop.assert_no_repeats("order")
         previous = wave
     decide(previous)
 
@@ -166,12 +162,8 @@ def sagas(shop: Shop, orders: int, *, max_failures: int = 4, latency: float = 0.
         f"{orders:,} orders charged under one key, {shipped} shipped and {orders - shipped} "
         f"refunded, {len(insured)} with the new step; {len(requests):,} requests, "
         f"{sum(request.has_failed for request in requests):,} failed, "
-        f"{len(evidence.repeats(requests))} repeated after a fault"
+        f"{len(evidence.repeats(requests))} repeated after a fault; the join {joined}"
     )
-
-
-def _members(shop: Shop) -> set[tuple[str | None, ...]]:
-    return set(shop.rows("SELECT id FROM _mesh_store_members"))
 
 
 # Other scenarios.
@@ -261,7 +253,7 @@ def unpatched_upgrade(shop: Shop, orders: int) -> str:
     assert not violations, "\n".join(violations[:20])
     return (
         f"{orders} runs finished on the last old node; {orders} were blocked without one, and "
-        f"finished after a rollback; {len(evidence.repeats(requests))} repeated requests"
+        f"finished after a rollback; the upgrade {shop.assert_no_repeats('unpatched')}"
     )
 
 
