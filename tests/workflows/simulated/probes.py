@@ -51,7 +51,8 @@ class _Execution:
 _executions: dict[str, _Execution] = {}
 # For each step and run, the time at which each of its permits was first used.
 _permits: dict[tuple[str, str], dict[str, float]] = {}
-_blocked: set[str] = set()
+# The last error that has blocked each run, also in a turn that was never committed.
+_blocked: dict[str, str] = {}
 _seen: set[str] = set()
 _errors: list[str] = []
 # The ids of the requests that bodies have made.
@@ -151,6 +152,11 @@ def _records() -> Iterator[tuple[tuple[str, str], Any]]:
         yield (type_, decode_key(key)), Record(*decode_term(state))
 
 
+def _check_error(error: str) -> None:
+    if not _EXPECTED_ERRORS.search(error):
+        _errors.append(f"a run is blocked: {error}")
+
+
 def resume_blocked_runs() -> None:
     """Act as an operator."""
     from meshrt.entities.runtime import current_driver
@@ -159,6 +165,7 @@ def resume_blocked_runs() -> None:
 
     for address, record in _records():
         if record.state == "blocked":
+            _check_error(record.error)
             spawn(client.deliver, current_driver(), address, "resume")
 
 
@@ -239,6 +246,8 @@ def _observe(commit: Any) -> None:
 async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: Any) -> Any:
     import trio
 
+    from meshrt.entities.store.interface import decode_key
+
     _observe(commit)
     if not any(commit[1 : commit._fields.index("claim")]):
         # The commit concerns only the membership.
@@ -252,6 +261,9 @@ async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: An
         invariants.note("boundary", f"before commit {number}")
         await trio.sleep_forever()
     receipt = await perform(store, commit)
+    for run in commit.runs if receipt is not None else ():
+        if run.state == "blocked":
+            _check_error(_blocked[decode_key(run.key)])
     if _plan.boundary == 2 * number + 1:
         invariants.note("boundary", f"after commit {number}")
         await trio.sleep_forever()
@@ -296,9 +308,7 @@ def install(removed: str, has_faults: bool) -> None:
         return advance(self, progress, *command)
 
     def block_run(self: Lifecycle, error: str) -> None:
-        _blocked.add(self._context.id)
-        if not _EXPECTED_ERRORS.search(error):
-            _errors.append(f"{self._context.id} is blocked: {error}")
+        _blocked[self._context.id] = error
         block(self, error)
 
     SqliteStore.commit = lambda self, commit: _commit(perform, self, commit)
