@@ -47,7 +47,8 @@ def await_run(me: Process, run: Run, ms: int) -> Generator[Any, Any, Any]:
     """Wait up to `ms` milliseconds for the result of a run, on any node.
 
     The errors are `Timeout`, `NotFound`, `Cancelled` and `Blocked(reason)`. A timeout does not
-    affect the run. If the workflow returns `Err(e)`, the result is `Ok(Err(e))`.
+    affect the run. If the workflow returns `Err(e)`, the result is `Ok(Err(e))`. Write `:infinity`
+    in place of `ms` to wait without a timeout.
 
     Example: Workflow.await(Workflow.handle("no such order", checkout), 5000) == Err(NotFound)
     """
@@ -107,7 +108,8 @@ def cancel(me: Process, run: Run) -> Generator[Any, Any, None]:
 def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
     """Return the next value of a signal, or `None` if none arrives within `ms` milliseconds.
 
-    The wait continues across restarts. Only the body of a workflow can call this function.
+    Write `:infinity` in place of `ms` to wait without a timeout. The wait continues across
+    restarts. Only the body of a workflow can call this function.
 
     Example: Workflow.receive(approval(), 0) == None
     """

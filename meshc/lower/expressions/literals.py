@@ -13,7 +13,8 @@ from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.refs import StructRef
-from meshc.types.terms.term import TCon
+from meshc.types.terms.term import INT, TCon
+from meshrt.values import INT_MAX
 
 
 @value_rule(tree.Int, tree.Float, tree.String, tree.Bool)
@@ -30,6 +31,9 @@ def unit(f: Lowerer, node: tree.Unit, out: Statements) -> ast.expr:
 
 @value_rule(tree.Atom)
 def atom(f: Lowerer, node: tree.Atom, out: Statements) -> ast.expr:
+    if f.type_of(node) == INT:
+        # This is `:infinity` as the timeout of a library function.
+        return f.py.constant(INT_MAX)
     return atom_constant(f, node.name)
 
 

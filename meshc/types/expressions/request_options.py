@@ -17,12 +17,12 @@ from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import ClientRef, LibraryRef
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution.arguments import Argument
+from meshc.types.resolution.arguments import TIMEOUT_HELP, Argument
 from meshc.types.terms.term import INT, STRING, TCon, TFun, Type, prune
 
 _OPTIONS: dict[str, tuple[Type, str]] = {
     "id": (STRING, "a request id must be a string"),
-    "timeout": (INT, "a timeout must be a number of milliseconds, or `:infinity`"),
+    "timeout": (INT, TIMEOUT_HELP),
     "after": (INT, "a delay must be a number of milliseconds"),
     "timer": (STRING, "the name of a timer must be a string"),
 }

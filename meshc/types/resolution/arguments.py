@@ -10,6 +10,7 @@ from meshc.diagnostics.other_language_methods import suggest_for_arity
 from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.coercions import coerce, join
 from meshc.types.constraints.errors import count, pid_annotation, type_label
 from meshc.types.constraints.impl_lookup import fits
@@ -65,6 +66,11 @@ _SENDING = frozenset(
 
 # Library functions that run their last argument in another process and send back its result.
 _WORKING = frozenset({"Job.async", "Job.map", "Job.map_chunks"})
+
+# Library functions whose timeout accepts `:infinity`, with the index of that parameter.
+_TIMEOUTS = {"Workflow.await": 1, "Workflow.receive": 1}
+
+TIMEOUT_HELP = "a timeout must be a number of milliseconds, or `:infinity`"
 
 
 @dataclass(slots=True)
@@ -347,6 +353,10 @@ def check_argument(
     if isinstance(argument.node, tree.Closure) and runs_callbacks_in_process(cx, callee):
         env = env.in_new_process()
     actual = infer_argument(cx, env, argument, parameter)
+    is_timeout = _is_timeout(cx, callee, at)
+    if is_timeout and argument.node is not None and is_infinity(argument.node):
+        # Lowering turns an atom of this type into the largest Int.
+        actual = cx.types[argument.node] = INT
     if type_arguments is not None:
         actual = type_arguments.accept(parameter, actual, argument.span)
     accepted = accepted_type(cx, callee, parameter, actual, argument.span, argument.node)
@@ -354,6 +364,8 @@ def check_argument(
     if failure is not None and not _is_process_number(cx, callee, actual):
         text = cx.source.text[slice(*argument.span)]
         helps = monitor_help(cx.refs.get(callee), actual, text) if at == 0 else []
+        if is_timeout:
+            helps = [TIMEOUT_HELP]
         cx.mismatch(
             failure,
             parameter,
@@ -366,6 +378,12 @@ def check_argument(
             or _heading(cx, callee, parameter),
             annotation=_annotate_parameters(cx, callee, at, argument.node, actual),
         )
+
+
+def _is_timeout(cx: Context, callee: tree.Expr, at: int) -> bool:
+    """Return whether the parameter at index `at` is a timeout that accepts `:infinity`."""
+    ref = target_of(cx.refs.get(callee))
+    return isinstance(ref, LibraryRef) and _TIMEOUTS.get(ref.function.name) == at
 
 
 def _annotate_parameters(

@@ -469,3 +469,17 @@ describe("limits") do
     assert_eq(started(), (0..160).to_list())
   end
 end
+
+@workflow fn unhurried() = Workflow.receive(numbers(), :infinity)
+
+@workflow fn unhurried_parent() = Workflow.start("child", unhurried)
+  |> Workflow.await(:infinity)
+
+test("a wait with the timeout :infinity outlasts a century") do
+  let run = Workflow.start("a", unhurried_parent)
+  Entity.advance(100 * 365 * 86400000)
+  assert_eq(state_of(run), Waiting)
+  Workflow.signal(Workflow.handle("child", unhurried), numbers(), 7)
+  assert_eq(Workflow.await(run, :infinity), Ok(Ok(Some(7))))
+  assert_eq(:infinity |2> Workflow.await(run), Ok(Ok(Some(7))))
+end
