@@ -106,6 +106,8 @@ class _Handle(Generic[T_co]):
         def convert(outcome: Any) -> T_co:
             return self._convert(unwrap_outcome(outcome))
 
+        if not hasattr(timeout, "__index__"):
+            wrong(timeout, "a timeout in whole milliseconds, such as 5000")
         return convert, Suspending(api.await_run), self.run, to_int(timeout)
 
     def _status(self) -> _Request:
@@ -134,6 +136,7 @@ class RunHandle(_Handle[T_co]):
         """Wait up to `timeout` milliseconds for the run, and return its result.
 
         Raises:
+            Mismatch: The timeout is not an integer.
             MeshError: The workflow returned `Err`.
             WorkflowError: The time is up, or the run is missing, cancelled or blocked.
         """

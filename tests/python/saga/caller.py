@@ -26,6 +26,7 @@ def failure(cls: type[E], call: Callable[[], object]) -> E:
 
 run = assert_type(saga.checkout.start("a", id_="tea", cents=(1, 2)), RunHandle[list[str]])
 assert failure(WorkflowError, lambda: run.result(1)).kind == "Timeout"
+assert "whole milliseconds" in str(failure(Mismatch, lambda: run.result(5.0)))  # type: ignore[arg-type]
 assert "expected Bool" in str(failure(Mismatch, lambda: run.signal(saga.approval(), [1])))  # type: ignore[misc]
 run.signal(saga.approval(), [True], id="once")
 assert run.result(LONG) == saga.wait(run) == ["tea: 2", "tea: 3"]
@@ -56,6 +57,9 @@ blocked.cancel()
 assert "found Run<Int>" in str(failure(Mismatch, lambda: saga.wait(blocked)))  # type: ignore[arg-type]
 assert "found Signal<String>" in str(failure(Mismatch, lambda: saga.approve(run, saga.note())))  # type: ignore[arg-type]
 assert "broken.start" in str(failure(TypeError, lambda: saga.broken()))  # type: ignore[call-arg]
+assert "with `Quit()`" in str(failure(Mismatch, lambda: saga.is_quit(saga.Quit)))  # type: ignore[arg-type]
+assert "with `Plan(…)`" in str(failure(Mismatch, lambda: saga.is_quit(saga.Plan)))  # type: ignore[arg-type]
+assert saga.is_quit(saga.Quit())
 assert saga.charge(1) == 2
 assert not hasattr(saga, "hidden")
 

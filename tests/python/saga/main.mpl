@@ -29,3 +29,10 @@ pub fn approve<T>(run :: Run<T>, signal :: Signal<List<Bool>>) = Workflow.signal
 pub fn describe(status :: RunStatus, state :: RunState, error :: WorkflowError) do
   ("${status.state} ${state} ${error}", status, state, error)
 end
+
+pub type Change do
+  Plan(Int)
+  Quit
+end
+
+pub fn is_quit(change :: Change) = change == Quit
