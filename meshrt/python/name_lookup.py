@@ -32,8 +32,9 @@ def package(dotted: str) -> Any:
     submodule. Panics if the name cannot be resolved.
     """
     first, *rest = dotted.split(".")
-    _find_project(sys._getframe(1).f_globals, first)
-    target: Any = _module(first)
+    importer = sys._getframe(1).f_globals
+    _find_project(importer, first)
+    target: Any = _module(importer, first)
     path = first
     for part in rest:
         path = f"{path}.{part}"
@@ -101,13 +102,24 @@ def import_wrappers(names: Sequence[str]) -> None:
         finder.exec_module(create(name))
 
 
-def _module(name: str) -> Any:
+def _module(importer: dict[str, Any], name: str) -> Any:
     try:
         return import_module(name)
     except ModuleNotFoundError as error:
-        raise Panic(f"there is no Python package `{error.name}` in {sys.prefix}") from None
+        text = f"there is no Python package `{error.name}` in {sys.prefix}"
+        loader = importer.get("__loader__")
+        if isinstance(loader, ProgramFinder) and not (loader.has_sources or RUN_MODE.is_hosted):
+            text += (
+                ". A built program does not contain the project's Python files. If this is one of "
+                f"them, copy it beside the program, into {_program_directory()}"
+            )
+        raise Panic(text) from None
     except Exception as failure:
         raise Panic(f"cannot import `{name}`: {text_of(failure)}") from failure
+
+
+def _program_directory() -> str:
+    return os.path.dirname(os.path.abspath(sys.argv[0]))
 
 
 def _find_project(module: dict[str, Any], top_module: str) -> None:
@@ -126,7 +138,7 @@ def _find_project(module: dict[str, Any], top_module: str) -> None:
             for _ in (name for name in directories if not name[:1].islower() and name[:1] != "_"):
                 root = os.path.dirname(root)
     else:
-        root = os.path.dirname(os.path.abspath(sys.argv[0]))
+        root = _program_directory()
     signs = ["mesh.toml", "main.mpl"]
     if top_module not in sys.stdlib_module_names:
         signs += [top_module, *(top_module + suffix for suffix in all_suffixes())]
