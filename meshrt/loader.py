@@ -27,6 +27,9 @@ PACKAGE = "mesh"
 NAME_ATTRIBUTE = "__mesh_package__"
 """The attribute of the Python package `mesh` that holds the name from the program's manifest."""
 
+UNTESTED_ATTRIBUTE = "__mesh_untested__"
+"""The attribute of the Python package `mesh` that holds the result of `untested_modules`."""
+
 EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
 
@@ -140,6 +143,14 @@ def package_name() -> str:
     the program is imported. It is never the name of a dependency.
     """
     return getattr(sys.modules.get(PACKAGE), NAME_ATTRIBUTE, "")
+
+
+def untested_modules() -> Sequence[str]:
+    """Return the Python names of the modules that the running test file does not import.
+
+    A test loads all modules of its project. The result is empty for any other program.
+    """
+    return getattr(sys.modules.get(PACKAGE), UNTESTED_ATTRIBUTE, ())
 
 
 def start_logging() -> None:

@@ -29,7 +29,7 @@ from meshc.effects import Effects, analyse
 from meshc.lower.pyast.global_names import Exports
 from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
-from meshc.modules.naming import python_name
+from meshc.modules.naming import ENTRY, python_name
 from meshc.modules.project import package_name
 from meshc.modules.scope import ModuleScope
 from meshc.optimize.pipeline import ALL_PASSES, generate
@@ -41,10 +41,12 @@ from meshc.syntax.nesting_limit import (
     may_exceed_python_limits,
     recursion_limit,
 )
+from meshc.syntax.soft_keywords import is_test_file
 from meshc.types import infer
+from meshc.types.environment.global_env import reachable_from
 from meshc.types.main_check import missing_main
 from meshc.types.typed import TypedModule
-from meshrt.loader import NAME_ATTRIBUTE, PACKAGE
+from meshrt.loader import NAME_ATTRIBUTE, PACKAGE, UNTESTED_ATTRIBUTE
 
 
 class CompilationFailed(Exception):
@@ -116,13 +118,23 @@ def link(
     `package` is the name in the program's manifest, or "".
     """
     linked: dict[str, CodeType] = {}
-    if package:
+    attributes = {NAME_ATTRIBUTE: package, UNTESTED_ATTRIBUTE: _untested_modules(effects.modules)}
+    if text := "\n".join(f"{name} = {value!r}" for name, value in attributes.items() if value):
         # Python runs the code of `mesh` before any of its modules, however they are imported.
-        text = f"{NAME_ATTRIBUTE} = {package!r}"
         linked[PACKAGE] = compile(text, "<package>", "exec", dont_inherit=True)
     linked.update((python_name(name), code) for name, code in codes.items())
     texts = render_warnings(warnings, color=False), render_warnings(warnings, color=True)
     return Program(linked, effects.uses_processes, texts)
+
+
+def _untested_modules(modules: Mapping[str, TypedModule]) -> list[str]:
+    """Return the Python names of the modules that the entry does not import, if it is a test."""
+    entry = modules.get(ENTRY)
+    if entry is None or not is_test_file(entry.source.path):
+        return []
+    interfaces = {name: module.interface for name, module in modules.items()}
+    imported = reachable_from(entry.interface, interfaces)
+    return [python_name(name) for name in modules if name not in imported]
 
 
 def render_warnings(warnings: Iterable[Diagnostic], *, color: bool) -> str:

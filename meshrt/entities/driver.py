@@ -91,8 +91,8 @@ class Driver:
         after_step: Functions that are called after each store operation, successful or not.
         idle_checks: Functions that return whether a user of the entities has no work in progress.
             `Entity.advance` waits for them. Call `notify` when one of them may have become true.
-        due_times: Functions that return the wall-clock time of such a user's next work, or `inf`.
-            `Entity.advance` stops there, as it does at a stored timer.
+        due_times: The titles of such users, each with a function that returns the wall-clock time
+            of its next work, or `inf`. `Entity.advance` stops there, as it does at a stored timer.
         is_draining: Whether a shutdown or `Node.stop` has begun.
         is_stopped: Whether the driver has stopped for good.
     """
@@ -109,7 +109,7 @@ class Driver:
         self.before_leave: list[Callable[[], Awaitable[object]]] = []
         self.after_step: list[Callable[[], None]] = []
         self.idle_checks: list[Callable[[], bool]] = []
-        self.due_times: list[Callable[[], float]] = []
+        self.due_times: list[tuple[str, Callable[[], float]]] = []
         self.is_stopped = self.is_draining = self._is_posted = False
         self._store = store
         # The store of a test outlives its drivers.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Generator
 from typing import Any, Final
 
@@ -31,24 +32,30 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     if ms < 0 or target > LAST:
         raise Panic(f"`Entity.advance` cannot move the clock by {ms} ms")
     is_complete = True
+    stops: Counter[str] = Counter()
     if runtime.TYPES:
-        is_complete = yield from me.trio(_run_until, runtime.current_driver(), store, target)
+        is_complete = yield from me.trio(_run_until, runtime.current_driver(), store, target, stops)
     else:
         wall_clock.advance_to(target)
     errors, store.errors = store.errors, []
     if errors:
         raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")
     if not is_complete:
+        cause = "".join(f"The {title} was due {n} times. " for title, n in stops.most_common(1))
+        if store.last_message:
+            cause += f"The last message stored was {store.last_message.removeprefix('Main.')}. "
         raise Panic(
             f"`Entity.advance` gave up after {MAX_ROUNDS} rounds of casts and timers, with "
-            f"{target - wall_clock.now()} of {ms} ms left. The last one stored was "
-            f"{store.last_message.removeprefix('Main.')}. If it repeats, advance the clock by "
-            "less, or give it a longer delay"
+            f"{target - wall_clock.now()} of {ms} ms left. {cause}Advance the clock by less, or "
+            "make the repeated work less frequent"
         )
 
 
-async def _run_until(driver: Driver, store: MemoryStore, target: int) -> bool:
-    """Handle the messages that are due up to `target`. Return False after `MAX_ROUNDS`."""
+async def _run_until(driver: Driver, store: MemoryStore, target: int, stops: Counter[str]) -> bool:
+    """Handle the messages that are due up to `target`. Return False after `MAX_ROUNDS`.
+
+    `stops` counts the stops at each of the `Driver.due_times`, by its title.
+    """
     last_round = store.rounds + MAX_ROUNDS
 
     def is_idle() -> bool:
@@ -62,8 +69,10 @@ async def _run_until(driver: Driver, store: MemoryStore, target: int) -> bool:
         now = wall_clock.now()
         if now >= target or driver.is_stopped:
             return True
-        limit = int(min([target, *[due_time() for due_time in driver.due_times]]))
+        times = [(title, due_time()) for title, due_time in driver.due_times]
+        limit = int(min([target, *[due for _, due in times]]))
         wall_clock.advance_to(await store.next_due(runtime.TYPES, now, limit))
+        stops.update(title for title, due in times if due <= wall_clock.now())
     return False
 
 

@@ -80,7 +80,7 @@ def _next_work(incarnation: Incarnation, driver: Any, after: float) -> float:
     host = driver.host
     with _clock_of(incarnation):
         is_idle = host.inbox.is_idle and all(check() for check in driver.idle_checks)
-        times = [due_time() - incarnation.machine.skew * 1000 for due_time in driver.due_times]
+        times = [due_time() - incarnation.machine.skew * 1000 for _, due_time in driver.due_times]
     # The machines run between two transactions of each other, so the store is consistent now.
     connection: sqlite3.Connection | None = driver._store._database._connection
     if connection is None or not is_idle or host.owner.uncommitted:

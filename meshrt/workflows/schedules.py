@@ -25,6 +25,7 @@ from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal, current_turn
+from meshrt.loader import untested_modules
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
@@ -73,7 +74,8 @@ class _Alarm:
         # The timer is punctual, but misses a step of the wall clock.
         driver.after_step.append(self._ring_if_due)
         driver.idle_checks.append(self._is_idle)
-        driver.due_times.append(lambda: self.due if self._is_enabled else inf)
+        title = f"schedule of `{_title(workflow)}`"
+        driver.due_times.append((title, lambda: self.due if self._is_enabled else inf))
 
     @property
     def _is_enabled(self) -> bool:
@@ -125,7 +127,13 @@ _alarms: Final[RunLocal[tuple[Driver, list[Workflow]]]] = RunLocal()
 
 
 def _scheduled_workflows() -> list[Workflow]:
-    return [workflow for workflow in WORKFLOWS.values() if workflow.cron]
+    # A test that advances its clock must not run the real steps of unrelated modules.
+    ignored = untested_modules() if entity_hooks.is_testing else ()
+    return [
+        workflow
+        for workflow in WORKFLOWS.values()
+        if workflow.cron and workflow.function.__module__ not in ignored
+    ]
 
 
 def _title(workflow: Workflow) -> str:

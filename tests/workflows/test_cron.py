@@ -12,11 +12,23 @@ from tests.support.forking import meshc
 from tests.support.project_files import write_files
 
 _PROGRAM = str(Path(__file__).with_name("schedules") / "cron.test.mpl")
+_IMPORTS = str(Path(__file__).with_name("imported_schedules") / "imports.test.mpl")
 
 
 @pytest.mark.slow
 def test_schedule_runs_in_a_test_and_in_a_simulated_cluster() -> None:
     assert [outcome.failure for outcome in outcomes(_PROGRAM, "-j", "1").values()] == ["", ""]
+
+
+def test_only_imported_schedules_run_in_a_test() -> None:
+    results = outcomes(_IMPORTS, "-j", "1", "-k", "a test runs")
+    assert [outcome.failure for outcome in results.values()] == [""]
+
+
+@pytest.mark.slow
+def test_simulated_machine_runs_every_schedule() -> None:
+    results = outcomes(_IMPORTS, "-j", "1", "-k", "a simulat")
+    assert [outcome.failure for outcome in results.values()] == ["", ""]
 
 
 @pytest.mark.slow

@@ -43,14 +43,7 @@ class GlobalEnv:
     @cached_property
     def reachable_modules(self) -> set[str]:
         """The module itself, and those that it imports directly or indirectly."""
-        names = {self.current.name}
-        pending = [*self.current.imports]
-        while pending:
-            name = pending.pop()
-            if name not in names and name in self.others:
-                names.add(name)
-                pending += self.others[name].imports
-        return names
+        return reachable_from(self.current, self.others)
 
     def service(self, ref: ClientRef) -> ServiceInfo:
         """Return the service that a client function belongs to."""
@@ -87,3 +80,15 @@ class GlobalEnv:
             return frozenset()
         info = self.type_of(con)
         return info.derives if isinstance(info, StructInfo | SumInfo) else None
+
+
+def reachable_from(module: Interface, others: Mapping[str, Interface]) -> set[str]:
+    """Return the names of `module`, and of the `others` that it imports directly or indirectly."""
+    names = {module.name}
+    pending = [*module.imports]
+    while pending:
+        name = pending.pop()
+        if name not in names and name in others:
+            names.add(name)
+            pending += others[name].imports
+    return names

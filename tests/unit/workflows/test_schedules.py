@@ -7,12 +7,13 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities import runtime
+from meshrt.entities import runtime, testing
 from meshrt.process import Process
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.std import entity
 from meshrt.system import wall_clock
 from meshrt.system.run_mode import RUN_MODE
+from meshrt.values import Panic
 from meshrt.workflows import schedules
 from meshrt.workflows.definition import define_workflow
 from meshrt.workflows.rules.schedule import decide
@@ -84,6 +85,19 @@ def test_schedule_follows_the_running_build() -> None:
     hours: list[int] = []
     assert result_of(body) == []
     assert hours == [33, 81, 110]
+
+
+@pytest.mark.usefixtures("at_midnight")
+def test_advance_names_the_schedule_at_which_it_gives_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    def body(me: Process) -> Steps:
+        with pytest.raises(Panic, match=r"The schedule of `Jobs\.poll` was due \d+ times"):
+            yield from entity.advance(me, 24 * HOUR)
+        entity_hooks.reset_test()
+
+    monkeypatch.setattr(testing, "MAX_ROUNDS", 8)
+    for name, cron in ("Jobs.report", "1 0 * * *"), ("Jobs.poll", "* * * * *"):
+        define_workflow(name, lambda _me, _due: None, "(DateTime)", "()", cron=cron)
+    result_of(body)
 
 
 @pytest.mark.usefixtures("at_midnight")
