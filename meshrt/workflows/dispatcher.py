@@ -374,7 +374,9 @@ def _is_busy() -> bool:
 
 def _has_returned() -> bool:
     main = scheduler.main
-    return RUN_MODE.is_standalone and main is not None and not (main.alive or scheduler.draining)
+    return (
+        RUN_MODE.is_standalone and main is not None and not (main.maybe_alive or scheduler.draining)
+    )
 
 
 scheduler.add_wait_check(_is_busy)
