@@ -50,12 +50,14 @@ class Application:
 _compiled: set[tuple[Application, str]] = set()
 
 
-def wait_until(condition: Callable[[], T], description: str, timeout: float = TIMEOUT) -> T:
-    """Poll `condition` until its result is true, and return the result."""
+def wait_until(
+    condition: Callable[[], T], description: str, timeout: float = TIMEOUT, pause: float = 0.03
+) -> T:
+    """Poll `condition` every `pause` seconds until its result is true, and return the result."""
     deadline = time.monotonic() + timeout
     while not (result := condition()):
         assert time.monotonic() < deadline, f"timed out until {description}\n{describe_all()}"
-        time.sleep(0.03)
+        time.sleep(pause)
     return result
 
 

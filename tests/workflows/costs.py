@@ -9,6 +9,7 @@ import os
 import time
 from pathlib import Path
 
+from meshrt.system.settings import WORKFLOW_SLOTS
 from tests.cluster.store_cluster import wait_until
 from tests.support.cpu_time import cpu_seconds
 from tests.workflows.cluster import PATIENCE, Shop
@@ -58,8 +59,14 @@ def waiting_runs(shop: Shop, kind: str, runs: int, seconds: float) -> str:
     for first in range(0, runs, _BATCH):
         shop.gather(f"start {kind}", [f"job{n}" for n in range(first, min(first + _BATCH, runs))])
     casts = "SELECT 1 FROM _mesh_store_messages WHERE due <= 0 LIMIT 1"
-    wait_until(lambda: not shop.rows(casts), "all casts have run", PATIENCE)
-    wait_until(lambda: shop.count_runs(_STATES[kind]) >= runs - 256, "the runs wait", PATIENCE)
+    wait_until(
+        lambda: (
+            not shop.rows(casts) and shop.count_runs(_STATES[kind]) >= runs - WORKFLOW_SLOTS.default
+        ),
+        "the runs wait",
+        5 * PATIENCE,
+        pause=2,
+    )
     if shop.is_postgres:
         # Autovacuum would otherwise do this once during the measurement.
         shop.rows("VACUUM ANALYZE")

@@ -284,15 +284,16 @@ def _queue_through_kill(shop: Shop, step: str, runs: int, limit: int) -> tuple[l
     shop.settle()
     victim = shop.successors("@step", f"Main.{step}")[0]
     provider.latency = 0.1
-    shop.others(victim)[0].ask("start-in-order", step, *ids, timeout=PATIENCE)
+    started = shop.others(victim)[0].send("start-in-order", step, *ids, timeout=PATIENCE)
     wait_until(lambda: len(provider.requests(step)) >= runs // 4, "a quarter has run", PATIENCE)
     _busiest(shop, step, [victim])
     victim.kill()
+    started()
     _assert_finished(shop.gather("await", ids), step)
     requests = provider.requests(step)
-    # Only the other holders of a permit can be overtaken.
+    # A run can overtake the other holders of a permit, and one whose start the kill has delayed.
     overtaken = evidence.overtaking(requests, ids)
-    assert overtaken < limit, f"a run has overtaken {overtaken} earlier ones"
+    assert overtaken <= limit, f"a run has overtaken {overtaken} earlier ones"
     return requests, (
         f"{runs} runs on {len({request.client for request in requests})} nodes, none overtook "
         f"more than {overtaken}, {len(evidence.repeats(requests))} repeated after the kill"
