@@ -408,7 +408,9 @@ class Attempt:
         """Wait for the result of another run for at most `ms` milliseconds."""
         address, result = _address(run), outcomes.TIMED_OUT
         wait = partial(self._decide, me, "wait", tuple(operation), ms, address)
-        while (verdict := (yield from wait())) == PROCEED:
+        verdict = PROCEED
+        # A timeout also reads the run, because a crash may have lost the news that it is settled.
+        while verdict == PROCEED and (verdict := (yield from wait())) != CANCEL:
             try:
                 record = yield from client.read_record(me, self._driver, address, "result")
             except EntityCallFailed:

@@ -1,0 +1,43 @@
+"""Runs in situations that have caused defects in other workflow systems."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from meshrt.entities import runtime
+from meshrt.process import Process
+from meshrt.system.wall_clock import wall_clock
+from meshrt.values import Ok
+from meshrt.workflows import api, client
+from meshrt.workflows.definition import define_workflow
+from meshrt.workflows.registry import Workflow
+from tests.unit.entities.driving import Steps, result_of
+
+pytestmark = pytest.mark.usefixtures("empty_program")
+
+
+def outcome_of(me: Process, workflow: Workflow, id: str = "a") -> Steps:
+    return (yield from api.await_run(me, (yield from api.start(me, id, workflow)), 10_000))
+
+
+def test_await_that_recovers_after_its_timeout_returns_the_result() -> None:
+    passes: list[Any] = []
+    child = define_workflow("Main.child", lambda _me: 7, "()", "Int")
+
+    def body(me: Process) -> Steps:
+        passes.append((yield from api.await_run(me, api.handle("a", child), 1000)))
+        if len(passes) == 1:
+            driver = runtime.current_driver()
+            wall_clock.advance_to(wall_clock.now() + 2000)
+            member = driver.host.membership.me.id
+            yield from client.request(me, driver, (parent.type, "a"), "lose", (member, False))
+
+    def main(me: Process) -> Steps:
+        yield from outcome_of(me, child)
+        yield from outcome_of(me, parent)
+
+    parent = define_workflow("Main.parent", body, "()", "()")
+    result_of(main)
+    assert passes == [Ok(7), Ok(7)]
