@@ -337,14 +337,15 @@ class Lifecycle:
     def _wait(self, operation: tuple[Any, ...], ms: int, target: tuple[str, ...]) -> str:
         """Wait for a time, a signal, or the run `target`. A later attempt keeps the timeout."""
         record, context = self._record, self._context
-        kind, name, type_, _ = operation
         if self._reach(operation):
-            record.due, record.is_notified = min(context.now + max(ms, 0), _NEVER), bool(target)
+            record.due = min(context.now + max(ms, 0), _NEVER)
+            record.is_notified = bool(target) or _has_signal(record)
             self._check_signal_types(unread for unread, _ in record.signals)
         if record.must_cancel:
             return CANCEL
-        if record.is_notified or (kind == journal.RECEIVE and _has_signal(record, name, type_)):
-            record.is_notified = False
+        if record.is_notified:
+            # A signal stays until the journal has it, but the other run may not be settled.
+            record.is_notified = not target
             return PROCEED
         if context.now >= record.due:
             return TIMED_OUT
@@ -483,8 +484,10 @@ class Lifecycle:
         record.signal_count += 1
         if record.state == WAITING:
             self._check_signal_types([name])
-            kind, text, type_, _ = record.operation
-            if kind == journal.RECEIVE and _has_signal(record, text, type_):
+        # After an outage or in a backlog, the run handles its timeout later than it is due.
+        if self._context.now < record.due and _has_signal(record):
+            record.is_notified = True
+            if record.state == WAITING:
                 self.activate()
 
     def _check_signal_types(self, names: Iterable[str]) -> None:
@@ -583,9 +586,11 @@ class Lifecycle:
         return (record.uid, record.base) == (uid, base) and record.state not in FINISHED
 
 
-def _has_signal(record: Record, text: str, type_: str) -> bool:
-    """Return whether the run has an unread signal with this text and type."""
-    name = signal_name(text, type_)
+def _has_signal(record: Record) -> bool:
+    """Return whether the pending operation is a `receive` whose signal has an unread value."""
+    if (operation := record.pending) is None or operation.kind != journal.RECEIVE:
+        return False
+    name = signal_name(operation.name, operation.types)
     return any(unread == name for unread, _ in record.signals)
 
 

@@ -80,7 +80,7 @@ class Record:
         reached: The time at which it has reached that operation.
         due: The end of the operation's wait, or the time of its next attempt.
         is_protected: Whether the operation may have had an effect, so that it must be finished.
-        is_notified: Whether an `await` must read the status of the other run.
+        is_notified: Whether an `await` must read the other run, or a signal has arrived in time.
         failures, crashes: The operation's attempts that have failed, or were lost with their node.
         error: The last error.
         limiter, ticket, is_granted: The step whose permit the run has requested or "", the number

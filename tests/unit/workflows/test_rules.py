@@ -8,7 +8,7 @@ from typing import Any
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.workflows.rules import lifecycle, limits
 from meshrt.workflows.rules import record as states
-from meshrt.workflows.rules.lifecycle import PROCEED, STOPPED, Lifecycle, Progress
+from meshrt.workflows.rules.lifecycle import PROCEED, STOPPED, TIMED_OUT, Lifecycle, Progress
 from meshrt.workflows.rules.limits import Limiter, Waiter
 from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
@@ -232,3 +232,18 @@ def test_cancellation_between_operations_lets_the_body_register_its_compensation
     owner.rules.lose(1)
     owner.rules.cancel(False, "")
     assert (owner.record.state, owner.record.cancellation) == (states.READY, states.REQUESTED)
+
+
+def test_receive_takes_only_a_signal_that_has_arrived_before_its_timeout() -> None:
+    wait = ("receive", "go", "()", b""), 5, ()
+    for arrival, verdict in ((4, PROCEED), (5, TIMED_OUT)):
+        owner = Owner()
+        owner.rules.advance(owner.progress(), "wait", wait)
+        owner.now = arrival
+        owner.rules.signal("go :: ()", b"")
+        owner.now = 9
+        owner.rules.wake()
+        for _ in range(2):
+            assert owner.rules.advance(owner.progress(), "wait", wait) == verdict
+            owner.rules.lose(1)
+        assert owner.record.signals == (("go :: ()", 1),)
