@@ -329,7 +329,7 @@ class Lifecycle:
             self._enter(lane_of(record.crashes))
             return SUSPENDED
         if record.is_granted:
-            context.cast(limits.TYPE, record.limiter, "start", ticket_of(record))
+            context.cast(limits.TYPE, record.limiter, "start", ticket_of(record), concurrency, rate)
         record.is_protected = not is_interruptible
         record.has_children |= operation[0] == journal.START
         return PROCEED

@@ -82,8 +82,9 @@ class Limiter:
         self.release(ticket)
         self._front = (waiter, *self._front)
 
-    def start(self, ticket: str) -> None:
-        """Record that a holder's step has started."""
+    def start(self, ticket: str, concurrency: int, rate: int) -> None:
+        """Record that a holder's step has started, and adopt the limits of its build."""
+        self._concurrency, self._rate = concurrency, rate
         if started := tuple(waiter for waiter in self._starting if waiter[0] == ticket):
             self._starting = _without(self._starting, ticket)
             self._running += started if self._concurrency else ()

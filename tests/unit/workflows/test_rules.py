@@ -99,11 +99,18 @@ def test_rate_counts_from_the_start_of_a_step() -> None:
     queue = Queue()
     queue.fill(2, 0, 1)
     queue.now = 5000
-    queue.apply(Limiter.start, "0")
+    queue.apply(Limiter.start, "0", 0, 1)
     assert (queue.granted, queue.due) == (["0"], 6000)
     queue.now = 6000
     queue.apply(Limiter.tick)
     assert queue.granted == ["0", "1"]
+
+
+def test_limits_of_a_new_build_apply_to_the_backlog() -> None:
+    queue = Queue()
+    queue.fill(9, 1, 0)
+    queue.apply(Limiter.start, "0", 3, 0)
+    assert queue.granted == ["0", "1", "2"]
 
 
 def test_holder_that_may_have_been_deleted_gets_its_grant_again() -> None:

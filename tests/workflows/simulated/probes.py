@@ -236,7 +236,7 @@ def _observe(commit: Any) -> None:
 
     for message in commit.messages:
         if (message.type, message.handler) == ("@step", "start"):
-            ((ticket,),) = decode_term(message.arguments)
+            ((ticket, *_limits),) = decode_term(message.arguments)
             holder = decode_key(message.key).removeprefix("Main."), ticket.partition("/")[0]
             _permits.setdefault(holder, {}).setdefault(ticket, sim.now + sim.jumped)
     if any(run.state == "ready" for run in commit.runs):
