@@ -54,7 +54,7 @@ def start(me: Process, id: str, workflow: Workflow, *arguments: Any) -> Later:
 
 def signal(me: Process, run: Run, signal: Signal, value: Any, id: str | None = None) -> Later:
     """Implement `Workflow.signal`."""
-    encode_name(signal.text, "name of the signal")
+    _check_name(signal.text, "name of the signal")
     name, data = signal_name(signal.text, signal.type), serialize(value, "the signal", MAX_VALUE)
     request_id = None if id is None else encode_name(id, "id")
     if (execution := EXECUTIONS.get(me)) is not None:
@@ -140,8 +140,14 @@ def _reject_uncommitted(me: Process, address: Address) -> None:
 
 
 def _address(run: Run) -> Address:
-    encode_name(run.id, "id of the run")
+    _check_name(run.id, "id of the run")
     return TYPE_PREFIX + run.workflow, run.id
+
+
+def _check_name(name: str, description: str) -> None:
+    """Panic unless a record and a journal can store `name`."""
+    encode_name(name, description)
+    serialize(name, f"the {description}", MAX_VALUE)
 
 
 # The operations of a body.
@@ -149,7 +155,7 @@ def _address(run: Run) -> Address:
 
 def receive(me: Process, signal: Signal, ms: int) -> Later:
     """Implement `Workflow.receive`."""
-    encode_name(signal.text, "name of the signal")
+    _check_name(signal.text, "name of the signal")
     return current_execution("Workflow.receive").receive(me, signal, ms)
 
 
@@ -165,7 +171,7 @@ def now(me: Process) -> Later:
 
 def patched(me: Process, name: str) -> Later:
     """Implement `Workflow.patched`."""
-    encode_name(name, "name of the patch")
+    _check_name(name, "name of the patch")
     return current_execution("Workflow.patched").patched(me, name)
 
 

@@ -489,4 +489,5 @@ def _address(run: Run) -> Address:
 
 
 def _storable(error: str) -> str:
-    return redact(error, _MAX_ERROR)
+    # The message of a Python exception can have lone surrogates, for example from a file name.
+    return redact(error, _MAX_ERROR).encode(errors="backslashreplace").decode()

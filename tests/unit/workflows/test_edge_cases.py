@@ -8,10 +8,12 @@ import pytest
 
 from meshrt.entities import runtime
 from meshrt.process import Process
+from meshrt.process.core.suspending import Suspending
 from meshrt.system.wall_clock import wall_clock
-from meshrt.values import Ok
+from meshrt.values import Err, Ok, Panic
+from meshrt.values.structs.workflows import Signal
 from meshrt.workflows import api, client
-from meshrt.workflows.definition import define_workflow
+from meshrt.workflows.definition import define_step, define_workflow
 from meshrt.workflows.registry import Workflow
 from tests.unit.entities.driving import Steps, result_of
 
@@ -41,3 +43,27 @@ def test_await_that_recovers_after_its_timeout_returns_the_result() -> None:
     parent = define_workflow("Main.parent", body, "()", "()")
     result_of(main)
     assert passes == [Ok(7), Ok(7)]
+
+
+def test_error_with_a_lone_surrogate_is_recorded() -> None:
+    step = define_step("Main.open", lambda _me: api.retry("no \udcff"), "()", "()", retries=0)
+
+    def body(me: Process) -> Steps:
+        return (yield from api.attempt(me, Suspending(step)))
+
+    workflow = define_workflow("Main.flow", body, "()", "Result<(), String>")
+    assert result_of(lambda me: outcome_of(me, workflow)) == Ok(Err("no \\udcff"))
+
+
+def test_name_with_a_lone_surrogate_is_rejected() -> None:
+    workflow = define_workflow("Main.flow", lambda _me: None, "()", "()")
+
+    def main(me: Process) -> Steps:
+        with pytest.raises(Panic, match="the id of the run cannot be serialized"):
+            yield from api.start(me, "\udcff", workflow)
+        with pytest.raises(Panic, match="the name of the signal cannot be serialized"):
+            api.receive(me, Signal("\udcff", "()"), 0)
+        with pytest.raises(Panic, match="the name of the patch cannot be serialized"):
+            api.patched(me, "\udcff")
+
+    result_of(main)
