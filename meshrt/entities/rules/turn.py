@@ -533,7 +533,8 @@ def defer_effect(effect: Callable[[], None]) -> bool:
 def serialize(value: object, description: str, limit: int) -> bytes:
     """Serialize a value of at most `limit` bytes. `description` names it in a `Panic`."""
     try:
-        data = encode_term(value)
+        # The decoder allows one level less than the encoder, and a journal may add `Some` or `Ok`.
+        data = encode_term([[value]])[2:]
     except Unsendable as error:
         raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
     if len(data) > limit:

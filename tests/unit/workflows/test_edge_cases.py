@@ -7,10 +7,12 @@ from typing import Any
 import pytest
 
 from meshrt.entities import runtime
+from meshrt.entities.rules.serialization import decode_term, encode_term
+from meshrt.entities.rules.turn import serialize
 from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.wall_clock import wall_clock
-from meshrt.values import Err, Ok, Panic
+from meshrt.values import Err, Ok, Panic, Some
 from meshrt.values.structs.workflows import Signal
 from meshrt.workflows import api, client
 from meshrt.workflows.definition import define_step, define_workflow
@@ -67,3 +69,14 @@ def test_name_with_a_lone_surrogate_is_rejected() -> None:
             api.patched(me, "\udcff")
 
     result_of(main)
+
+
+def test_deepest_value_that_is_accepted_can_be_read_from_a_journal() -> None:
+    value: Any = 0
+    for _ in range(1000):
+        value = Some(value)
+    with pytest.raises(Panic, match="nested too deeply"):
+        while True:
+            data = serialize(value, "the signal", 10**6)
+            decode_term(encode_term(Some(decode_term(data))))
+            value = Some(value)
