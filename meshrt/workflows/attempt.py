@@ -121,7 +121,7 @@ class Attempt:
     def _adopt(self, assignment: Assignment) -> None:
         self.record, self._slot = assignment.record, assignment.slot
         self._position = self.record.position
-        self.is_over = self._has_begun = False
+        self.is_over = self._has_begun = self._is_spinning = False
 
     @property
     def now(self) -> int:
@@ -166,9 +166,20 @@ class Attempt:
 
     def _decide(self, me: Process, command: str, *arguments: Any) -> Generator[Any, Any, str]:
         """Advance until the run is not suspended any more."""
+        yield from self._share_slot(me)
         while (verdict := (yield from self._advance(me, command, *arguments))) == SUSPENDED:
             pass
         return verdict
+
+    @property
+    def _must_yield(self) -> bool:
+        return self._driver.is_draining or (self._has_begun and self._slot.is_unfair)
+
+    def _share_slot(self, me: Process) -> Generator[Any, Any, None]:
+        """Let a shutdown or another workflow interrupt a loop that has no step and never waits."""
+        if self._is_spinning and self._must_yield:
+            yield from self.release(me)
+        self._has_begun = self._is_spinning = True
 
     def continues_with(self, record: Record) -> bool:
         """Return whether a later attempt starts exactly where this one was suspended."""
@@ -202,6 +213,7 @@ class Attempt:
     def instant(self, me: Process, operation: Operation, value: Any) -> Operating:
         """Record a value without a commit of its own."""
         if self._size > _BUFFER_SIZE:
+            yield from self._share_slot(me)
             yield from self._advance(me, "note", "")
         now = self.now
         return self._append(Entry(operation, journal.RETURNED, encode_term(value), now, now))
@@ -215,9 +227,9 @@ class Attempt:
         )
         verdict = SUSPENDED
         while verdict == SUSPENDED:
-            yields = self._driver.is_draining or (self._has_begun and self._slot.is_unfair)
+            yields = self._must_yield
             verdict = yield from self._advance(me, "begin", tuple(operation), *options, yields)
-        self._has_begun = True
+        self._has_begun, self._is_spinning = True, False
         if verdict == PROCEED and self.record.member != self._driver.host.membership.me.id:
             # The member was evicted, so another attempt may begin at any time.
             yield from self.release(me)
@@ -430,6 +442,7 @@ class Attempt:
 
     def restart(self, me: Process, arguments: bytes) -> Generator[Any, Any, bool]:
         """Empty the journal for a tail call. Return False if the run is cancelled instead."""
+        yield from self._share_slot(me)
         yield from self._make_room(me, len(arguments))
         if (yield from self._advance(me, "restart", arguments)) == CANCEL:
             self._conclude(Operation(journal.TAIL_CALL), journal.CANCELLED)

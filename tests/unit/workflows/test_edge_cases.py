@@ -15,7 +15,7 @@ from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic, Some
 from meshrt.values.structs.workflows import Signal
 from meshrt.workflows import api, client
-from meshrt.workflows.definition import define_step, define_workflow
+from meshrt.workflows.definition import TailCall, define_step, define_workflow
 from meshrt.workflows.registry import Workflow
 from tests.unit.entities.driving import Steps, result_of
 
@@ -80,3 +80,27 @@ def test_deepest_value_that_is_accepted_can_be_read_from_a_journal() -> None:
             data = serialize(value, "the signal", 10**6)
             decode_term(encode_term(Some(decode_term(data))))
             value = Some(value)
+
+
+@pytest.mark.parametrize("operation", ["sleep", "now", "tail call"])
+def test_loop_without_steps_shares_its_slot(
+    operation: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_SLOTS", "1")
+    others: list[None] = []
+
+    def loop(me: Process) -> Steps:
+        while not others:
+            if operation == "tail call":
+                return TailCall(())
+            yield from api.sleep(me, 0) if operation == "sleep" else api.now(me)
+        return None
+
+    looping = define_workflow("Main.looping", loop, "()", "()")
+    other = define_workflow("Main.other", lambda _me: others.append(None), "()", "()")
+
+    def main(me: Process) -> Steps:
+        yield from api.start(me, "a", looping)
+        return (yield from outcome_of(me, other))
+
+    assert result_of(main) == Ok(None)
