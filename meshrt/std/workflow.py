@@ -109,7 +109,8 @@ def receive(me: Process, signal: Signal, ms: int) -> Generator[Any, Any, Any]:
     """Return the next value of a signal, or `None` if none arrives within `ms` milliseconds.
 
     Write `:infinity` in place of `ms` to wait without a timeout. The wait continues across
-    restarts. Only the body of a workflow can call this function.
+    restarts. A value that arrives after the timeout stays for the next call. Only the body of a
+    workflow can call this function.
 
     Example: Workflow.receive(approval(), 0) == None
     """
