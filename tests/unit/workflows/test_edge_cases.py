@@ -13,7 +13,7 @@ from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic, Some
-from meshrt.values.structs.workflows import Signal
+from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client
 from meshrt.workflows.definition import TailCall, define_step, define_workflow
 from meshrt.workflows.registry import Workflow
@@ -58,17 +58,13 @@ def test_error_with_a_lone_surrogate_is_recorded() -> None:
 
 
 def test_name_with_a_lone_surrogate_is_rejected() -> None:
-    workflow = define_workflow("Main.flow", lambda _me: None, "()", "()")
-
-    def main(me: Process) -> Steps:
-        with pytest.raises(Panic, match="the id of the run cannot be serialized"):
-            yield from api.start(me, "\udcff", workflow)
-        with pytest.raises(Panic, match="the name of the signal cannot be serialized"):
-            api.receive(me, Signal("\udcff", "()"), 0)
-        with pytest.raises(Panic, match="the name of the patch cannot be serialized"):
-            api.patched(me, "\udcff")
-
-    result_of(main)
+    me: Any = None
+    with pytest.raises(Panic, match="the id of the run cannot be serialized"):
+        api.cancel(me, Run("Main.flow", "\udcff", "()"))
+    with pytest.raises(Panic, match="the name of the signal cannot be serialized"):
+        api.receive(me, Signal("\udcff", "()"), 0)
+    with pytest.raises(Panic, match="the name of the patch cannot be serialized"):
+        api.patched(me, "\udcff")
 
 
 def test_deepest_value_that_is_accepted_can_be_read_from_a_journal() -> None:
@@ -101,6 +97,9 @@ def test_loop_without_steps_shares_its_slot(
 
     def main(me: Process) -> Steps:
         yield from api.start(me, "a", looping)
-        return (yield from outcome_of(me, other))
+        outcome = yield from outcome_of(me, other)
+        # Otherwise a loop that has kept its slot would never let the program exit.
+        others.append(None)
+        return outcome
 
     assert result_of(main) == Ok(None)
