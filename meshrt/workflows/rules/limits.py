@@ -124,7 +124,8 @@ class Limiter:
             self._effects.request_page(self._first_page)
         if self._has_waiters:
             due = self._expiries[0] if self._expiries else self._now + _AUDIT_INTERVAL
-            if not self._timer or due < self._timer:
+            # A timer that seems overdue may be far ahead, if the clock jumped before its commit.
+            if self._timer <= self._now or due < self._timer:
                 self._timer = due
                 self._effects.set_timer(due - self._now)
         return (

@@ -113,6 +113,14 @@ def test_limits_of_a_new_build_apply_to_the_backlog() -> None:
     assert queue.granted == ["0", "1", "2"]
 
 
+def test_rate_sets_its_timer_again_after_a_jump_of_the_clock() -> None:
+    queue = Queue()
+    queue.fill(2, 0, 1)
+    queue.now = 3_600_000
+    queue.apply(Limiter.start, "0", 0, 1)
+    assert queue.due == 3_601_000
+
+
 def test_holder_that_may_have_been_deleted_gets_its_grant_again() -> None:
     queue = Queue()
     queue.fill(2, 1, 0)
