@@ -112,7 +112,10 @@ class SqliteStore(SqlStore):
 
     NOW = _NOW
     CONTAINS = "instr({data}, {part}) > 0"
-    SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="INDEXED BY _mesh_store_due", same_due="due = $2")
+    # Without `unlikely`, the choice between `due = $2` and `due > 0` depends on the width of a row.
+    SCAN_TIMERS = tables.SCAN_TIMERS.format(
+        hint="INDEXED BY _mesh_store_due", same_due="unlikely(due = $2)"
+    )
 
     def __init__(
         self, path: str, *, read_only: bool = False, clock: Callable[[], int] | None = None
