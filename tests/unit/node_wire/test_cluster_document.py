@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from meshc.cli.commands.cluster import as_text
-from meshrt.continuity import api, entity, workers
+from meshrt.continuity import api, entity, runs
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
 from meshrt.node.state import (
     calls,
@@ -150,7 +150,7 @@ def test_documented_defaults_match_the_code() -> None:
         f"A record is deleted {CLUSTER_RETENTION_MS.default // 3_600_000} hours",
         f"a payload at most {api.MAX_PAYLOAD:,}",
         f"checked every {entity.CHECK_INTERVAL / 1000:g} seconds",
-        f"starts work {workers.START_DELAY // 1000} seconds after",
+        f"starts work {runs.START_DELAY // 1000} seconds after",
         f"No response arrived within {CLUSTER_ANSWER_MS.default} ms",
         f"{CLUSTER_PORT.default} unless you set `MESH_CLUSTER_PORT`",
     ):

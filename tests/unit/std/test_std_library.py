@@ -24,7 +24,7 @@ def test_entry_matches_its_python_function(entry: LibraryFunction) -> None:
         return
     assert found is entry.function
     remote = ("Node.spawn", "Node.spawn_link", "Node.call", "Node.call_within")
-    if entry.name in (*remote, "HTTP.clustered"):
+    if entry.name in (*remote, "HTTP.clustered", "Workflow.start"):
         # Lowering passes extra arguments to these functions.
         return
     # The compiler supplies the parameters that have a default.
