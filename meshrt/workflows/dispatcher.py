@@ -139,7 +139,7 @@ class Dispatcher:
         executor.assign(assignment)
 
     def claim(self, address: Address, slot: Slot) -> None:
-        """Execute a run if its record gives it to `slot`, once its journal is committed."""
+        """Execute a run if its record assigns it to `slot`, once its journal is committed."""
         spawn(self._claim, address, slot)
 
     def _claim(self, me: Process, address: Address, slot: Slot) -> Generator[Any, Any, None]:

@@ -203,7 +203,7 @@ class Lifecycle:
             self._enter(lane)
 
     def claim(self, member: int, node: str, attempt: int) -> bool:
-        """Give a run that waits for a slot to this attempt. Return whether that is current."""
+        """Assign a run that waits for a slot to this attempt. Return whether that is current."""
         record = self._record
         if record.state in (*LANES, OFFERED):
             if self._may_execute(member):

@@ -112,7 +112,7 @@ class Slots:
         return self._running[lane[0]], -_share(lane)
 
     def is_unfair(self, workflow: str) -> bool:
-        """Return whether a run of `workflow` should give its slot to another workflow."""
+        """Return whether a run of `workflow` should release its slot for another workflow."""
         count = self._running[workflow]
         return any(
             not _share(lane)
@@ -163,7 +163,7 @@ class Slot:
             self._slots._count(lane, -1)
 
     def release(self) -> None:
-        """Give the slot back. Further calls do nothing."""
+        """Free the slot. Further calls do nothing."""
         lane, self._lane = self._lane, None
         if lane is not None:
             self._slots._count(lane, -1)
