@@ -28,7 +28,7 @@ from meshrt.workflows.client import Address
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import MAX_VALUE
-from meshrt.workflows.rules.record import RETRYING, TYPE_PREFIX, WAITING, signal_name
+from meshrt.workflows.rules.record import RETRYING, WAITING, signal_name
 
 Later = Generator[Any, Any, Any]
 
@@ -141,7 +141,7 @@ def _reject_uncommitted(me: Process, address: Address) -> None:
 
 def _address(run: Run) -> Address:
     _check_name(run.id, "id of the run")
-    return TYPE_PREFIX + run.workflow, run.id
+    return client.address_of(run)
 
 
 def _check_name(name: str, description: str) -> None:

@@ -43,7 +43,7 @@ from meshrt.workflows.registry import Step
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation
 from meshrt.workflows.rules.lifecycle import CANCEL, PROCEED, STOPPED, SUSPENDED, Progress
-from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, short_name, signal_name
+from meshrt.workflows.rules.record import SETTLED, Record, short_name, signal_name
 from meshrt.workflows.rules.slots import Slot
 from meshrt.workflows.steps import StepContext, run_attempt
 
@@ -367,7 +367,7 @@ class Attempt:
             raise Blocked(failure.message) if call.has_crashed_owners else failure
         reply = encode_term(call.value) if call.data is None else call.data
         if len(reply) > MAX_VALUE:
-            target = f"{fields[0].removeprefix('Main.')}.{fields[2]}"
+            target = f"{short_name(fields[0])}.{fields[2]}"
             raise Blocked(
                 f"the reply of `{target}` has {len(reply)} bytes, but the limit is {MAX_VALUE}"
             )
@@ -377,7 +377,9 @@ class Attempt:
         """Read the status of another run."""
         while (yield from self._begin(me, operation)):
             try:
-                record = yield from client.read_record(me, self._driver, _address(run), "status")
+                record = yield from client.read_record(
+                    me, self._driver, client.address_of(run), "status"
+                )
             except EntityCallFailed as failure:
                 yield from self._retry(me, failure.message)
                 continue
@@ -418,7 +420,7 @@ class Attempt:
 
     def await_run(self, me: Process, operation: Operation, run: Run, ms: int) -> Operating:
         """Wait for the result of another run for at most `ms` milliseconds."""
-        address, result = _address(run), outcomes.TIMED_OUT
+        address, result = client.address_of(run), outcomes.TIMED_OUT
         wait = partial(self._decide, me, "wait", tuple(operation), ms, address)
         verdict = PROCEED
         # A timeout also reads the run, because a crash may have lost the news that it is settled.
@@ -495,10 +497,6 @@ def _describe(process: Process, outcome: Any, is_late: bool) -> tuple[str, str]:
     if process.exit_reason is LOST or process.exit_reason is SHUTDOWN_TIMEOUT:
         return "stopped", outcome._0
     return "timeout" if is_late else "crashed", outcome._0
-
-
-def _address(run: Run) -> Address:
-    return TYPE_PREFIX + run.workflow, run.id
 
 
 def _storable(error: str) -> str:

@@ -23,8 +23,9 @@ from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Message, StoreError, encode_key
 from meshrt.entities.store.tables import SqlStore
 from meshrt.process.core.process import Process
+from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
-from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record
+from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, short_name
 
 T = TypeVar("T")
 
@@ -50,6 +51,11 @@ _CASTS: Final = 64
 
 class Stopped(BaseException):
     """An attempt is over, or its driver has stopped. Mesh code never catches it."""
+
+
+def address_of(run: Run) -> Address:
+    """Return the address of a run."""
+    return TYPE_PREFIX + run.workflow, run.id
 
 
 def fields_of(
@@ -95,8 +101,7 @@ def request(
 def call_failure(type: str, handler: str, status: int, text: str) -> EntityCallFailed:
     """Return the panic for a failed request to an entity or a run."""
     if type.startswith(TYPE_PREFIX):
-        name = type.removeprefix(TYPE_PREFIX).removeprefix("Main.")
-        return EntityCallFailed(f"Workflow.{handler} of {name}", status, text)
+        return EntityCallFailed(f"Workflow.{handler} of {short_name(type)}", status, text)
     return EntityCallFailed(f"{type}.{handler}", status, text)
 
 

@@ -36,7 +36,7 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.workflows import client
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import schedule
-from meshrt.workflows.rules.record import TYPE_PREFIX, State
+from meshrt.workflows.rules.record import TYPE_PREFIX, State, short_name
 
 # The first and the longest pause before a failed request is repeated, in milliseconds.
 _FIRST_PAUSE: Final = 100
@@ -74,7 +74,7 @@ class _Alarm:
         # The timer is punctual, but misses a step of the wall clock.
         driver.after_step.append(self._ring_if_due)
         driver.idle_checks.append(self._is_idle)
-        title = f"schedule of `{_title(workflow)}`"
+        title = f"schedule of `{short_name(workflow.name)}`"
         driver.due_times.append((title, lambda: self.due if self._is_enabled else inf))
 
     @property
@@ -106,8 +106,8 @@ class _Alarm:
             self._pause = _FIRST_PAUSE
         except EntityCallFailed as failure:
             if not client.is_transient(failure, driver):
-                text = f"cannot start the scheduled workflow {_title(workflow)}: {failure.text}"
-                driver.host.log(text)
+                name = short_name(workflow.name)
+                driver.host.log(f"cannot start the scheduled workflow {name}: {failure.text}")
         finally:
             # This is early by the time that the request took to its turn. An early request only
             # returns the remaining delay.
@@ -136,10 +136,6 @@ def _scheduled_workflows() -> list[Workflow]:
     ]
 
 
-def _title(workflow: Workflow) -> str:
-    return workflow.name.removeprefix("Main.")
-
-
 def _set_alarms() -> None:
     driver = runtime.current_driver()
     if _alarms.value is None or _alarms.value[0] is not driver:
@@ -154,7 +150,7 @@ def _set_alarms() -> None:
 def _warn_of_exit() -> None:
     node = entity_hooks.node.value
     is_node = node is not None and node.cluster.is_started
-    names = ", ".join(map(_title, _scheduled_workflows()))
+    names = ", ".join(short_name(workflow.name) for workflow in _scheduled_workflows())
     if names and RUN_MODE.is_standalone and not (is_node or entity_hooks.is_testing):
         text = (
             f"workflows: the schedules of {names} will not run, because `main` has returned and "
