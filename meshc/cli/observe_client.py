@@ -63,7 +63,7 @@ _CRASH["cause"] = str
 _RUNS_PAGE = 50
 _JOURNAL_PAGE = 200
 
-# A node gives a query about runs this many seconds.
+# A node's timeout for a query about runs, in seconds.
 _RUNS_TIMEOUT = 30.0
 
 _LINK = {"workflow": str, "id": str}

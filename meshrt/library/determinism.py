@@ -28,7 +28,7 @@ class Determinism(Enum):
     NON_DETERMINISTIC = "Not allowed in the body of a workflow. Call it in a step."
 
 
-# The names in each module, where "" is the prelude. A name stands for all its overloads.
+# The names in each module, where "" is the prelude. A name includes all its overloads.
 _DETERMINISTIC: Final = {
     "": "compare filter head map panic reduce tail",
     "Add": "add",

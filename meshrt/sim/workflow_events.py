@@ -1,4 +1,4 @@
-"""The trace texts of the requests to runs and of their replies, whose fields are serialized.
+"""The trace lines of the requests to runs and of their replies, whose fields are serialized.
 
 The functions import the running machine's copy of the runtime. `show` prints a sequence of values.
 """

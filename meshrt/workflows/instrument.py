@@ -1,6 +1,6 @@
 """The events of runs, in the style of `trio.abc.Instrument`. A replay causes none.
 
-An instrument keeps a text in each record, its `trace`, because a run outlives any one node.
+An instrument keeps a string in each record, its `trace`, because a run outlives any one node.
 """
 
 from __future__ import annotations

@@ -69,7 +69,7 @@ _OPERATORS: Final = {
 }
 
 _Dispatch = tuple[str, str | None]
-"""A trait key and a method. None stands for the methods that the runtime itself calls."""
+"""A trait key and a method. None means the methods that the runtime itself calls."""
 
 
 class PossibleCode:
@@ -151,7 +151,7 @@ class PossibleCode:
     # ------------------------------------------------------------ calls
 
     def _follow(self, use: Use, verb: str) -> None:
-        """Schedule the code that `use.ref` stands for."""
+        """Schedule the code that `use.ref` refers to."""
         node, ref, module, path = use
         if isinstance(ref, FunctionRef) and is_checked(self._modules, ref.module):
             owner = self._modules[ref.module]
@@ -211,7 +211,7 @@ class PossibleCode:
     def _call_runtime(self, use: Use, trait: str, operands: Sequence[tree.Node] | None) -> None:
         """Schedule the impls that the runtime may call to provide `trait` for `operands`.
 
-        None stands for values of any type.
+        None means values of any type.
         """
         if any(map(self._world.traits.impls_of, _RELATED.get(trait, ()))):
             types = [None] if operands is None else map(use.module.types.get, operands)
@@ -237,7 +237,7 @@ class PossibleCode:
                 for name in BUILT_IN_TRAITS[trait].methods:
                     self._call_method(use, impl, name)
                 if trait == "Iterable":
-                    # The runtime goes on to advance the result, which can have any type.
+                    # The runtime then advances the result, which can have any type.
                     self._generic_calls.setdefault(("Iterator", None), use)
 
     def _call_method(self, use: Use, impl: ImplInfo, name: str) -> None:

@@ -85,7 +85,7 @@ def content_digest(data: bytes, head: object = None, *, is_legacy: bool = False)
 
 
 def is_same_content(first: bytes, second: bytes) -> bool:
-    """Return whether two digests that start with a `content_digest` stand for equal arguments."""
+    """Return whether two digests that start with a `content_digest` have equal arguments."""
     # Optional fields count only if both have the same ones.
     size = _LEGACY_SIZE if first[: 2 * _SIZE] == second[: 2 * _SIZE] else _SIZE
     return first[:size] == second[:size]

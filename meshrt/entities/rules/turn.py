@@ -60,7 +60,7 @@ _MAX_WRITE_BYTES: Final = 64 << 20
 
 
 class Refusal(Exception):
-    """An exception that fails a handler's turn with `REFUSED` and its text, and is no crash.
+    """An exception that fails a handler's turn with `REFUSED` and its text, but is not a crash.
 
     A stored message is set aside after `max_attempts` failed attempts, unless that is 0.
     """

@@ -75,7 +75,7 @@ class Checker:
 
     async def verdicts(self) -> AsyncGenerator[Verdict, None]:
         """Check each stored start and signal, and each unfinished run."""
-        # The casts come first, so that the scan of the runs sees those that are handled meanwhile.
+        # The casts come first, so that the scan of the runs sees any that is handled in between.
         async for page in messages.scan(self._store, messages.Filter()):
             ids = [
                 match.id

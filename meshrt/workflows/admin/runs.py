@@ -210,7 +210,7 @@ async def list_runs(
     This sorts the index entries that match. With `Filter.error`, it also searches their records.
     """
     runs: list[StoredRun] = []
-    # A text that many records have outside of their errors must not cause many small pages.
+    # A string that many records have outside of their errors must not cause many small pages.
     size = max(limit, PAGE) if criteria.error else limit
     while len(runs) < limit:
         parameters = Parameters()
