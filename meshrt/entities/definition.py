@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Generator, Mapping, Sequence
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
@@ -46,6 +46,9 @@ from meshrt.values import Some
 from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 
+if TYPE_CHECKING:
+    from meshrt.entities.rules.view import View
+
 if is_tracing():
     from meshrt.entities import spans
 
@@ -67,6 +70,7 @@ class EntityType(Behaviour):
         key_type: `String`, `Int`, or None for a type with a single instance.
         state_type: The Mesh type of the state, which is stored with it.
         upgrades: For each former state type, the function `upgrade(me, old)` that converts it.
+        view: The view whose row is stored with each state, or None.
     """
 
     def __init__(
@@ -77,8 +81,9 @@ class EntityType(Behaviour):
         key_type: str | None,
         state_type: str,
         upgrades: Mapping[str, Callable[..., Any]] | None = None,
+        view: View | None = None,
     ) -> None:
-        super().__init__(name, init, key_type, state_type, upgrades or {})
+        super().__init__(name, init, key_type, state_type, upgrades or {}, view)
         register(self)
 
     def __reduce__(self) -> tuple[Callable[[str], Behaviour], tuple[str]]:

@@ -6,6 +6,7 @@ owner           the shards of a member, and the order of the turns of their enti
 activation      the record of an entity in memory
 cache           passivation, and the queue of the rows to load
 turn            one run of a handler, and its effects
+view            the row that an entity derives from its state
 long_polls      the requests that are parked until a guard is true
 row_changes     a turn's changes to the journal, the run row and retained requests
 batch           the contents of a commit

@@ -208,14 +208,8 @@ class Activation:
     def apply(self, turn: Turn) -> None:
         """Continue from the result of a turn that has run without a panic."""
         request = turn.request
-        if request.handler == REWRITE and turn.after.exists:
-            turn.changes_row = True
-        # A local caller shares this member's fate, so it never repeats a request that has run.
-        is_remote_write = turn.origin is not None and (
-            turn.changes_row or turn.casts or turn.timers or turn.effects or turn.rows
-        )
-        if is_remote_write and request.id is None:
-            turn.changes_row = True
+        if not turn.changes_row:
+            turn.changes_row = turn.rewrites_row
         if self.checks_each_state and turn.changes_row and (reason := _why_unstorable(turn)):
             turn.fail(reason)
             return
@@ -223,7 +217,7 @@ class Activation:
             assert self.ids is not None
             self.ids[request.id].outcome = (request_digest(request), turn.data)
             turn.keeps_reply = True
-        elif is_remote_write:
+        elif turn.is_remote_write:
             self.replies.add(request, turn.data)
             turn.keeps_reply = True
         self.state = turn.after

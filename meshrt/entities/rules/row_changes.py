@@ -52,13 +52,18 @@ class RowChanges:
         self.journal, self.trims, self.run = [], {}, None
 
 
-def check_indexed_text(text: str, description: str) -> None:
-    """Raise `Panic` unless every store accepts `text` in an index. `description` names it."""
+def text_size(text: str, description: str) -> int:
+    """Return the bytes of `text`. Raises `Panic`, with `description`, if a store rejects it."""
     try:
         size = len(text.encode())
     except UnicodeEncodeError:
         raise Panic(f"the {description} is not valid Unicode") from None
     if "\0" in text:
         raise Panic(f"the {description} must not contain a NUL character")
-    if size > MAX_INDEXED_TEXT:
+    return size
+
+
+def check_indexed_text(text: str, description: str) -> None:
+    """Raise `Panic` unless every store accepts `text` in an index. `description` names it."""
+    if (size := text_size(text, description)) > MAX_INDEXED_TEXT:
         raise Panic(f"the {description} has {size} bytes, but the limit is {MAX_INDEXED_TEXT}")

@@ -6,7 +6,7 @@ A turn changes nothing but itself. The owner applies the result, so a panic leav
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Mapping
-from typing import Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.crash.report import crash_site
 from meshrt.entities.rules.placement import shard_of
@@ -30,7 +30,7 @@ from meshrt.entities.rules.serialization import (
     encode_state,
     encode_term,
 )
-from meshrt.entities.store.interface import JournalRow, Key, Message, RunRow, decode_key
+from meshrt.entities.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
 from meshrt.node.wire.terms import Unsendable
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
@@ -39,6 +39,9 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.system.redaction import abbreviate
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
+
+if TYPE_CHECKING:
+    from meshrt.entities.rules.view import View, ViewRow
 
 _MAX_TEXT: Final = 4096
 
@@ -100,12 +103,14 @@ class Behaviour:
         key_type: str | None,
         state_type: str,
         upgrades: Mapping[str, Callable[..., Any]],
+        view: View | None = None,
     ) -> None:
         self.name = name
         self.init = init
         self.key_type = key_type
         self.state_type = state_type
         self.upgrades = upgrades
+        self.view = view
         self.handlers: dict[str, Handler] = {}
         self.is_idempotent = False
         self.stays_active: Callable[[Any], bool] | None = None
@@ -120,9 +125,21 @@ class State:
         upgrade: The function that must first convert `value`, or None.
         stored: The serialized state until `decode` has set `value`, and None afterwards.
         problem: The reason why the stored state cannot be read, or "".
+        view_row: The row of the type's view, or None if the state has no row.
+        is_view_evaluated: Whether `view_row` is set. That holds for each state that is written, if
+            it exists and its type has a view.
     """
 
-    __slots__ = ("exists", "problem", "stored", "unknown_fields", "upgrade", "value")
+    __slots__ = (
+        "exists",
+        "is_view_evaluated",
+        "problem",
+        "stored",
+        "unknown_fields",
+        "upgrade",
+        "value",
+        "view_row",
+    )
 
     def __init__(
         self,
@@ -137,6 +154,8 @@ class State:
         self.upgrade = upgrade
         self.stored: bytes | None = None
         self.problem = ""
+        self.view_row: ViewRow | None = None
+        self.is_view_evaluated = False
 
     @property
     def is_usable(self) -> bool:
@@ -209,7 +228,7 @@ class Turn:
         value: The reply as a value, if `has_value` is set.
         casts: The messages to store, except for named timers.
         before_cast: An instrument's function that returns the message to store for a cast, or None.
-        write_bytes: The size of the casts, the timers and `rows`.
+        write_bytes: The size of the casts, the timers, `rows` and the view's row.
         timers: The named timers to set, or to cancel if the value is None.
         rows: The changes to the journal, the run row and retained requests, or None.
         effects: The functions to call after the commit.
@@ -286,6 +305,8 @@ class Turn:
         size = len(self.request.data) if self.arguments is None else 0
         if size + len(state.stored or b"") > _MAX_INLINE_BYTES:
             return False
+        if (view := self.behaviour.view) is not None and not view.inline:
+            return False
         return self.handler.inline and state is not ABSENT and state.upgrade is None
 
     def run_inline(self) -> None:
@@ -302,6 +323,8 @@ class Turn:
         except Exception as failure:
             self._note_crash(failure, state)
             raise
+        if self.behaviour.view is not None:
+            self._evaluate_view(None, self.behaviour.view)
 
     @preemptible_passthrough
     def _decode(self, state: State) -> bool:
@@ -356,6 +379,46 @@ class Turn:
             self._note_crash(failure, state)
             raise
         self._complete(state, result)
+        if behaviour.view is not None:
+            self._evaluate_view(me, behaviour.view)
+
+    @preemptible_passthrough
+    def _evaluate_view(self, me: Any, view: View) -> None:
+        """Set `view_row` if the turn writes the state. Raises the view's exception."""
+        state = self.after
+        if self.status != OK or not state.exists or state.is_view_evaluated:
+            return
+        if not (self.changes_row or self.rewrites_row):
+            return
+        try:
+            row = view.row(me, state.value)
+        except Exception as failure:
+            self._note_crash(failure, state)
+            raise
+        try:
+            self.write_bytes += 0 if row is None else view.check(self.key, row)
+        except Panic as failure:
+            self.fail(failure.message)
+            return
+        state.view_row, state.is_view_evaluated = row, True
+
+    @property
+    def is_remote_write(self) -> bool:
+        """Whether the turn has an effect, and its caller may repeat the request.
+
+        A local caller shares this member's fate, so it never repeats a request that has run.
+        """
+        return self.origin is not None and bool(
+            self.changes_row or self.casts or self.timers or self.effects or self.rows
+        )
+
+    @property
+    def rewrites_row(self) -> bool:
+        """Whether the entity's row must be written even if the state has not changed."""
+        if self.request.handler == REWRITE and self.after.exists:
+            return True
+        # The row holds the reply, for a repetition of the request.
+        return self.request.id is None and self.is_remote_write
 
     def _refuse(self, refusal: Refusal) -> None:
         self.fail(str(refusal), REFUSED)
