@@ -70,7 +70,7 @@ class DurableFunction:
 
     Attributes:
         stored_name: The name in the store, such as `Main.checkout`.
-        options: The options that the source specifies, except for `name:`.
+        options: The options that the source specifies.
         definition: The first clause.
     """
 
@@ -79,6 +79,11 @@ class DurableFunction:
     type: TFun
     options: dict[str, OptionValue]
     definition: syntax.FunctionDef
+
+    @property
+    def has_stored_name(self) -> bool:
+        """Whether the definition has `@stored`."""
+        return self.definition.stored is not None
 
 
 @dataclass(slots=True, eq=False)
@@ -132,6 +137,16 @@ class Handler:
 
     definition: syntax.Handler
     client: ClientRef
+
+    @property
+    def stored_name(self) -> str:
+        """The name that identifies the handler between builds, as in a declaration: `TryAdd`."""
+        return self.definition.stored_name
+
+    @property
+    def has_stored_name(self) -> bool:
+        """Whether the definition has `@stored`."""
+        return self.definition.has_stored_name
 
 
 @dataclass(slots=True, eq=False)

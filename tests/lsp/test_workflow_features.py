@@ -48,8 +48,8 @@ def test_completion_offers_decorators_options_and_library_functions(shared: Edit
 @pytest.mark.parametrize(
     ("word", "expected"),
     [
-        ("checkout", '@workflow(name: "Main.checkout")\ncheckout(order :: String, cents :: Int)'),
-        ("charge", '@step(name: "Main.charge", retries: 6, timeout: :infinity)\ncharge(cents'),
+        ("checkout", '@stored("Main.checkout") @workflow\ncheckout(order :: String, cents :: Int)'),
+        ("charge", '@stored("Main.charge") @step(retries: 6, timeout: :infinity)\ncharge(cents'),
         ("retries", "further attempts after a panic"),
         ("patience", "patience :: Int"),
         ("RunStatus", "struct RunStatus do\n  state :: RunState"),
@@ -96,9 +96,9 @@ def test_names_in_library_calls_and_options_refer_to_their_definitions(shared: E
 @pytest.mark.parametrize(
     ("word", "before", "after"),
     [
-        ("checkout", "@workflow", '@workflow(name: "Main.checkout")'),
-        ("checkout", "@workflow()", '@workflow(name: "Main.checkout")'),
-        ("charge", "@step(", '@step(name: "Main.charge", '),
+        ("checkout", "@workflow", '@stored("Main.checkout") @workflow'),
+        ("checkout", "@workflow()", '@stored("Main.checkout") @workflow'),
+        ("charge", "@step(", '@stored("Main.charge") @step('),
     ],
 )
 def test_renaming_keeps_the_stored_name(shared: Editor, word: str, before: str, after: str) -> None:
@@ -130,6 +130,6 @@ def test_documentation_marks_workflows_and_steps() -> None:
     inputs = Inputs("main.mpl", True, None, [InputFile("main.mpl", "main.mpl", WORKFLOWS.encode())])
     (module,) = analyse_program(inputs, needs_main=False).modules
     assert [item.header.partition("\nfn ")[0] for item in documented_items(module)] == [
-        '@step(name: "Main.charge", retries: 6, timeout: :infinity)',
-        '@workflow(name: "Main.checkout")',
+        '@stored("Main.charge") @step(retries: 6, timeout: :infinity)',
+        '@stored("Main.checkout") @workflow',
     ]

@@ -66,8 +66,10 @@ def _parse_type(tokens: list[str]) -> Type:
     """Remove one type from the end of the reversed `tokens`."""
     if tokens[-1] == "(":
         return TTuple(_parse_arguments(tokens))
-    module, _, name = tokens.pop().rpartition(".")
-    return TCon(name, _parse_arguments(tokens) if tokens[-1:] == ["<"] else (), module or None)
+    stored_name = tokens.pop()
+    module, _, name = stored_name.rpartition(".")
+    args = _parse_arguments(tokens) if tokens[-1:] == ["<"] else ()
+    return TCon(name, args, module or None, stored_name=stored_name)
 
 
 def _parse_arguments(tokens: list[str]) -> tuple[Type, ...]:
@@ -158,7 +160,7 @@ class _Converter:
         return items.to_python()
 
     def _declared(self, info: TypeInfo | None, type_: TCon, tree: Any) -> Any:
-        name = show_stored(TCon(type_.name, (), type_.module))
+        name = type_.stored_name
         if not isinstance(info, StructInfo | SumInfo) or len(info.variables) != len(type_.args):
             raise UnknownType(name)
         instance = partial(substitute, mapping=dict(zip(info.variables, type_.args, strict=True)))

@@ -1,4 +1,4 @@
-"""Builder rules for the decorators of functions and services."""
+"""Builder rules for decorators."""
 
 from __future__ import annotations
 
@@ -9,42 +9,92 @@ from parsimonious.nodes import Node
 
 from meshc.syntax.builder.context import TreeBuilder
 from meshc.syntax.token_kinds import CODE
-from meshc.syntax.tree import Durable
+from meshc.syntax.tree import Durable, Span, StoredName, ViewIndex
 
-_FUNCTION_DECORATORS = ("cluster", "step", "workflow")
-_DECORATED = {**dict.fromkeys(_FUNCTION_DECORATORS, "a function"), "entity": "a service"}
-DECORATORS = tuple(sorted((*_DECORATED, "python")))
+_KINDS = ("cluster", "step", "workflow")
+"""The decorators of which a function can have only one."""
+DECORATED = {
+    **dict.fromkeys(_KINDS, "a function"),
+    "entity": "a service",
+    "index": "the `view` function of an entity",
+    "stored": "a struct, sum type, field, variant, service, handler, workflow or step",
+}
+"""The definitions to which each decorator applies, for error messages."""
+DECORATORS = tuple(sorted((*DECORATED, "python")))
 """The names of all decorators."""
-STORED_NAME = re.compile(r"\w+(\.\w+)*")
-"""The form of the stored name of an entity, a workflow or a step."""
+# Neither form can contain `@` or `#`, which the runtime uses in its internal names.
+_MEMBER_NAME = re.compile(r"[^\W\d]\w*")
+_DOTTED_NAME = re.compile(r"\w+(\.\w+)*")
 # The count that `@cluster` has when no number is written.
 _DEFAULT_CLUSTER_COUNT = 2
 OPTION_EXAMPLES = {"step": "@step(retries: 3)", "workflow": '@workflow(cron: "0 14 * * *")'}
 """An example for each decorator that has named options, for error messages."""
+_STORED_EXAMPLES = {
+    "a struct": "Main.Cart",
+    "a sum type": "Main.Status",
+    "a service": "Main.Account",
+    "an entity": "Main.Account",
+    "a function": "Main.old_name",
+    "a field": "old_name",
+    "a variant": "OldName",
+    "a handler": "OldName",
+}
 
 
-class FunctionDecorator(NamedTuple):
-    """The decorator of a function, as the attributes of `FunctionDef`. At most one is set."""
+class FunctionDecorators(NamedTuple):
+    """The decorators of a function, as the attributes of `FunctionDef`."""
 
     cluster: int | None = None
     durable: Durable | None = None
+    stored: StoredName | None = None
+    indexes: tuple[ViewIndex, ...] = ()
 
 
-def build_function_decorator(cx: TreeBuilder, decorators: Node) -> FunctionDecorator:
-    """Build the decorator of a function, and report any further one."""
+def build_function_decorators(cx: TreeBuilder, decorators: Node, name: str) -> FunctionDecorators:
+    """Build the decorators of the function `name`, and report those that it cannot have."""
     if not decorators.children:
-        return FunctionDecorator()
-    first, *others = decorators.children
-    _, name, arguments = first.children
-    word = cx.word(name.start)
-    if word not in _FUNCTION_DECORATORS:
-        _report_misplaced(cx, name, "a function")
-        return FunctionDecorator()
-    for other in others:
-        _report_second(cx, word, other)
-    if word == "cluster":
-        return FunctionDecorator(cluster=_cluster_count(cx, arguments))
-    return FunctionDecorator(durable=_durable(cx, first))
+        return FunctionDecorators()
+    allowed = (*_KINDS, "stored", *(["index"] if name == "view" else []))
+    by_word = _by_word(cx, decorators, "a function", allowed)
+    kind, *other_kinds = [word for word in by_word if word in _KINDS] or [""]
+    for other in other_kinds:
+        help_ = "keep one decorator, and move the other to a function of its own"
+        message = f"a function cannot have both `@{kind}` and `@{other}`"
+        cx.problem(by_word[other], message, help=help_)
+    durable = _durable(cx, by_word[kind]) if kind in OPTION_EXAMPLES else None
+    stored = None
+    if "stored" in by_word and durable is not None:
+        stored = _stored_name(cx, by_word["stored"], "a function")
+    elif "stored" in by_word:
+        help_ = "only a function with `@workflow` or `@step` has a stored name"
+        cx.problem(by_word["stored"], f"`@stored` is not allowed on `{name}`", help=help_)
+    indexes = [node for node in decorators.children if _word(cx, node) == "index"]
+    return FunctionDecorators(
+        _cluster_count(cx, by_word[kind].children[2]) if kind == "cluster" else None,
+        durable,
+        stored,
+        tuple(_index(cx, node) for node in indexes if "index" in by_word),
+    )
+
+
+def build_service_decorators(cx: TreeBuilder, decorators: Node) -> tuple[bool, StoredName | None]:
+    """Return whether a service is an entity, and its `@stored("…")` or `@entity("…")`."""
+    by_word = _by_word(cx, decorators, "a service", ("entity", "stored"))
+    entity, stored = by_word.get("entity"), by_word.get("stored")
+    if entity is not None and entity.children[2].children:
+        if stored is None:
+            return True, _stored_name(cx, entity, "an entity")
+        help_ = "write `@entity` without an argument"
+        cx.problem(entity, "the entity has two stored names", help=help_)
+    return entity is not None, None if stored is None else _stored_name(cx, stored, "a service")
+
+
+def build_stored_name(cx: TreeBuilder, decorators: Node, target: str) -> StoredName | None:
+    """Build the `@stored` of a type or a member, such as "a field", and report other decorators."""
+    if not decorators.children:
+        return None
+    stored = _by_word(cx, decorators, target, ("stored",)).get("stored")
+    return None if stored is None else _stored_name(cx, stored, target)
 
 
 def reject_decorators(
@@ -52,21 +102,38 @@ def reject_decorators(
 ) -> None:
     """Report each function decorator other than `allowed` as not allowed on `target`."""
     for decorator in decorators.children:
-        word = cx.word(decorator.start + 1)
-        if word in _FUNCTION_DECORATORS and word != allowed:
+        word = _word(cx, decorator)
+        if word in _KINDS and word != allowed:
             cx.problem_at(decorator.start, f"`@{word}` is not allowed on {target}", help=help)
 
 
-def _report_second(cx: TreeBuilder, first: str, decorator: Node) -> None:
-    name = decorator.children[1]
-    word = cx.word(name.start)
-    if word not in _FUNCTION_DECORATORS:
-        _report_misplaced(cx, name, "a function")
-    elif word == first:
-        cx.problem(decorator, f"`@{word}` is repeated", help="remove one of them")
-    else:
-        help_ = "keep one decorator, and move the other to a function of its own"
-        cx.problem(decorator, f"a function cannot have both `@{first}` and `@{word}`", help=help_)
+def span_after(cx: TreeBuilder, decorators: Node, member: Node) -> Span:
+    """Return the span of a field, a variant or a handler without its decorators."""
+    return Span(cx.starts[decorators.end], cx.ends[member.end - 1])
+
+
+def _word(cx: TreeBuilder, decorator: Node) -> str:
+    return cx.word(decorator.start + 1)
+
+
+def _by_word(
+    cx: TreeBuilder, decorators: Node, target: str, allowed: tuple[str, ...]
+) -> dict[str, Node]:
+    """Return the first decorator of each name in `allowed`. Report repeated and other ones."""
+    by_word: dict[str, Node] = {}
+    for decorator in decorators.children:
+        word = _word(cx, decorator)
+        if word not in allowed:
+            _report_misplaced(cx, decorator.children[1], target)
+        elif by_word.setdefault(word, decorator) is not decorator and word != "index":
+            cx.problem(decorator, f"`@{word}` is repeated", help="remove one of them")
+    return by_word
+
+
+def _argument_form(decorator: Node) -> str:
+    """Return the name of the grammar rule of a decorator's arguments, or "" if it has none."""
+    arguments = decorator.children[2].children
+    return arguments[0].expr.name if arguments else ""
 
 
 def _cluster_count(cx: TreeBuilder, arguments: Node) -> int | None:
@@ -80,40 +147,48 @@ def _cluster_count(cx: TreeBuilder, arguments: Node) -> int | None:
 
 
 def _durable(cx: TreeBuilder, decorator: Node) -> Durable:
-    _, name, arguments = decorator.children
-    kind = cx.word(name.start)
+    kind, arguments = _word(cx, decorator), decorator.children[2]
     options = []
-    if arguments.children and arguments.children[0].expr.name == "decorator_value":
+    if _argument_form(decorator) == "decorator_options":
+        options = cx.optional_spread(arguments.children[0].children[1])
+    elif arguments.children:
         message = f"the options of `@{kind}` have names"
         cx.problem_at(arguments.start + 1, message, help=f"write `{OPTION_EXAMPLES[kind]}`")
-    elif arguments.children:
-        options = cx.optional_spread(arguments.children[0].children[1])
     return Durable(cx.span(decorator), kind, tuple(options))
 
 
-def build_stored_name(cx: TreeBuilder, decorator: Node) -> str | None:
-    """Check the decorator of a service, and return the name in `@entity("Old.Name")` or None."""
-    _, name, value = decorator.children
-    if cx.word(name.start) != "entity":
-        _report_misplaced(cx, name, "a service")
-    elif value.children:
-        at = value.start + 1
-        if cx.kinds[at] == CODE["STR"] and STORED_NAME.fullmatch(cx.string_at(at)):
-            return cx.string_at(at)
-        cx.problem_at(
-            at,
-            "invalid stored name for an entity",
-            help='write the name as a string of dotted words, such as `@entity("Main.Account")`',
-        )
+def _index(cx: TreeBuilder, decorator: Node) -> ViewIndex:
+    tokens = []
+    if _argument_form(decorator) == "decorator_names":
+        tokens = cx.words(decorator.children[2].children[0].children[1])
+    else:
+        help_ = "write `@index(placed)` or `@index(customer, placed)`"
+        cx.problem(decorator, "`@index` needs the names of fields", help=help_)
+    return ViewIndex(cx.span(decorator), tuple((cx.word(at), cx.token_span(at)) for at in tokens))
+
+
+def _stored_name(cx: TreeBuilder, decorator: Node, target: str) -> StoredName | None:
+    """Return the name in `@stored("…")` or `@entity("…")`, or None after an error."""
+    example = _STORED_EXAMPLES[target]
+    is_dotted = "." in example
+    at = decorator.start + (3 if _argument_form(decorator) else 1)
+    form = _DOTTED_NAME if is_dotted else _MEMBER_NAME
+    if cx.kinds[at] == CODE["STR"] and form.fullmatch(cx.string_at(at)):
+        return StoredName(cx.span(decorator), cx.string_at(at))
+    content = "of dotted words" if is_dotted else "with one word"
+    help_ = f'write the name as a string {content}, such as `@{_word(cx, decorator)}("{example}")`'
+    cx.problem_at(at, f"invalid stored name for {target}", help=help_)
     return None
 
 
 def _report_misplaced(cx: TreeBuilder, name: Node, target: str) -> None:
     """Report a decorator that is unknown, or that does not apply to `target`."""
     word = cx.word(name.start)
-    if word in _DECORATED:
-        help_ = f"`@{word}` must be followed by {_DECORATED[word]}"
+    if word in DECORATED:
+        help_ = f"`@{word}` must be followed by {DECORATED[word]}"
+        target = "this function" if (word, target) == ("index", "a function") else target
         cx.problem(name, f"`@{word}` is not allowed on {target}", help=help_)
     else:
-        help_ = "the decorators are `@cluster`, `@entity`, `@python`, `@step` and `@workflow`"
+        *others, last = (f"`@{decorator}`" for decorator in DECORATORS)
+        help_ = f"the decorators are {', '.join(others)} and {last}"
         cx.problem(name, f"unknown decorator `@{word}`", help=help_)

@@ -7,7 +7,12 @@ from parsimonious.nodes import Node
 from meshc.syntax import literals
 from meshc.syntax.builder.blocks import build_do_block, build_expression_block, build_guard
 from meshc.syntax.builder.context import TreeBuilder, rule
-from meshc.syntax.builder.decorators import build_function_decorator, reject_decorators
+from meshc.syntax.builder.decorators import (
+    build_function_decorators,
+    build_stored_name,
+    reject_decorators,
+    span_after,
+)
 from meshc.syntax.builder.patterns import (
     build_clause_params,
     build_plain_params,
@@ -118,7 +123,7 @@ def _glob_import(cx: TreeBuilder, n: Node, path: tuple[str, ...]) -> None:
 @rule("fn_def")
 def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
     decorators, public, _, name, generics, params, result, where, guard, body = n.children
-    decorator = build_function_decorator(cx, decorators)
+    decorated = build_function_decorators(cx, decorators, cx.word(name.start))
     is_expression = body.expr.name == "expr_body"
     block = (
         build_expression_block(cx, body.children[1]) if is_expression else build_do_block(cx, body)
@@ -135,9 +140,11 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
         _bounds(cx, where),
         clause,
         is_expression,
-        decorator.cluster,
+        decorated.cluster,
         doc_comment(cx, n),
-        decorator.durable,
+        decorated.durable,
+        decorated.stored,
+        decorated.indexes,
     )
 
 
@@ -153,6 +160,7 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
     decorators, code, public, _, name, generics, params, result, lone = n.children
     help_ = "only `@step` can be combined with `@python`"
     reject_decorators(cx, decorators, "a `@python` function", "step", help_)
+    decorated = build_function_decorators(cx, decorators, cx.word(name.start))
     if lone.children:
         cx.problem(
             lone,
@@ -175,7 +183,9 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
         True,
         None,
         doc_comment(cx, n),
-        build_function_decorator(cx, decorators).durable,
+        decorated.durable,
+        decorated.stored,
+        decorated.indexes,
     )
 
 
@@ -232,7 +242,7 @@ def _deriving(cx: TreeBuilder, n: Node) -> tuple[str, ...] | None:
 
 @rule("struct_def")
 def _struct_def(cx: TreeBuilder, n: Node) -> StructDef:
-    public, _, name, generics, _, members, _, deriving = n.children
+    decorators, public, _, name, generics, _, members, _, deriving = n.children
     fields: list[StructField] = []
     options: list[SchemaOption] = []
     for line in members.children:
@@ -248,16 +258,18 @@ def _struct_def(cx: TreeBuilder, n: Node) -> StructDef:
         tuple(options),
         _deriving(cx, deriving),
         doc_comment(cx, n),
+        build_stored_name(cx, decorators, "a struct"),
     )
 
 
 def _member(
     cx: TreeBuilder, n: Node, fields: list[StructField], options: list[SchemaOption]
 ) -> None:
-    word = cx.word(n.start)
-    rest = n.children[1].children[0] if n.children[1].children else None
+    decorators, name, optional_rest, optional_default = n.children
+    word = cx.word(name.start)
+    rest = optional_rest.children[0] if optional_rest.children else None
     has_value = rest is not None and rest.expr.name == "schema_args"
-    default = n.children[2].children[0] if n.children[2].children else None
+    default = optional_default.children[0] if optional_default.children else None
     if default is not None and (rest is None or has_value):
         cx.problem_at(
             default.start,
@@ -266,30 +278,33 @@ def _member(
         )
     elif word in _SCHEMA_VALUES:
         description, kinds = _SCHEMA_VALUES[word]
-        if not has_value or cx.kinds[n.start + 1] not in kinds:
+        if not has_value or cx.kinds[name.end] not in kinds:
             cx.problem_at(
-                n.start,
+                name.start,
                 f"expected {description} after `{word}`",
                 help=f"`{word}` is a schema option and cannot be a field name",
             )
             return
+        if decorators.children:
+            cx.problem(decorators, f"the schema option `{word}` cannot have a decorator")
         _schema_option(cx, n, word, options)
     elif has_value:
         cx.problem_at(
-            n.start + 1,
+            name.end,
             f"expected `::` after the field name `{word}`",
             help=f"a field is written `{word} :: Type`",
         )
     else:
         annotation = cx.walk(rest) if rest is not None else None
         value = cx.walk(default.children[1]) if default is not None else None
-        fields.append(StructField(cx.span(n), word, annotation, value))
+        stored = build_stored_name(cx, decorators, "a field")
+        fields.append(StructField(span_after(cx, decorators, n), word, annotation, value, stored))
 
 
 def _schema_option(cx: TreeBuilder, n: Node, word: str, options: list[SchemaOption]) -> None:
-    index = n.start + 1
+    index = n.children[1].end
     kind = cx.kinds[index]
-    target = n.children[1].children[0].children[1]
+    target = n.children[2].children[0].children[1]
     name: str | None = None
     if word in _RELATIONS:
         if not target.children:
@@ -314,7 +329,7 @@ def _schema_option(cx: TreeBuilder, n: Node, word: str, options: list[SchemaOpti
 
 @rule("sum_def")
 def _sum_def(cx: TreeBuilder, n: Node) -> SumDef:
-    public, _, name, generics, _, variants, _, deriving = n.children
+    decorators, public, _, name, generics, _, variants, _, deriving = n.children
     return SumDef(
         cx.span(n),
         cx.word(name.start),
@@ -324,18 +339,25 @@ def _sum_def(cx: TreeBuilder, n: Node) -> SumDef:
         tuple(_variant(cx, v) for v in variants.children if v.expr.name == "variant"),
         _deriving(cx, deriving),
         doc_comment(cx, n),
+        stored=build_stored_name(cx, decorators, "a sum type"),
     )
 
 
 def _variant(cx: TreeBuilder, n: Node) -> Variant:
-    name, end = n.children
+    decorators, name, end = n.children
     fields = []
     if end.children and end.children[0].children[1].children:
         listed = end.children[0].children[1].children[0]
         for f in [listed.children[0], *(m.children[1] for m in listed.children[1].children)]:
             label, type_ = f.children
             fields.append((cx.word(label.start) if label.children else None, cx.walk(type_)))
-    return Variant(cx.span(n), cx.word(name.start), cx.token_span(name.start), tuple(fields))
+    return Variant(
+        span_after(cx, decorators, n),
+        cx.word(name.start),
+        cx.token_span(name.start),
+        tuple(fields),
+        build_stored_name(cx, decorators, "a variant"),
+    )
 
 
 @rule("alias")

@@ -13,7 +13,12 @@ from meshc.syntax.builder.blocks import (
     build_statements,
 )
 from meshc.syntax.builder.context import TreeBuilder, rule
-from meshc.syntax.builder.decorators import build_stored_name, reject_decorators
+from meshc.syntax.builder.decorators import (
+    build_service_decorators,
+    build_stored_name,
+    reject_decorators,
+    span_after,
+)
 from meshc.syntax.builder.patterns import build_plain_params, with_as_name
 from meshc.syntax.doc_comments import doc_before
 from meshc.syntax.token_kinds import CODE
@@ -84,7 +89,7 @@ def _at_most_one(cx: TreeBuilder, members: list[Node], message: str) -> None:
 
 @rule("service")
 def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
-    decorator, _, name, _, lines, _ = n.children
+    decorators, _, name, _, lines, _ = n.children
     messages = [line for line in lines.children if line.expr.name == "messages"]
     _at_most_one(cx, messages, "a service can have only one `receive`")
     terminates = [line for line in lines.children if line.expr.name == "service_terminate"]
@@ -102,8 +107,7 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
         _messages(cx, messages[0]) if messages else None,
         _terminate(cx, terminates[0]) if terminates else None,
         doc_comment(cx, n),
-        bool(decorator.children),
-        build_stored_name(cx, decorator.children[0]) if decorator.children else None,
+        *build_service_decorators(cx, decorators),
     )
 
 
@@ -139,7 +143,7 @@ def _terminate(cx: TreeBuilder, n: Node) -> Terminate:
 
 
 def _handler(cx: TreeBuilder, n: Node) -> Handler:
-    word, name, params, result, _, state, body, _ = n.children
+    decorators, word, name, params, result, _, state, body, _ = n.children
     kind = cx.word(word.start)
     if kind == "cast" and result.children:
         cx.problem(
@@ -148,7 +152,7 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
             help="a cast has no reply; use `call` to return a value",
         )
     return Handler(
-        cx.span(n),
+        span_after(cx, decorators, n),
         kind,
         cx.word(name.start),
         cx.token_span(name.start),
@@ -156,6 +160,7 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
         cx.optional(result),
         cx.optional(state),
         build_block(cx, body),
+        build_stored_name(cx, decorators, "a handler"),
     )
 
 

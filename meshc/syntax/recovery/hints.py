@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from meshc.syntax.builder.decorators import OPTION_EXAMPLES
+from meshc.syntax.builder.decorators import DECORATED, OPTION_EXAMPLES
 from meshc.syntax.recovery.expected_tokens import Expected
 from meshc.syntax.token_kinds import CODE, KEYWORDS, NAME, kind_set
 
@@ -106,6 +106,10 @@ def _definition_hint(p: _ErrorContext) -> str | None:
     """Return a hint for an error in the header of a definition."""
     if p.starts_with("@") and p.at > p.start + 1 and p.word(p.start + 1) == "entity":
         return 'write `@entity service Name do` or `@entity("Old.Name") service Name do`'
+    if p.starts_with("@") and p.word(p.start + 1) in ("index", "stored"):
+        hint = _stored_or_index_hint(p)
+        if hint is not None:
+            return hint
     if p.before == _C["pub"]:
         if p.name == "@" and p.word(p.at + 1) == "entity":
             return _PUB_HELP["service"]
@@ -162,6 +166,19 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return "the default body of a method is written `do … end`"
     if p.actual_kind == _BAR and p.starts_with("type pub"):
         return "a sum type is written `type Name do … end`, with one variant per line"
+    return None
+
+
+def _stored_or_index_hint(p: _ErrorContext) -> str | None:
+    """Return a hint for an error in `@stored` or `@index`, or in the header after it."""
+    word, before = p.word(p.start + 1), p.kinds[p.start : p.at]
+    if p.at > p.start + 2 and _C[")"] not in before:
+        example = '@stored("Main.OldName")' if word == "stored" else "@index(customer, placed)"
+        return f"write `{example}`, for example"
+    if p.expects("FN") and p.at > p.start + 1:
+        return f"`@{word}` must be followed by {DECORATED[word]}"
+    if p.name == "=" and _C["type"] in before:
+        return "an alias has no stored name; data records the type that it stands for"
     return None
 
 

@@ -36,6 +36,7 @@ from meshc.syntax.tree.definitions import (
     ServiceDef,
     SetupBlock,
     Statement,
+    StoredName,
     StructDef,
     StructField,
     SumDef,
@@ -43,6 +44,7 @@ from meshc.syntax.tree.definitions import (
     Terminate,
     TestBlock,
     Variant,
+    ViewIndex,
 )
 from meshc.syntax.tree.expressions import (
     Arm,
@@ -181,6 +183,7 @@ __all__ = [
     "Span",
     "Spawn",
     "Statement",
+    "StoredName",
     "String",
     "StructDef",
     "StructField",
@@ -201,5 +204,6 @@ __all__ = [
     "Unary",
     "Unit",
     "Variant",
+    "ViewIndex",
     "While",
 ]

@@ -35,6 +35,8 @@ OFF, ON, SKIP = "# fmt: off", "# fmt: on", "# fmt: skip"
 _IMPORTS = frozenset(("import", "from_import"))
 _FOREIGN = frozenset(("python_fn", "python_type"))
 _HEADER_SPACING = "___..___"
+# These decorators stay on the line of the definition or above it, as in the source.
+_ON_ANY_LINE = frozenset(("index", "stored"))
 _ONE_LINERS = frozenset(("field", "signature", "associated", "associated_type"))
 
 
@@ -63,15 +65,21 @@ def _member_blanks(
 
 
 def _definition(
-    cx: Formatter, n: Node, spacing: str, blanks: Blanks = as_written, *, more: int = 0
+    cx: Formatter,
+    n: Node,
+    spacing: str,
+    blanks: Blanks = as_written,
+    *,
+    start: int = 0,
+    more: int = 0,
 ) -> Part:
     """Lay out a definition: its header, its members, `end`, and any clause after that.
 
-    `spacing` is the `SPACING` pattern of the header. The members are in the next `1 + more` child
-    nodes.
+    `spacing` is the `SPACING` pattern of the header, which begins at child node `start`. The
+    members are in the next `1 + more` child nodes.
     """
-    at = len(spacing)
-    head = cx.join_with_spacing(n.children[:at], spacing)
+    at = start + len(spacing)
+    head = cx.join_with_spacing(n.children[start:at], spacing)
     lines = [line for part in n.children[at : at + 1 + more] for line in part.children]
     end, *rest = n.children[at + 1 + more :]
     inside = format_body(cx, lines, end.start, blanks)
@@ -84,24 +92,50 @@ def _fn_def(cx: Formatter, n: Node) -> Part:
     decorators, *header, body = n.children
     if not decorators.children:
         return cx.join_with_spacing([*header, body], f"{_HEADER_SPACING}_")
-    is_commented = decorators.end in cx.comments.above
-    head = cx.join_with_spacing([decorators], "_")
+    *others, last = decorators.children
+    above = [part for decorator in others for part in _decorator(cx, decorator)]
+    head, gap = _decorator(cx, last)
     signature, rest = cx.join_with_spacing(header, _HEADER_SPACING), cx.part(body)
-    if is_commented or ends_in_comment(head):
-        return row(head, HARD, row(signature, " ", rest))
-    if not _has_options(decorators):
-        return row(head, " ", signature, " ", rest)
+    if gap is HARD or not _has_options(last):
+        return row(*above, head, gap, row(signature, " ", rest))
     if is_hard(rest):
-        return row(Group(row(head, Line(" "), signature), reserve=len(" do")), " ", rest)
-    return Group(row(head, Line(" "), row(signature, " ", rest)))
+        return row(*above, Group(row(head, Line(" "), signature), reserve=len(" do")), " ", rest)
+    return row(*above, Group(row(head, Line(" "), row(signature, " ", rest))))
 
 
-def _has_options(decorators: Node) -> bool:
-    arguments = decorators.children[0].children[2].children
+def _has_options(decorator: Node) -> bool:
+    arguments = decorator.children[2].children
     return bool(arguments) and arguments[0].expr.name == "decorator_options"
 
 
-@rule("params", "signature_params", "decorator_options")
+def _decorator(cx: Formatter, n: Node) -> tuple[Part, Part]:
+    """Return a decorator, and the space or line break after it."""
+    is_commented = n.end in cx.comments.above
+    gap = cx.text[cx.ends[n.end - 1] : cx.starts[n.end]]
+    keeps_line = "\n" in gap and cx.word(n.start + 1) in _ON_ANY_LINE
+    part = cx.part(n)
+    return part, HARD if is_commented or keeps_line or ends_in_comment(part) else " "
+
+
+def _decorators(cx: Formatter, decorators: Node) -> list[Part]:
+    return [part for decorator in decorators.children for part in _decorator(cx, decorator)]
+
+
+def _decorated_definition(
+    cx: Formatter, n: Node, spacing: str, blanks: Blanks = as_written
+) -> Part:
+    """Lay out a definition whose first child is its decorators, like `_definition`."""
+    return row(*_decorators(cx, n.children[0]), _definition(cx, n, spacing, blanks, start=1))
+
+
+@rule("member", "variant")
+def _member(cx: Formatter, n: Node) -> Part:
+    decorators, *rest = n.children
+    spacing = "_" if n.expr.name == "member" else "."
+    return row(*_decorators(cx, decorators), cx.join_with_spacing(rest, spacing))
+
+
+@rule("params", "signature_params", "decorator_options", "decorator_names")
 def _params(cx: Formatter, n: Node) -> Part:
     return format_list(cx, n, shape=ARGUMENTS)
 
@@ -143,7 +177,7 @@ def _python_fn(cx: Formatter, n: Node) -> Part:
 
 @rule("struct_def", "sum_def")
 def _struct_def(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "___._", never)
+    return _decorated_definition(cx, n, "___._", never)
 
 
 @rule("interface")
@@ -172,12 +206,12 @@ def _actor_blanks(
 
 @rule("service")
 def _service(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "____", partial(_member_blanks, cx))
+    return _decorated_definition(cx, n, "___", partial(_member_blanks, cx))
 
 
 @rule("handler")
 def _handler(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "__.___")
+    return _decorated_definition(cx, n, "__.___")
 
 
 @rule("service_terminate")

@@ -19,10 +19,10 @@ def durable_function(module: TypedModule, name: str, arity: int) -> DurableFunct
 
 
 def decorator_of(function: DurableFunction) -> str:
-    """Return the source of a decorator with the stored name and the values of all its options."""
-    options = {"name": function.stored_name, **function.options}
-    listed = ", ".join(f"{name}: {_literal(value)}" for name, value in options.items())
-    return f"@{function.definition.kind}({listed})"
+    """Return the source of the decorators, with the stored name and the values of all options."""
+    listed = ", ".join(f"{name}: {_literal(value)}" for name, value in function.options.items())
+    options = f"({listed})" if listed else ""
+    return f'@stored("{function.stored_name}") @{function.definition.kind}{options}'
 
 
 def _literal(value: OptionValue) -> str:

@@ -19,7 +19,7 @@ from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
 from meshc.types.dictionaries.type_evidence import keep_monomorphic
-from meshc.types.environment.declarations import ClientInfo, ServiceInfo
+from meshc.types.environment.declarations import ClientInfo, ServiceInfo, service_term
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.actors import note_typed_receive
 from meshc.types.expressions.blocks import infer_block, tail_span
@@ -106,7 +106,7 @@ class ServiceChecking:
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
         """Declare `start`, and return the client parameters that precede those of a handler."""
         message = UNIT if self.message is None else self.message
-        pid = service_pid(cx.scope.name, self.service.name, message)
+        pid = service_pid(service_term(cx.scope.name, self.service.definition), message)
         self.service.clients["start"].type = TFun(self._init_params, pid)
         return (pid,)
 

@@ -104,7 +104,7 @@ def _declare(cx: Context, overload: Overload, *, has_all_types: bool) -> None:
         return
     if has_all_types or not free_variables([type_]):
         _check_stored_types(cx, first, type_)
-    name = str(options.pop("name", None) or stored_name(cx.scope.name, first.name))
+    name = first.stored.name if first.stored else stored_name(cx.scope.name, first.name)
     _claim_stored_name(cx, first, name)
     functions = cx.typed.workflows if overload.kind == "workflow" else cx.typed.steps
     functions.append(DurableFunction(overload.ref, name, type_, options, first))
@@ -118,7 +118,7 @@ def _claim_stored_name(cx: Context, first: tree.FunctionDef, name: str) -> None:
                 f"two functions have the stored name `{name}`",
                 first.name_span,
                 label=f"the store would confuse this with `{module.name}.{other}`",
-                helps=[f'give it another stored name: `@{first.kind}(name: "Other.name")`'],
+                helps=['give it another stored name: `@stored("Other.name")`'],
             )
             return
     cx.world.current.stored_names[name] = first.name

@@ -24,6 +24,7 @@ from meshc.types.environment.declarations import (
     StructInfo,
     SumInfo,
     TypeInfo,
+    service_term,
 )
 from meshc.types.terms.subtypes import DECLARED_JSON
 from meshc.types.terms.term import (
@@ -158,7 +159,9 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
         for definition in definitions:
             if definition.name == name and not definition.is_entity:
                 # The message type of a `receive` is not inferred yet.
-                return service_pid(module, name, UNIT if definition.messages is None else None)
+                return service_pid(
+                    service_term(module, definition), UNIT if definition.messages is None else None
+                )
     return None
 
 
@@ -216,8 +219,8 @@ def _apply_type_arguments(
     if isinstance(info, AliasInfo):
         return alias_instance(cx, info, expr.span, args)
     if isinstance(info, StructInfo):
-        return TCon(info.name, args, info.module, info.module != cx.scope.name)
-    return TCon(info.name, args, info.module)
+        return info.term(args, qualified=info.module != cx.scope.name)
+    return info.term(args)
 
 
 def alias_instance(cx: Context, info: AliasInfo, span: Span, args: Sequence[Type] = ()) -> Type:

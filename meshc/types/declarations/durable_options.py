@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
-from meshc.syntax.builder.decorators import STORED_NAME
 from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import GlobalRef
@@ -31,13 +30,6 @@ class _Option(NamedTuple):
     doc: str
     minimum: int = 0
 
-
-_NAME = _Option(
-    str,
-    "a string of dotted words",
-    '"Main.old_name"',
-    "The name in the store. It keeps the stored runs valid when the function is renamed or moved.",
-)
 
 OPTIONS = {
     "step": {
@@ -74,7 +66,6 @@ OPTIONS = {
             "true",
             "Whether a cancellation stops the step at once. By default, the step finishes first.",
         ),
-        "name": _NAME,
     },
     "workflow": {
         "cron": _Option(
@@ -89,7 +80,6 @@ OPTIONS = {
             '"Europe/Berlin"',
             "The time zone of the schedule. The default is UTC.",
         ),
-        "name": _NAME,
     },
 }
 """The options of each decorator."""
@@ -126,6 +116,9 @@ def _report_unknown(cx: Context, kind: str, option: tree.FieldInit) -> None:
     name = option.name
     helps = [f"`{name}:` is an option of `@{other}`" for other in OPTIONS if name in OPTIONS[other]]
     listing = "the options are " + ", ".join(f"`{other}:`" for other in OPTIONS[kind])
+    if name == "name":
+        value = cx.source.text[slice(*option.value.span)]
+        helps = [f"to set the stored name, write `@stored({value})` before `@{kind}`"]
     helps = helps or did_you_mean(name, OPTIONS[kind]) or [listing]
     _report_name(cx, option, f"`@{kind}` has no option `{name}:`", *helps)
 
@@ -137,9 +130,7 @@ def _check_value(cx: Context, option: tree.FieldInit, rule: _Option) -> OptionVa
     if value is None and not isinstance(option.value, tree.Float | tree.Atom):
         message, label = "must be a constant", "the compiler cannot evaluate this"
         help_ = "write a literal, or the name of a top-level `let` that is bound to a literal"
-    elif type(value) is not rule.value_class or (
-        rule is _NAME and not STORED_NAME.fullmatch(str(value))
-    ):
+    elif type(value) is not rule.value_class:
         message, label = f"must be {rule.description}", "invalid value"
     elif type(value) is int and value < rule.minimum:
         message, label = f"must be at least {rule.minimum}", f"this is {value}"

@@ -163,7 +163,7 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
             )
         params.update((parameter, TVar(1)) for parameter in names)
         module = info.module
-        return TCon(info.name, tuple(params.values()), module, module != cx.scope.name)
+        return info.term(tuple(params.values()), qualified=module != cx.scope.name)
     elif name in LIBRARY_TYPES and len(item.target) == 1:
         params.update((parameter, TVar(1)) for parameter in LIBRARY_TYPES[name].parameters)
         return TCon(name, tuple(params.values()))

@@ -8,12 +8,17 @@ has a key, it has the function `keys` instead.
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.modules.naming import stored_name
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.declarations import ClientInfo, EntityInfo, ServiceInfo, Upgrade
+from meshc.types.environment.declarations import (
+    ClientInfo,
+    EntityInfo,
+    ServiceInfo,
+    Upgrade,
+    stored_name_of,
+)
 from meshc.types.environment.refs import ClientRef
 from meshc.types.terms.term import ERROR
 
@@ -58,10 +63,10 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
         start = ClientRef(module, item.name, "start", arity)
         service.clients["start"] = ClientInfo(start, cx.fresh(), span)
     else:
-        name = item.stored_name or stored_name(module, item.name)
+        name = stored_name_of(module, item)
         # `EntityChecking` replaces the types.
         key = ERROR if arity else None
-        service.entity = EntityInfo(name, key, ERROR, _upgrades(cx, item))
+        service.entity = EntityInfo(name, key, ERROR, _upgrades(cx, item), item.stored is not None)
         if arity:
             keys = ClientRef(module, item.name, "keys", 2)
             service.clients["keys"] = ClientInfo(keys, cx.fresh(), span)

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from meshc.modules.naming import stored_name
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -41,6 +42,24 @@ from meshrt.library.functions import LibraryFunction
 # ---------------------------------------------------------------- types
 
 
+def stored_name_of(
+    module: str | None, definition: tree.StructDef | tree.SumDef | tree.ServiceDef
+) -> str:
+    """Return the name of a type or service of `module` in stored and sent data."""
+    if definition.stored is not None:
+        return definition.stored.name
+    if module is None:
+        return definition.name
+    if isinstance(definition, tree.ServiceDef) and definition.is_entity:
+        return stored_name(module, definition.name)
+    return f"{module}.{definition.name}"
+
+
+def service_term(module: str, definition: tree.ServiceDef) -> TCon:
+    """Return the term that identifies a service of `module` in the type of its pid."""
+    return TCon(definition.name, (), module, stored_name=stored_name_of(module, definition))
+
+
 @dataclass(slots=True, eq=False)
 class StructInfo:
     """A struct declaration.
@@ -64,6 +83,25 @@ class StructInfo:
     @property
     def module(self) -> str | None:
         return self.ref.module
+
+    @property
+    def stored_name(self) -> str:
+        """The full name of the struct in stored and sent data."""
+        return stored_name_of(self.module, self.definition)
+
+    @property
+    def has_stored_name(self) -> bool:
+        """Whether the declaration has `@stored`."""
+        return self.definition.stored is not None
+
+    @property
+    def stored_fields(self) -> dict[str, str]:
+        """The stored name of each field that has `@stored`, by its name."""
+        return {f.name: f.stored.name for f in self.definition.fields if f.stored is not None}
+
+    def term(self, args: tuple[Type, ...], *, qualified: bool = False) -> TCon:
+        """Return the type of the struct with these type arguments."""
+        return TCon(self.name, args, self.module, qualified, stored_name=self.stored_name)
 
     @property
     def defaults(self) -> dict[str, tree.Expr]:
@@ -142,6 +180,27 @@ class SumInfo:
         """The `@python` declaration if the type wraps a Python class, or else None."""
         return self.definition.python if self.definition is not None else None
 
+    @property
+    def stored_name(self) -> str:
+        """The full name of the type in stored and sent data."""
+        definition = self.definition
+        return self.name if definition is None else stored_name_of(self.module, definition)
+
+    @property
+    def has_stored_name(self) -> bool:
+        """Whether the declaration has `@stored`."""
+        return self.definition is not None and self.definition.stored is not None
+
+    @property
+    def stored_variants(self) -> dict[str, str]:
+        """The stored name of each variant that has `@stored`, by its name."""
+        variants = () if self.definition is None else self.definition.variants
+        return {v.name: v.stored.name for v in variants if v.stored is not None}
+
+    def term(self, args: tuple[Type, ...], *, qualified: bool = False) -> TCon:
+        """Return the sum type with these type arguments."""
+        return TCon(self.name, args, self.module, qualified, stored_name=self.stored_name)
+
     def components(self) -> list[tuple[str, Type, Span]]:
         """Return the description, the type and the span of each part of a variant's payload."""
         components = []
@@ -154,7 +213,7 @@ class SumInfo:
 
     def add(self, name: str, payload: tuple[Type, ...]) -> None:
         """Declare the next variant."""
-        sum_type = TCon(self.name, self.variables, self.module)
+        sum_type = self.term(self.variables)
         ref = VariantRef(self.module, self.name, name, len(self.variants), len(payload))
         scheme = Scheme(self.variables, TFun(payload, sum_type) if payload else sum_type)
         self.variants[name] = VariantInfo(ref, payload, self, scheme)
@@ -215,12 +274,14 @@ class EntityInfo:
     Attributes:
         stored_name: The name of the entity type in the store.
         key: The key type, or None if the entity has a single instance.
+        has_stored_name: Whether the source states the stored name.
     """
 
     stored_name: str
     key: Type | None
     state: Type
     upgrades: list[Upgrade]
+    has_stored_name: bool
 
 
 @dataclass(slots=True, eq=False)

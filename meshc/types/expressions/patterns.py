@@ -312,7 +312,7 @@ def _check_variant(
 ) -> None:
     cx.refs[pattern] = info.ref
     mapping = {variable: cx.fresh() for variable in info.of.variables}
-    type_ = TCon(info.of.name, tuple(mapping.values()), info.of.module)
+    type_ = info.of.term(tuple(mapping.values()))
     agreed = _expect_type(cx, pattern.span, expected, type_, origin)
     if args is None:
         return
@@ -354,7 +354,7 @@ def _check_struct(
         return
     cx.refs[pattern] = info.ref
     mapping = {variable: cx.fresh() for variable in info.variables}
-    type_ = TCon(info.name, tuple(mapping.values()), info.module, info.module != cx.scope.name)
+    type_ = info.term(tuple(mapping.values()), qualified=info.module != cx.scope.name)
     agreed = _expect_type(cx, pattern.span, expected, type_, origin)
     for name, part in pattern.fields:
         declared = info.fields.get(name)

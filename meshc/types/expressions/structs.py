@@ -35,7 +35,7 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
         return ERROR
     cx.refs[node] = info.ref
     mapping: dict[TVar, Type] = {variable: cx.fresh() for variable in info.variables}
-    type_ = TCon(info.name, tuple(mapping.values()), info.module, True)
+    type_ = info.term(tuple(mapping.values()), qualified=True)
     cx.types[node.name] = type_
     cx.refs[node.name] = info.ref
     if hint is not None and mapping:

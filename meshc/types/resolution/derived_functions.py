@@ -17,7 +17,6 @@ from meshc.types.environment.refs import StaticRef
 from meshc.types.terms.term import (
     STRING,
     Scheme,
-    TCon,
     TFun,
     Type,
     free_variables,
@@ -32,7 +31,7 @@ def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
     info = find_struct_or_sum(cx, type_name)
     if info is None or info.module is None:
         return None
-    self_type = TCon(info.name, info.variables, info.module)
+    self_type = info.term(info.variables)
     result = result_of(self_type, STRING)
     if name == "from_json" and "Json" in info.derives:
         ref = StaticRef(info.module, info.name, name)

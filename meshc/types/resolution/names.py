@@ -408,7 +408,7 @@ def _qualified_method(
     if isinstance(info, AliasInfo):
         type_ = alias_instance(cx, info, node.span)
     elif info is not None:
-        type_ = TCon(info.name, tuple(cx.fresh() for _ in info.variables), info.module)
+        type_ = info.term(tuple(cx.fresh() for _ in info.variables))
     elif qualifier in LIBRARY_TYPES:
         type_ = TCon(qualifier, tuple(cx.fresh() for _ in LIBRARY_TYPES[qualifier].parameters))
     if type_ is not None:

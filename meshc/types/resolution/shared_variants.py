@@ -103,7 +103,7 @@ def narrow_by_patterns(cx: Context, subject: Type, patterns: Iterable[tree.Patte
             return
         if (sum_ := _sum_of(cx, pattern)) is not None:
             arguments = tuple(cx.fresh() for _ in sum_.variables)
-            cx.unify(subject, TCon(sum_.name, arguments, sum_.module), pattern.span)
+            cx.unify(subject, sum_.term(arguments), pattern.span)
 
 
 def _alternatives(patterns: Iterable[tree.Pattern]) -> Iterator[tree.Pattern]:

@@ -3,6 +3,7 @@
 Examples: `Int`, `Option<Int>`, `Map<String, Int>`, `(Int, String)`, `(Int, Int) -> Bool`, `()`. An
 unknown type prints as `?`. A struct type that comes from a literal or from another module is
 qualified (`Main.Rgb`). A service's pid prints as `Pid<Till>`, except in signatures for other nodes.
+Those signatures, and all other canonical forms, contain the stored names of types.
 """
 
 from __future__ import annotations
@@ -115,7 +116,7 @@ def show_signature(scheme: Scheme | Type) -> str:
     if not isinstance(type_, TFun):
         return "()"
     names = _letters(TTuple(type_.params), ())
-    printer = _Printer(_full_name, names, is_signature=True)
+    printer = _Printer(_stored_name, names, is_signature=True)
     return "(" + ", ".join(printer.text(parameter) for parameter in type_.params) + ")"
 
 
@@ -125,17 +126,17 @@ def show_result(scheme: Scheme | Type) -> str:
     if not isinstance(type_, TFun):
         return ""
     names = _letters(TTuple((*type_.params, type_.result)), ())
-    return _Printer(_full_name, names, is_signature=True).text(type_.result)
+    return _Printer(_stored_name, names, is_signature=True).text(type_.result)
 
 
 def show_stored(type_: Type) -> str:
     """Format the type of an entity's state canonically, as the store records it."""
-    return _Printer(_full_name, {}, is_signature=True).text(type_)
+    return _Printer(_stored_name, {}, is_signature=True).text(type_)
 
 
 def show_identity(type_: Type, variables: Mapping[TVar, str]) -> str:
     """Format the type that identifies a name or group, with the given strings as variables."""
-    return _Printer(_full_name, dict(variables), is_signature=True).text(type_)
+    return _Printer(_stored_name, dict(variables), is_signature=True).text(type_)
 
 
 def show_handler(client: Scheme | Type, *, replies: bool, is_keyless: bool = False) -> str:
@@ -158,7 +159,7 @@ def show_parts(variables: tuple[TVar, ...], parts: Mapping[str, Type]) -> str:
     """
     names = sorted(parts)
     letters = _letters(TTuple((*variables, *(parts[name] for name in names))), ())
-    printer = _Printer(_full_name, letters, is_signature=True)
+    printer = _Printer(_stored_name, letters, is_signature=True)
     return ", ".join(f"{name}: {printer.text(parts[name])}" for name in names)
 
 
@@ -176,6 +177,13 @@ def _display_name(con: TCon) -> str:
 
 def _full_name(con: TCon) -> str:
     return f"{con.module}.{con.name}" if con.module else con.name
+
+
+def _stored_name(con: TCon) -> str:
+    if con.module is None:
+        return con.name
+    assert con.stored_name, f"`{con.name}` was not created from its declaration"
+    return con.stored_name
 
 
 class _Printer:

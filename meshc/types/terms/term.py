@@ -59,6 +59,8 @@ class TCon:
     `module` is the Mesh name of the defining project module, or None for a built-in type.
     `qualified` only controls whether diagnostics print the module name.
 
+    `stored_name` is the name of a project's type or service in stored and sent data.
+
     `services` is set on a `Pid` that is known to belong to one of these services. It exists only
     for the type checker, so it is not part of the type's equality or of its signature for other
     nodes.
@@ -78,6 +80,7 @@ class TCon:
     pid: TCon | None = field(default=None, compare=False)
     is_declared: bool = field(default=False, compare=False)
     mixed_at: tuple[tuple[Source, Span], ...] = field(default=(), compare=False)
+    stored_name: str = field(default="", compare=False)
 
     @property
     def built_in(self) -> str:
@@ -229,16 +232,16 @@ def pid_of(message: Type) -> TCon:
     return TCon("Pid", (message,))
 
 
-def service_pid(module: str, name: str, message: Type | None) -> TCon:
+def service_pid(service: TCon, message: Type | None) -> TCon:
     """Return the type of a service's pid. If `message` is None, it accepts every message."""
     args = () if message is None else (message,)
-    return TCon("Pid", args, services=frozenset({TCon(name, (), module)}))
+    return TCon("Pid", args, services=frozenset({service}))
 
 
 def service_type(pid: TCon) -> TCon:
     """Return the service of a `service_pid` as a type argument."""
     (service,) = pid.services
-    return TCon(service.name, (), service.module, pid=pid)
+    return TCon(service.name, (), service.module, pid=pid, stored_name=service.stored_name)
 
 
 def expand_pid(con: TCon) -> TCon:
@@ -322,7 +325,14 @@ def rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
     if all(new is old for new, old in zip(parts, children(type_), strict=True)):
         return type_
     if type_.__class__ is TCon:
-        return TCon(type_.name, parts, type_.module, type_.qualified, type_.services)
+        return TCon(
+            type_.name,
+            parts,
+            type_.module,
+            type_.qualified,
+            type_.services,
+            stored_name=type_.stored_name,
+        )
     if type_.__class__ is TTuple:
         return TTuple(parts)
     return TFun(parts[:-1], parts[-1])

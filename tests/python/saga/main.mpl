@@ -14,7 +14,7 @@ pub fn note() -> Signal<String> = Signal.of("note")
   end
 end
 
-@workflow(name: "Old.broken") pub fn broken() -> Int = fail()
+@stored("Old.broken") @workflow pub fn broken() -> Int = fail()
 
 @workflow fn hidden() = 1
 

@@ -389,8 +389,8 @@ end
 LABEL = '@step fn label() = ""\n\n'
 WORKFLOW_CHANGES = [
     (("@step", "@step(retries: 1)"), []),
-    (("@workflow fn checkout", '@workflow(name: "Main.checkout") fn buy'), []),
-    (("ship", "post", "@step", '@step(name: "Main.ship")'), []),
+    (("@workflow fn checkout", '@stored("Main.checkout") @workflow fn buy'), []),
+    (("ship", "post", "@step", '@stored("Main.ship") @step'), []),
     (
         ("checkout", "buy"),
         [

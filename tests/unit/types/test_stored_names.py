@@ -13,14 +13,17 @@ TAKEN = "two functions have the stored name `Cards.charge`"
 @pytest.mark.parametrize(
     ("main", "message"),
     [
-        ('@step(name: "Cards.charge") fn pay() = 1', TAKEN),
-        ('@workflow(name: "Cards.charge") fn pay() = 1', TAKEN),
+        ('@stored("Cards.charge") @step fn pay() = 1', TAKEN),
+        ('@stored("Cards.charge") @workflow fn pay() = 1', TAKEN),
         (
-            '@step(name: "Main.b") fn a() = 1\n@step fn b() = 1',
+            '@stored("Main.b") @step fn a() = 1\n@step fn b() = 1',
             "two functions have the stored name `Main.b`",
         ),
-        ('@step(name: "") fn pay() = 1', "`name:` must be a string of dotted words"),
-        ('@workflow(name: "a b") fn pay() = 1', "`name:` must be a string of dotted words"),
+        ('@stored("") @step fn pay() = 1', "Parse error: invalid stored name for a function"),
+        (
+            '@stored("a b") @workflow fn pay() = 1',
+            "Parse error: invalid stored name for a function",
+        ),
     ],
 )
 def test_stored_name_must_be_valid_and_unique(main: str, message: str) -> None:

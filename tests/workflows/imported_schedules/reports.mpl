@@ -4,4 +4,5 @@ pub fn record(name :: String) = Entries.add(name)
 
 pub fn names() = Entries.all()
 
-@workflow(cron: "0 0 * * *", name: "Old.report") fn report(_due :: DateTime) = record("direct")
+@stored("Old.report")
+@workflow(cron: "0 0 * * *") fn report(_due :: DateTime) = record("direct")

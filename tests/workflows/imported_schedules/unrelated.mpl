@@ -1,3 +1,4 @@
 from Reports import record
 
-@workflow(cron: "0 0 * * *", name: "Reports.poll") fn poll(_due :: DateTime) = record("unrelated")
+@stored("Reports.poll")
+@workflow(cron: "0 0 * * *") fn poll(_due :: DateTime) = record("unrelated")

@@ -65,28 +65,14 @@ def _keep_stored_name(analysis: Analysis, place: Occurrence) -> list[tuple[Span,
     """Return the edit that keeps the stored name of an entity, workflow or step at `place`."""
     node = place.node
     if isinstance(node, tree.FunctionDef) and node.durable is not None:
-        return _add_name_option(analysis, node.durable, stored_name(place.symbol.module, node.name))
-    if not isinstance(node, tree.ServiceDef) or not node.is_entity or node.stored_name is not None:
+        text = f'@stored("{stored_name(place.symbol.module, node.name)}")\n'
+        return [] if node.stored else [(Span(node.span.start, node.span.start), text)]
+    if not isinstance(node, tree.ServiceDef) or not node.is_entity or node.stored is not None:
         return []
     entity = analysis.typed.interface.services[place.symbol.name].entity
     word = analysis.names.words.find("entity", *node.span)
     assert entity is not None and word is not None
     return [(Span(word.end, word.end), f'("{entity.stored_name}")')]
-
-
-def _add_name_option(
-    analysis: Analysis, decorator: tree.Durable, name: str
-) -> list[tuple[Span, str]]:
-    if any(option.name == "name" for option in decorator.options):
-        return []
-    option, at = f'name: "{name}"', decorator.span.end
-    if decorator.options:
-        option, at = f"{option}, ", decorator.options[0].span.start
-    elif analysis.source.text[at - 1] == ")":
-        at -= 1
-    else:
-        option = f"({option})"
-    return [(Span(at, at), option)]
 
 
 def _name(view: View, offset: int) -> Occurrence:
