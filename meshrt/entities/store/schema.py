@@ -9,20 +9,22 @@ from __future__ import annotations
 import secrets
 from typing import Final
 
-SCHEMA_VERSION: Final = 3
+SCHEMA_VERSION: Final = 4
 
 # Every later schema must keep `schema_version` and `identifier`, so that this one can reject it.
 # There is no `IF NOT EXISTS`, because an empty table must never replace one that was lost.
 _TABLES: Final = """\
 CREATE TABLE _mesh_store (
     schema_version bigint NOT NULL, identifier text NOT NULL, claims_version bigint NOT NULL,
-    package text NOT NULL DEFAULT '', PRIMARY KEY (identifier));
-INSERT INTO _mesh_store VALUES ({version}, '{identifier}', 0, '');
+    package text NOT NULL DEFAULT '', schemas_version bigint NOT NULL DEFAULT 0,
+    PRIMARY KEY (identifier));
+INSERT INTO _mesh_store VALUES ({version}, '{identifier}', 0, '', 0);
 CREATE TABLE _mesh_store_members (
     id bigint PRIMARY KEY, node text NOT NULL, types text NOT NULL, leaving bigint NOT NULL,
     seq bigint NOT NULL, age bigint NOT NULL, life bigint NOT NULL,
     unreachable text CHECK (unreachable IS NOT NULL), pins text CHECK (pins IS NOT NULL),
-    schema_version bigint CHECK (schema_version IS NOT NULL));
+    schema_version bigint CHECK (schema_version IS NOT NULL),
+    schema_digest text CHECK (schema_digest IS NOT NULL));
 CREATE TABLE _mesh_store_claims (
     name text PRIMARY KEY, owner bigint REFERENCES _mesh_store_members ON DELETE SET NULL,
     epoch bigint NOT NULL, released bigint NOT NULL);
@@ -66,6 +68,11 @@ CREATE INDEX _mesh_store_runs_by_state ON _mesh_store_runs (state, type, since, 
 CREATE INDEX _mesh_store_runs_by_parent ON _mesh_store_runs (parent, type, key)
     WHERE parent <> ''"""
 
+_EVOLUTION_TABLES: Final = """\
+CREATE TABLE _mesh_store_schemas (
+    digest text PRIMARY KEY, schema text NOT NULL, used bigint NOT NULL, absent text NOT NULL,
+    checksum bigint NOT NULL)"""
+
 # Deleting the members fences any program of an old version. Each step must also add a column to
 # their table, which keeps such a program from joining again.
 _MIGRATION: Final = """\
@@ -89,6 +96,10 @@ DELETE FROM _mesh_store_messages WHERE substr(type, 1, 9) = '@cluster ';
 ALTER TABLE _mesh_store_members ADD schema_version bigint CHECK (schema_version IS NOT NULL);
 ALTER TABLE _mesh_store_messages ADD trace text NOT NULL DEFAULT ''"""
 
+_FROM_VERSION_3: Final = """\
+ALTER TABLE _mesh_store_members ADD schema_digest text CHECK (schema_digest IS NOT NULL);
+ALTER TABLE _mesh_store ADD schemas_version bigint NOT NULL DEFAULT 0"""
+
 
 def creation(bytes_type: str, serial_type: str) -> str:
     """Return the statements that create a store with a new identifier, separated by `;`."""
@@ -96,7 +107,7 @@ def creation(bytes_type: str, serial_type: str) -> str:
     tables = _TABLES.format(
         bytes=bytes_type, serial=serial_type, version=SCHEMA_VERSION, identifier=identifier
     )
-    return f"{tables}; {_INDEXES}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}"
+    return f"{tables}; {_INDEXES}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}; {_EVOLUTION_TABLES}"
 
 
 def migration(version: int, bytes_type: str, now: int) -> str:
@@ -107,5 +118,6 @@ def migration(version: int, bytes_type: str, now: int) -> str:
     steps = [
         f"{_FROM_VERSION_1.format(now=now)}; {_INDEXES}",
         f"{_FROM_VERSION_2}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}",
+        f"{_FROM_VERSION_3}; {_EVOLUTION_TABLES}",
     ]
     return _MIGRATION.format(steps="; ".join(steps[version - 1 :]), version=SCHEMA_VERSION)

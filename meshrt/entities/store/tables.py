@@ -84,7 +84,7 @@ LIFE: Final = "(SELECT min(life) FROM _mesh_store_members)"
 # store's clock as `{now}`.
 JOIN: Final = f"""
 INSERT INTO _mesh_store_members
-SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8, {SCHEMA_VERSION}
+SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8, {SCHEMA_VERSION}, ''
 WHERE {{guard}} AND NOT EXISTS (
     SELECT 1 FROM _mesh_store_members WHERE id <> $1 AND (node IN ('', $2) OR $2 = ''))
 ON CONFLICT (id) DO UPDATE SET life = _mesh_store_members.life RETURNING life"""

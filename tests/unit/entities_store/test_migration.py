@@ -216,6 +216,7 @@ def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
         "_journal",
         "_trims",
         "_runs",
+        "_schemas",
         "",
     )
     old.execute("".join(f"DROP TABLE _mesh_store{name};" for name in names))
