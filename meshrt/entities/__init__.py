@@ -9,6 +9,7 @@
     driver         runs the rules on Trio and the scheduler
     lease_driver   runs the bodies of leases
     writer         the sequence of store operations
+    admission      the steps that a member passes before it hosts its types
     backlog        the count of the stored messages
     metrics        the metrics of a member
     memory         the sizes of the active states

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Awaitable, Callable, Generator, Mapping
+from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
 from functools import partial
 from math import inf
 from typing import Any, Final, TypeVar
@@ -18,6 +18,7 @@ import trio
 
 from meshrt import log
 from meshrt.crash.report import report
+from meshrt.entities.admission import Admission, Step
 from meshrt.entities.backlog import Census, MessageCensus
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import MAX_LOST_OWNERS, Call
@@ -63,6 +64,7 @@ _EXIT_TIMEOUT: Final = 3.0
 _TURN_GRACE: Final = 5.0
 
 _STOPPED: Final = "the entity runtime has stopped"
+_CANDIDATE: Final = "this build is still being checked against the store"
 _STILL_RUNNING: Final = "a Python call, file access or SQL statement of its last attempt still runs"
 
 
@@ -81,6 +83,8 @@ class SystemClock:
 class Driver:
     """The running entity runtime of a program. It starts to join the store at once.
 
+    `steps` and `revision` are the arguments of its `Admission`.
+
     Attributes:
         clock: The source of time, which a test controls.
         censuses: The counts of rows that a reader of the metrics refreshes.
@@ -89,6 +93,8 @@ class Driver:
             member still owns its shards. They share a timeout of 3 seconds.
         before_leave: Functions that `leave` awaits without a timeout, after the drain.
         after_step: Functions that are called after each store operation, successful or not.
+        on_refused: Functions that are called with the reason if the build is refused. The driver
+            then stops.
         idle_checks: Functions that return whether a user of the entities has no work in progress.
             `Entity.advance` waits for them. Call `notify` when one of them may have become true.
         due_times: The titles of such users, each with a function that returns the wall-clock time
@@ -98,16 +104,26 @@ class Driver:
     """
 
     def __init__(
-        self, types: Mapping[str, Behaviour], settings: Settings, store: SqlStore, clock: Clock
+        self,
+        types: Mapping[str, Behaviour],
+        settings: Settings,
+        store: SqlStore,
+        clock: Clock,
+        steps: Sequence[Step],
+        revision: Callable[[], int],
     ) -> None:
         self.clock = clock
         self.host = Host(types, settings, self._log)
-        self.writer = Writer(self.host, store, clock, lambda: secrets.randbits(63) or 1)
+        self.admission = Admission(self.host, steps, revision)
+        self.writer = Writer(
+            self.host, store, clock, lambda: secrets.randbits(63) or 1, self.admission
+        )
         self.censuses: list[Census] = [MessageCensus(self.host.membership, self.writer, clock)]
         self.started_at = time.monotonic()
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
         self.before_leave: list[Callable[[], Awaitable[object]]] = []
         self.after_step: list[Callable[[], None]] = []
+        self.on_refused: list[Callable[[str], None]] = []
         self.idle_checks: list[Callable[[], bool]] = []
         self.due_times: list[tuple[str, Callable[[], float]]] = []
         self.is_stopped = self.is_draining = self._is_posted = False
@@ -175,6 +191,10 @@ class Driver:
             await trio.sleep(self.host.settings.heartbeat)
 
     def _after_step(self) -> None:
+        if refusal := self.writer.refusal:
+            for handler in self.on_refused:
+                handler(refusal)
+            self.host.fail_calls(protocol.REFUSED, refusal)
         for listener in self.after_step:
             listener()
         self.synchronize()
@@ -287,7 +307,8 @@ class Driver:
 
     def _expire(self, _timer: Timer) -> None:
         client, now = self.host.client, time.monotonic()
-        for call in client.expire(now, self.writer.error):
+        is_candidate = self.host.membership.me.id and not self.admission.is_complete()
+        for call in client.expire(now, self.writer.error or (_CANDIDATE if is_candidate else "")):
             if not call.is_long_poll:
                 CALL_TIMEOUTS[call.address[0]] += 1
         due = min((call.deadline for call in client.calls.values()), default=inf)
@@ -300,7 +321,7 @@ class Driver:
         self._drive()
 
     def synchronize(self) -> None:
-        """Take over the entity types, the node's name and its connections, and dial the members."""
+        """Take over the node's name and its connections, and dial the members."""
         host, membership, now = self.host, self.host.membership, time.monotonic()
         # A `let` may have started the runtime. The store of a test has no earlier messages.
         host.inbox.is_paused = bool(EVALUATING_LETS) and not entity_hooks.is_testing
@@ -313,8 +334,8 @@ class Driver:
         if host.awaits_node != (self._is_node and not name):
             host.awaits_node = not host.awaits_node
             self.writer.restart_join()
-        if name != membership.me.node or len(host.types) != len(membership.me.types):
-            membership.me = membership.me._replace(node=name, types=tuple(sorted(host.types)))
+        if name != membership.me.node:
+            membership.me = membership.me._replace(node=name)
             host.wants_view = True
         if node is not None and name:
             sessions = {session.name: session for session in node.cluster.sessions.all()}
@@ -438,7 +459,9 @@ class Driver:
         host = self.host
         if host.client.calls:
             return True
-        return host.inbox.has_casts and not (self.writer.error or host.membership.me.leaving)
+        is_candidate = bool(host.membership.me.id) and not self.admission.is_complete()
+        has_work = is_candidate or host.inbox.has_casts
+        return has_work and not (self.writer.error or host.membership.me.leaving)
 
     async def drain(self) -> None:
         """Hand over the shards that other members can take. Calls continue to work."""

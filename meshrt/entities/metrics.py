@@ -15,6 +15,7 @@ _OPERATIONS: Final = (
     "open",
     "join",
     "view",
+    "admit",
     "evict",
     "commit",
     "resolve",

@@ -16,22 +16,26 @@ from typing import Any, Final
 import trio
 
 from meshrt import log
+from meshrt.entities.admission import Step
 from meshrt.entities.driver import Driver, SystemClock
 from meshrt.entities.memory import measure_entities
 from meshrt.entities.metrics import host_samples, store_samples
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.store.opening import configured_store, memory_store
+from meshrt.entities.store.tables import SqlStore
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import InvalidSetting
 from meshrt.system.wall_clock import wall_clock
-from meshrt.values.panic import Panic
+from meshrt.values.panic import Panic, StartupFailure
 
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
@@ -58,10 +62,14 @@ _driver: Final[RunLocal[Driver]] = RunLocal()
 _sandbox: Final[RunLocal[Sandbox]] = RunLocal()
 per_run(wall_clock)
 
+# The name of each type that was registered. The REPL can register a name again.
+_registrations: Final[list[str]] = []
+
 
 def register(behaviour: Behaviour) -> None:
     """Make this program host an entity type. Any thread may call this, also before a run."""
     TYPES[behaviour.name] = behaviour
+    _registrations.append(behaviour.name)
     if (token := scheduler.token) is not None:
         with suppress(trio.RunFinishedError):
             token.run_sync_soon(_start_later)
@@ -88,9 +96,31 @@ def current_driver() -> Driver:
         scheduler.before_shutdown(_drain)
         scheduler.at_shutdown(_leave)
     defer_until_commit.value = defer_effect
-    driver = _driver.value = Driver(TYPES, settings, store, SystemClock())
+    steps = _admission_steps(store)
+    driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, _revision)
+    driver.on_refused.append(_on_refused)
     _announce_start()
     return driver
+
+
+def _admission_steps(store: SqlStore) -> list[Step]:
+    return []
+
+
+def _revision() -> int:
+    return len(_registrations)
+
+
+def _on_refused(text: str) -> None:
+    """Stop a Mesh program with status 1. In a Python host, only the calls fail."""
+    first, *details = text.splitlines()
+    fields = {"details": details}
+    log.report("error", "mesh.entities", first, prefix=log.PREFIX, details=details, fields=fields)
+    if RUN_MODE.is_standalone and (driver := running_driver()):
+        scheduler.hooks.stop(StartupFailure())
+        # Each of these processes would otherwise report a crash.
+        for call in list(driver.host.client.calls.values()):
+            call.waiter.interrupt(PROGRAM_END)
 
 
 def _announce_start() -> None:
@@ -197,15 +227,17 @@ def _is_busy() -> bool:
 
 
 def _reaches_store() -> bool:
-    """Return whether this member has committed within its lease, or does not need the store.
+    """Return whether this member is admitted and has committed within its lease, or is not needed.
 
     The writer's last error would miss a store that hangs, and would report each brief conflict.
     """
     driver = _driver.value
     if driver is None:
         return not TYPES or entity_hooks.is_testing
+    if driver.is_stopped:
+        return not driver.writer.refusal
     silence = time.monotonic() - driver.writer.confirmed_at
-    return driver.is_stopped or silence < driver.host.settings.lease
+    return driver.admission.is_complete() and silence < driver.host.settings.lease
 
 
 def _reaches_peers() -> bool:

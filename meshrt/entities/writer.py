@@ -16,6 +16,7 @@ from itertools import islice
 from math import inf
 from typing import Final, Protocol
 
+from meshrt.entities.admission import Admission, BuildRefused
 from meshrt.entities.metrics import record_commit
 from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.client import RETRY_WINDOW
@@ -103,23 +104,33 @@ class Writer:
     """The connection between `host` and `store`. `new_id()` returns a random member id.
 
     Attributes:
+        admission: The member's admission. By default it has no steps.
+        refusal: The reason why the admission has refused the build, or "".
         life: The identifier of the cluster's life, or 0 until the member has joined.
         confirmed_at: The time at which the last successful commit began.
         committed_at: The same time, except that it outlasts an eviction.
         error: The reason why the store is unusable since the last operation, or "".
-        has_left: Whether the member has deleted its row after the host was closed.
+        has_left: Whether the member has deleted its row after the host was closed or refused.
         clock_offset: The seconds by which the wall clock was ahead of the store's at the last view.
         queries: The queries to run, which take turns.
     """
 
-    def __init__(self, host: Host, store: Store, clock: Clock, new_id: Callable[[], int]) -> None:
+    def __init__(
+        self,
+        host: Host,
+        store: Store,
+        clock: Clock,
+        new_id: Callable[[], int],
+        admission: Admission | None = None,
+    ) -> None:
+        self.admission = admission or Admission(host)
         self._host = host
         self._store = store
         self._clock = clock
         self._new_id = new_id
         self.life = 0
         self.confirmed_at = self.committed_at = -inf
-        self.error = ""
+        self.error = self.refusal = ""
         self.has_left = False
         self.clock_offset = 0.0
         self.queries: dict[Query, None] = {}
@@ -140,6 +151,7 @@ class Writer:
         self._resolving = [_Operation("resolve", lambda: 0.0, self._resolve, is_essential=True)]
         self._working = [
             _Operation("view", self._view_due, self._view, is_essential=True),
+            _Operation("admit", self.admission.due, self._admit, is_essential=True),
             _Operation("evict", lambda: 0.0 if self._expired else inf, self._evict),
             _Operation("load", lambda: 0.0 if host.owner.cache.can_load else inf, self._load),
             _Operation("commit", self._commit_due, self._commit),
@@ -274,6 +286,17 @@ class Writer:
         """Try to join at once, because the member's name has changed."""
         self._viewed_at, self._refused_since = -inf, inf
 
+    async def _admit(self) -> None:
+        try:
+            await self.admission.advance(self._clock.now)
+        except BuildRefused as refusal:
+            me = self._host.membership.me
+            # If this fails, the other members evict the row.
+            with suppress(StoreError):
+                await self._store.evict(me.id, me.seq)
+            self._host.announce_claims()
+            self.refusal, self.has_left = str(refusal), True
+
     def _view_due(self) -> float:
         host = self._host
         is_urgent = host.wants_view or host.client.is_waiting
@@ -314,7 +337,8 @@ class Writer:
         host = self._host
         if host.membership.me != self._row or self._can_leave():
             return 0.0
-        return min(host.commit_at, self.confirmed_at + host.settings.heartbeat)
+        commit_at = host.commit_at if self.admission.is_complete() else inf
+        return min(commit_at, self.confirmed_at + host.settings.heartbeat)
 
     def _can_leave(self) -> bool:
         host = self._host
@@ -325,9 +349,14 @@ class Writer:
     async def _commit(self) -> None:
         host, membership, clock = self._host, self._host.membership, self._clock
         now = clock.now()
-        batch, me = host.collect(now, clock.wall()), membership.me
-        self._unpurged += len(batch.requests) + sum(row.state is None for row in batch.states)
-        batch.purge = self._purge(now)
+        if self.admission.is_complete():
+            batch = host.collect(now, clock.wall())
+            self._unpurged += len(batch.requests) + sum(row.state is None for row in batch.states)
+            batch.purge = self._purge(now)
+        else:
+            # A finished turn may have used a definition that the store has not recorded yet.
+            batch = Batch(clock.wall())
+        me = membership.me
         commit = batch.commit(me._replace(seq=me.seq + 1, age=int(membership.age * 1000)))
         pending = self._pending = _Pending(batch, commit, now)
         is_renewal_due = now >= self.confirmed_at + host.settings.heartbeat
@@ -377,7 +406,7 @@ class Writer:
         if batch.claim or batch.release:
             self._viewed_at = -inf
         is_news = row.pins != before.pins or row.unreachable != before.unreachable
-        if batch.claim or batch.release or is_news:
+        if batch.claim or batch.release or is_news or row.types != before.types:
             host.announce_claims()
         if self._can_leave():
             await self._store.evict(row.id, row.seq)

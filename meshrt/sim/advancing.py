@@ -60,7 +60,7 @@ def _drivers() -> dict[Incarnation, Any]:
             drivers[incarnation] = None
         elif (runtime := _runtime(incarnation)) is not None and runtime.TYPES:
             driver = runtime.running_driver()
-            drivers[incarnation] = driver if driver and driver.host.membership.me.id else None
+            drivers[incarnation] = driver if driver and driver.admission.is_complete() else None
     return drivers
 
 

@@ -99,6 +99,7 @@ class Client:
         is_waiting: Whether a call has no route, so that the claims should be read again soon.
         is_paused: Whether new calls wait for `reroute`, because the store is unusable. If it stays
             so, they fail without any doubt about their effect.
+        may_send: Returns whether the member is admitted. Until then, calls wait for `reroute`.
     """
 
     def __init__(
@@ -113,6 +114,7 @@ class Client:
         self.done: list[Call] = []
         self.suspects: deque[Call] = deque()
         self.is_waiting = self.is_paused = False
+        self.may_send: Callable[[], bool] = lambda: True
         # The numbers of the suspects in flight, and the time at which the first was sent.
         self._resent: set[int] = set()
         self._resending_since: float | None = None
@@ -145,6 +147,9 @@ class Client:
         return owner.node, member, membership.connections[owner.node]
 
     def _attempt(self, call: Call, now: float) -> None:
+        if not self.may_send():
+            call.route = None
+            return
         claim = self._membership.claims.get(shard_of(*call.address))
         route = call.route = claim and self._route(claim.owner)
         if claim is None or route is None:

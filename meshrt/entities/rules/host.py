@@ -248,6 +248,15 @@ class Host:
         for listener in self.on_view:
             listener()
 
+    def on_admitted(self, types: tuple[str, ...], now: float) -> None:
+        """Begin to host `types`, and send the calls that have waited for the admission."""
+        membership = self.membership
+        membership.me = membership.me._replace(types=types)
+        # A view from before the join may lack members. The next view follows at once.
+        if membership.me.id in membership.members:
+            self.rebalance(now)
+            self.client.reroute(now)
+
     def _report_isolation(self, now: float) -> None:
         membership = self.membership
         self._isolated_since = min(self._isolated_since, now) if membership.is_isolated else inf

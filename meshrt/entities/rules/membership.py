@@ -43,7 +43,7 @@ class Membership:
 
     def reset(self) -> None:
         """Forget the member's id and its view."""
-        self.me = self.me._replace(id=0, seq=0, age=0, unreachable=(), pins=())
+        self.me = self.me._replace(id=0, types=(), seq=0, age=0, unreachable=(), pins=())
         self.members: dict[int, Member] = {}
         self.claims: dict[str, Claim] = {}
         self.version: object = None

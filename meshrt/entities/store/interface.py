@@ -74,7 +74,7 @@ class Member(NamedTuple):
     Attributes:
         id: A positive random number, which is new at each join.
         node: The node name, or "" for a program that is not a node.
-        types: The names of the entity types that the member hosts.
+        types: The names of the entity types that the member hosts. It has none until its admission.
         leaving: Whether the member is giving up its claims.
         seq: The number of its last commit, or 0.
         age: The age of the cluster's life at that commit, in milliseconds. See `Membership.age`.

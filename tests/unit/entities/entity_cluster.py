@@ -7,11 +7,12 @@ store operations, messages and turns.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Coroutine, Generator
+from collections.abc import Callable, Coroutine, Generator, Sequence
 from random import Random
 from types import coroutine
 from typing import Any
 
+from meshrt.entities.admission import Admission, Step
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.host import Host
@@ -124,17 +125,24 @@ class Node:
         holds: Returns whether a turn keeps running for now.
         started: The turns that have started, including those that are held.
         loses_hints: Whether the hints of other nodes about stored messages are lost.
+        revision: The revision of its definitions, for the admission.
     """
 
-    def __init__(self, cluster: Cluster, name: str, types: dict[str, Behaviour]) -> None:
+    def __init__(
+        self, cluster: Cluster, name: str, types: dict[str, Behaviour], steps: Sequence[Step] = ()
+    ) -> None:
         self.cluster = cluster
         self.name = name
         self.log: list[str] = []
         self.host = Host(types, cluster.settings, self.log.append)
         membership = self.host.membership
-        membership.me = membership.me._replace(node=name, types=tuple(types))
+        membership.me = membership.me._replace(node=name)
         self.store = StoreConnection(cluster)
-        self.writer = Writer(self.host, self.store, self, lambda: cluster.random.getrandbits(62))
+        self.revision = 0
+        admission = Admission(self.host, steps, lambda: self.revision)
+        self.writer = Writer(
+            self.host, self.store, self, lambda: cluster.random.getrandbits(62), admission
+        )
         self.links: dict[str, deque[object]] = {}
         self.is_paused = False
         self.skew = 0
@@ -286,9 +294,9 @@ class Cluster:
         self.now += 1e-6
         return self.now
 
-    def start(self, name: str, *types: Behaviour) -> Node:
+    def start(self, name: str, *types: Behaviour, steps: Sequence[Step] = ()) -> Node:
         """Start a program with these types or the cluster's. A node connects to all others."""
-        node = Node(self, name, {each.name: each for each in types} or self.types)
+        node = Node(self, name, {each.name: each for each in types} or self.types, steps)
         peers = [peer for peer, other in self.nodes.items() if other.name and name]
         self.nodes[name or f"program {self.unique_time()}"] = node
         for peer in peers:

@@ -187,5 +187,6 @@ def test_rebalance_closes_a_few_shards_at_a_time(
 
 def test_evicted_member_abandons_its_turns(cluster: Cluster, node: Node) -> None:
     start_slow_turn(node, node, "add", 1)
+    cluster.until(lambda: node.started)
     node.writer.discard("evicted")
     assert node.host.owner.abandoned == list(node.started)

@@ -20,7 +20,7 @@ from meshrt.std import entity
 from meshrt.values import entity_error
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of
 from tests.unit.entities.entity_box import BOX, OTHER, ask, writes_box
-from tests.unit.entities.entity_cluster import Cluster, Node, result
+from tests.unit.entities.entity_cluster import Cluster, Node, behaviour, result
 
 ADDRESS = ("Box", encode_key("a"))
 
@@ -142,8 +142,7 @@ def test_poll_neither_holds_down_the_floor_nor_becomes_obsolete(pair: tuple[Node
 
 
 def test_poll_outlasts_its_owners_and_the_eviction_of_its_caller(cluster: Cluster) -> None:
-    caller = cluster.start("caller")
-    caller.host.membership.me = caller.host.membership.me._replace(types=())
+    caller = cluster.start("caller", behaviour("Other", 0))
     poll = caller.call(BOX, "wait", 1, timeout=inf)
     for name in ("n1", "n2", "n3"):
         host = cluster.start(name)
