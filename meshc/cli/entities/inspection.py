@@ -109,7 +109,7 @@ async def require_type(store: SqlStore, type: str | None) -> None:
 
 
 async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
-    """Make the owners rewrite the states that have an old type."""
+    """Make the owners rewrite the states that have an old type, or all states of a type."""
     counts = [
         row
         for row in await states.count_states(store)
@@ -120,19 +120,24 @@ async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
     hosted = {type for member in (await store.view(None)).members for type in member.types}
     if counts and not any(count.type in hosted for count in counts):
         raise Rejected(f"no running program hosts {counts[0].type}. Start the program first")
+    timeout = options.timeout_ms / 1000
+    if options.all:
+        rewritten, failures = await states.rewrite_states(store, options.type, timeout)
+        return {"type": options.type, "rewritten": rewritten, "failed": _failure_rows(failures)}
     report: Report = {"types": [], "failed": []}
     for count in counts:
-        upgraded, failures = 0, list[messages.Pending]()
+        upgraded, failures = 0, []
         if count.type in hosted:
-            timeout = options.timeout_ms / 1000
             upgraded, failures = await states.upgrade_states(store, *count[:2], timeout)
         report["types"].append(
             count._asdict() | {"upgraded": upgraded, "hosted": count.type in hosted}
         )
-        report["failed"] += [
-            address(row) | {"error": hide_passwords(row.error)} for row in failures
-        ]
+        report["failed"] += _failure_rows(failures)
     return report
+
+
+def _failure_rows(failures: list[messages.Pending]) -> list[Report]:
+    return [address(row) | {"error": hide_passwords(row.error)} for row in failures]
 
 
 async def not_found(store: SqlStore, type: str, text: str) -> Rejected:

@@ -73,7 +73,11 @@ def _add_selection(action: Parser, name: str) -> None:
     )
     if name == "list":
         action.add_argument("--after", metavar="KEY", help="start after this key")
-    elif name != "upgrade":
+    elif name == "upgrade":
+        action.add_argument(
+            "--all", action="store_true", help="also rewrite the states that have the current type"
+        )
+    else:
         action.add_argument("key", metavar="KEY", nargs="?", help="the key, if TYPE has keys")
     if name in _MESSAGE_ACTIONS:
         _add_message_filters(action, name)
@@ -125,6 +129,8 @@ def execute(options: argparse.Namespace) -> int:
         filters = options.type, options.id, options.handler, options.timer, options.error
         if not any(filters) and options.status not in ("retrying", "set-aside"):
             raise UsageError("select messages with TYPE or a filter such as --id, or pass --all")
+    if options.action == "upgrade" and options.all and options.type is None:
+        raise UsageError("--all needs a TYPE")
     if options.action == "delete" and options.all and options.key is not None:
         raise UsageError("--all cannot be combined with KEY")
     if options.action == "set-package":

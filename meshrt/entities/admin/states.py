@@ -91,6 +91,18 @@ async def upgrade_states(
     return upgraded, failures
 
 
+async def rewrite_states(store: SqlStore, type: str, timeout: float) -> tuple[int, list[Pending]]:
+    """Make the owners rewrite every entity of `type`. The rest is as in `upgrade_states`."""
+    rewritten, failures = 0, []
+    after: bytes | None = None
+    while keys := await store.keys(type, after, _BATCH):
+        failed = await _rewrite(store, type, "", keys, timeout)
+        rewritten += len(keys) - len(failed)
+        failures += failed
+        after = keys[-1]
+    return rewritten, failures
+
+
 async def _rewrite(
     store: SqlStore, type: str, state_type: str, keys: Sequence[bytes], timeout: float
 ) -> list[Pending]:
@@ -101,8 +113,8 @@ async def _rewrite(
         await store.write(
             f"""INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
             SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0, ''
-            FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4 AND state_type = $5
-            AND state IS NOT NULL AND {{guard}}""",
+            FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4
+            AND $5 IN ('', state_type) AND state IS NOT NULL AND {{guard}}""",
             *parameters,
             state_type,
             NO_ARGUMENTS,

@@ -94,10 +94,12 @@ def test_upgrade_rewrites_the_states_of_a_built_program(tmp_path: Path) -> None:
         assert program.stdout is not None and program.stdout.readline() == "300\n"
         done = meshc("entities", "upgrade", "--json")
         shown = meshc("entities", "show", "Main.Cart", "2").stdout
+        again = json.loads(meshc("entities", "upgrade", "Main.Cart", "--all", "--json").stdout)
         program.communicate("\n")
     report = json.loads(done.stdout)
     assert done.returncode == 1 and [each["upgraded"] for each in report["types"]] == [599]
     assert report["failed"] == [{"type": "Main.Cart", "key": 0, "error": "division by zero"}]
+    assert (again["rewritten"], again["failed"]) == (599, report["failed"])
     assert "state: Main.Totals { share: 300 }\n" in shown
     counts = json.loads(meshc("entities", "list", "--json").stdout)["types"]
     assert {each["state_type"]: each["entities"] for each in counts} == {
