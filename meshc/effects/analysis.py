@@ -44,7 +44,8 @@ class Effects:
 
     Attributes:
         suspending: The units that may suspend.
-        inline_handlers: The service handlers that a caller may run itself.
+        inline_handlers: The service handlers that a caller may run itself, and the views that such
+            a handler may run afterwards.
         portable: The units that can run in another OS process. Empty if the program has no jobs.
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
@@ -63,7 +64,7 @@ class Effects:
     """
 
     suspending: set[Unit] = field(default_factory=set)
-    inline_handlers: set[tree.Handler] = field(default_factory=set)
+    inline_handlers: set[Unit] = field(default_factory=set)
     portable: set[Unit] = field(default_factory=set)
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
@@ -205,8 +206,8 @@ def _colour(program: ProgramFacts, effects: Effects) -> None:
 
 def _inline_handlers(
     program: ProgramFacts, modules: list[TypedModule], suspending: set[Unit]
-) -> set[tree.Handler]:
-    """Return the service handlers that are guaranteed to finish quickly."""
+) -> set[Unit]:
+    """Return the service handlers and views that are guaranteed to finish quickly."""
     cache: dict[Unit, bool] = {}
     callbacks = _stdlib_callbacks(modules)
     if not all(_can_run_inline(unit, program, suspending, cache, 0) for unit in callbacks):

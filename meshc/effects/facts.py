@@ -88,6 +88,7 @@ class ProgramFacts:
 
     Attributes:
         values: The arity of each unit that is used as a value.
+        handlers: The handlers and the views, which may run inline.
         library_values: The suspending standard library functions that are used as values.
         uses_jobs: Whether the program uses `Job`.
         uses_store: Whether the program defines an entity or a workflow.
@@ -100,7 +101,7 @@ class ProgramFacts:
     facts: dict[Unit, Facts] = field(default_factory=dict)
     values: dict[Unit, int] = field(default_factory=dict)
     library_values: list[LibraryRef] = field(default_factory=list)
-    handlers: list[tree.Handler] = field(default_factory=list)
+    handlers: list[Unit] = field(default_factory=list)
     uses_processes: bool = False
     uses_jobs: bool = False
     uses_store: bool = False
@@ -143,6 +144,11 @@ _PROCESS_NODES = frozenset({tree.Send, tree.SelfPid, tree.Link})
 # These functions need the runtime, but no process of their own.
 _TURN_OPERATIONS = frozenset({"Entity.key", "Entity.delete", "Entity.cancel"})
 _LOOPS = frozenset({tree.While, tree.For})
+
+
+def view_unit(module: str, entity: str) -> Unit:
+    """Return the unit of an entity's view, which differs from that of a client function `view`."""
+    return module, f"view of {entity}", 1
 
 
 def facts_of(module: TypedModule) -> ProgramFacts:
@@ -208,10 +214,14 @@ class Collector:
         )
 
     def service(self, service: Service) -> None:
-        # The `init` and `upgrade` functions of an entity are never generators.
+        # The functions of an entity are never generators.
         facts = Facts() if service.start is None else self.facts(service.start.unit)
+        view = view_unit(self.module.name, service.definition.name)
         for definition in service.definition.functions:
-            self.visit_all(children(definition.clause), facts, {})
+            owner = self.facts(view) if definition.name == "view" else facts
+            self.visit_all(children(definition.clause), owner, {})
+        if view in self.program.facts:
+            self.program.handlers.append(view)
         # The helper that runs `init` in the new process drives it as a generator.
         facts.suspends = facts.suspends or service.init_in_child
         for client in self.module.interface.services[service.definition.name].clients.values():

@@ -158,7 +158,7 @@ class _Analysis:
         return runners
 
     def _definitions(self) -> list[tree.FunctionDef]:
-        """Return the clauses that may receive any arguments: methods, `init` and `upgrade`."""
+        """Return the clauses that may receive any arguments: methods and service functions."""
         module = self.module
         clauses = [d for method in module.methods for d in method.clauses]
         return clauses + [d for service in module.services for d in service.definition.functions]

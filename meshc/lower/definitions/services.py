@@ -20,6 +20,8 @@ An entity has no `start`. The runtime calls its `init` and `upgrade` functions:
     def Cart_init(me, key): …
     Cart = EntityType("Main.Cart", Cart_init, key_type="String", state_type="Int", upgrades={})
     Cart_keys = Cart.keys
+
+A view adds the argument `view=View("open_cart", Cart_view, key_type="String", columns=…, …)`.
 """
 
 from __future__ import annotations
@@ -27,6 +29,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 
+from meshc.effects.facts import view_unit
 from meshc.lower.core import RETURN, Lowerer, ModuleContext, Statements
 from meshc.lower.expressions.functions import clauses_as, process_function
 from meshc.lower.expressions.receive import take
@@ -34,6 +37,7 @@ from meshc.lower.matching.sequential import destructure
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.rewriting import as_generator
 from meshc.syntax import tree
+from meshc.types.environment.declarations import ViewInfo
 from meshc.types.terms.print import show_handler, show_stored
 from meshc.types.typed import Handler, Service
 
@@ -102,11 +106,15 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
         upgrades.keys.append(py.constant(show_stored(upgrade.old)))
         upgrades.values.append(py.name(python_name))
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
+    key_type = entity.key and show_stored(entity.key)
     options = [
-        ("key_type", py.constant(entity.key and show_stored(entity.key))),
+        ("key_type", py.constant(key_type)),
         ("state_type", py.constant(show_stored(entity.state))),
         ("upgrades", upgrades),
     ]
+    if entity.view is not None:
+        out.append(function(names[("view", name)], entity.view.clauses))
+        options.append(("view", _view(module, name, key_type, entity.view)))
     entity_type = module.runtime("meshrt.entities.definition", "EntityType")
     constructor_call = py.call(
         entity_type, [py.constant(entity.stored_name), py.name(init)], options
@@ -117,6 +125,22 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
         keys = py.attribute(py.name(names[("service", name)]), "keys")
         out.append(py.assign(names[("client", name, "keys")], keys))
     return out
+
+
+def _view(module: ModuleContext, entity: str, key_type: str | None, view: ViewInfo) -> ast.expr:
+    py = module.python
+    options = {
+        "key_type": key_type,
+        "columns": view.columns,
+        "indexes": view.indexes,
+        "digest": view.digest,
+        "inline": view_unit(module.typed.name, entity) in module.effects.inline_handlers,
+    }
+    return py.call(
+        module.names.import_name("meshrt.entities.rules.view", "View"),
+        [py.constant(view.name), py.name(module.own_exports.names[("view", entity)])],
+        [(name, py.constant(value)) for name, value in options.items()],
+    )
 
 
 def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:

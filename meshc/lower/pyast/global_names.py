@@ -29,7 +29,8 @@ Key = tuple[str, ...] | tuple[str, str, int]
     ("default", struct, field)     the function that returns the default value of a field
     ("table", trait, method)       a dispatch table
     ("service", name), ("init", service), ("messages", service), ("terminate", service)
-    ("upgrade", service, index), ("handler", service, client), ("client", service, name)
+    ("upgrade", service, index), ("view", service)
+    ("handler", service, client), ("client", service, name)
 """
 
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
@@ -214,6 +215,8 @@ def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None
         client = handler.client.name
         out[("handler", name, client)] = names.claim(f"{python_name}_on_{client}")
         out[("client", name, client)] = names.claim(f"{python_name}_{client}")
+    if service.entity is not None and service.entity.view is not None:
+        out[("view", name)] = names.claim(f"{python_name}_view")
 
 
 def bound_names(pattern: tree.Pattern, variants: Container[tree.Node] = ()) -> list[str]:

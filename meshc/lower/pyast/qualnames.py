@@ -57,6 +57,8 @@ def _titles(module: TypedModule) -> dict[str, str]:
                 title = f"{service}.init"
             case ("upgrade", service, _):
                 title = f"{service}.upgrade"
+            case ("view", service):
+                title = f"{service}.view"
             case ("messages", service):
                 title = f"{service}.receive"
             case ("terminate", service):

@@ -13,7 +13,8 @@ from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade
+from meshc.types.declarations.views import check_relation
+from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade, ViewInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import tail_span
 from meshc.types.expressions.functions import declare_signature, function_frame, infer_bodies
@@ -39,6 +40,7 @@ class EntityChecking(ServiceChecking):
         assert service.entity is not None
         self.entity = service.entity
         self._errors = cx.errors
+        self._view_result: Type = ERROR
         super().__init__(cx, service)
 
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
@@ -50,10 +52,12 @@ class EntityChecking(ServiceChecking):
         return (key,)
 
     def infer_body(self, cx: Context) -> None:
-        """Check `init`, the handlers and the `upgrade` functions."""
+        """Check `init`, the handlers, the `upgrade` functions and `view`."""
         super().infer_body(cx)
         for upgrade in self.entity.upgrades:
             self._upgrade(cx, upgrade)
+        if self.entity.view is not None:
+            self._view(cx, self.entity.view)
 
     def _handler(
         self, cx: Context, client: ClientInfo, handler: tree.Handler, frame: Frame, reply: Type
@@ -77,6 +81,24 @@ class EntityChecking(ServiceChecking):
             label = "this has type {found}"
             cx.mismatch(failure, self.state, frame.result, span, label, self._state_label(), helps)
 
+    def _view(self, cx: Context, view: ViewInfo) -> None:
+        first = view.clauses[0]
+        frame = function_frame(cx, first, None)
+        frame.kind = "entity"
+        signature = declare_signature(cx, frame, view.clauses)
+        declared, span = signature.params[0], first.clause.params[0].span
+        failure = cx.unify(self.state, declared, span)
+        if failure is not None:
+            helps = ["the parameter of `view` is the entity's state"]
+            label = "this has type {found}"
+            cx.mismatch(failure, self.state, declared, span, label, self._state_label(), helps)
+        cx.entity = self.service
+        try:
+            infer_bodies(cx, Env(None, frame), view.clauses, signature)
+        finally:
+            cx.entity = None
+        self._view_result = frame.result
+
     def generalise(self, cx: Context) -> None:
         """Check the stored types, which are final now."""
         entity = self.entity
@@ -87,6 +109,8 @@ class EntityChecking(ServiceChecking):
         # An earlier error may be the reason why a type is unknown.
         if cx.errors == self._errors and self._check_key(cx):
             self._check_stored_types(cx)
+            if entity.view is not None:
+                check_relation(cx, self.service, entity.view, resolve(self._view_result))
         super().generalise(cx)
 
     def _check_key(self, cx: Context) -> bool:

@@ -40,7 +40,9 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
         _check_members(cx, service)
         _check_stored_name(cx, service)
         for function in service.definition.functions:
-            _check_never_waits(cx, function, modules)
+            # `meshc.types.determinism.views` has a stricter rule for `view`.
+            if function.name != "view":
+                _check_never_waits(cx, function, modules)
     _check_turn_operations(cx)
     cyclic = _check_cycles(cx, entities, modules)
     for service in entities:

@@ -12,6 +12,7 @@ from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
+from meshc.types.declarations.views import declare_view
 from meshc.types.environment.declarations import (
     ClientInfo,
     EntityInfo,
@@ -67,6 +68,7 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
         # `EntityChecking` replaces the types.
         key = ERROR if arity else None
         service.entity = EntityInfo(name, key, ERROR, _upgrades(cx, item), item.stored is not None)
+        service.entity.view = declare_view(cx, item)
         if arity:
             keys = ClientRef(module, item.name, "keys", 2)
             service.clients["keys"] = ClientInfo(keys, cx.fresh(), span)
@@ -116,7 +118,7 @@ def _initialiser(cx: Context, item: tree.ServiceDef) -> tuple[tree.FunctionDef, 
     clauses = tuple(f for f in item.functions if f.name == "init")
     for function in item.functions:
         if function.name != "init":
-            if not (item.is_entity and function.name == "upgrade"):
+            if not (item.is_entity and function.name in ("upgrade", "view")):
                 _report_function(cx, item, function)
         elif len(function.clause.params) != len(clauses[0].clause.params):
             cx.error(
@@ -169,14 +171,16 @@ def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
 def _report_function(cx: Context, item: tree.ServiceDef, function: tree.FunctionDef) -> None:
     name: Span = function.name_span
     label = "`init` is the only function allowed in a service"
+    help_ = "rename it to `init` if it creates the initial state, or move it out of the service"
     if item.is_entity:
-        label = "`init` and `upgrade` are the only functions allowed in an entity"
+        label = "`init`, `upgrade` and `view` are the only functions allowed in an entity"
+    elif function.name == "view":
+        label = "only an entity has a view, because only its state is stored"
+        help_ = f"write `@entity service {item.name}`, or move this function out of the service"
     cx.error(
         "P0001",
         f"unexpected function `{function.name}` in a service",
         name,
         label=label,
-        helps=[
-            "rename it to `init` if it creates the initial state, or move it out of the service"
-        ],
+        helps=[help_],
     )

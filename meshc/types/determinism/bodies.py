@@ -107,17 +107,22 @@ def _report(
     if effect is None:
         report_misplaced(cx, f"workflow `{workflow.name}`", use, labels)
         return
-    chain = [workflow.name, *(step.name for step in use.path)]
-    chain += [effect.name] * (chain[-1] != effect.name)
-    notes = [f"the chain of calls is {' -> '.join(chain)}"] if use.path else []
-    if any(step.verb in ("may call", "refers to") for step in use.path):
-        notes.append("a function counts as called if the compiler cannot rule out the call")
     cx.error(
         "E0082",
         f"workflow `{workflow.name}` is not deterministic: `{effect.name}` {effect.action}",
         labels[0].span,
         label=labels[0].text,
         labels=labels[1:],
-        notes=notes,
+        notes=chain_notes(workflow.name, use, effect),
         helps=[effect.advice],
     )
+
+
+def chain_notes(root: str, use: Use, effect: Effect) -> list[str]:
+    """Return the notes that explain how the function `root` reaches an effect."""
+    chain = [root, *(step.name for step in use.path)]
+    chain += [effect.name] * (chain[-1] != effect.name)
+    notes = [f"the chain of calls is {' -> '.join(chain)}"] if use.path else []
+    if any(step.verb in ("may call", "refers to") for step in use.path):
+        notes.append("a function counts as called if the compiler cannot rule out the call")
+    return notes

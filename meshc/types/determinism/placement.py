@@ -105,7 +105,8 @@ def _entry_points(module: TypedModule) -> Iterator[tuple[str, list[tree.Node], b
     for item in module.tree.items:
         roots: list[tree.Node] = [item]
         if isinstance(item, tree.ServiceDef):
-            roots += (function.clause for function in item.functions)
+            # `meshc.types.determinism.views` has a stricter rule for `view`.
+            roots += (function.clause for function in item.functions if function.name != "view")
         if isinstance(item, tree.ActorDef | tree.ServiceDef | tree.SupervisorDef):
             yield f"`{item.name}`", roots + _callbacks(module, [item]), False
         elif isinstance(item, tree.Let):

@@ -3,7 +3,7 @@
 `meshc.types.declarations.reachable_code` finds the calls that are evident. This search must not
 miss any, and relies on two facts instead of tracing values:
 
-* The inputs of a workflow's body are storable, so they contain no functions. The body can only call
+* The inputs of a workflow or a view are storable, so they contain no functions. It can only call
   the functions that its code, or the initializer of a top-level value that it reads, mentions. The
   search treats each mention as a call.
 * For the same reason, each value has a type that occurs in that code. A call that is dispatched at
@@ -164,7 +164,7 @@ class PossibleCode:
             for let in initializers(owner, ref):
                 self.add(let.value, owner, (*path, Step(node, ref.name, module, "reads")))
         elif isinstance(ref, LibraryRef):
-            for trait in _bounds_of(ref.function):
+            for trait in bounds_of(ref.function):
                 self._call_runtime(use, trait, self._operands(use))
         elif isinstance(ref, TraitRef):
             self._generic_calls.setdefault((ref.trait, ref.method), use)
@@ -301,7 +301,7 @@ def initializers(module: TypedModule, ref: GlobalRef) -> list[tree.Let]:
     return [let for let in module.globals if ref.name in pattern_names(let.pattern)]
 
 
-def _bounds_of(function: LibraryFunction) -> Iterator[str]:
+def bounds_of(function: LibraryFunction) -> Iterator[str]:
     """Yield the traits that a library function requires of its arguments."""
     info = library_function(function.name)
     for _, bound in info.type.bounds if info and isinstance(info.type, Scheme) else ():

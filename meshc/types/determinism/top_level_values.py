@@ -33,19 +33,28 @@ def startup_effects(
     world: GlobalEnv, modules: Modules, module: TypedModule, let: tree.Let, name: str
 ) -> Iterator[tuple[Use, Effect]]:
     """Yield the violations in the `let` of `module` that binds `name`. Paths start in its value."""
-    advice = f"replace the top-level `let {name}` with a function, and call that"
-    code = _startup_code(world, modules, module, let)
-    for use in code:
+    for use in _startup_code(world, modules, module, let):
         operation = _recorded_operation(modules, use)
         if operation is not None:
-            yield use, Effect(operation, "runs at every start of the program", advice)
+            yield use, Effect(operation, "runs at every start of the program", _advice(name))
+    yield from shared_iterators(world, modules, module, let, name, "runs")
+
+
+def shared_iterators(
+    world: GlobalEnv, modules: Modules, module: TypedModule, let: tree.Let, name: str, users: str
+) -> Iterator[tuple[Use, Effect]]:
+    """Like `startup_effects`, but only for iterators. `users` names the readers, such as "runs"."""
+    iterator, advice = f"an iterator that all {users} share", _advice(name)
     parts = list(parts_of(world, modules, [module.types[let.value]], set()))
     if any(map(_is_iterator, parts)):
-        shared = Effect(name, "holds an iterator that all runs share", advice)
-        yield Use(let.value, None, module, ()), shared
+        yield Use(let.value, None, module, ()), Effect(name, f"holds {iterator}", advice)
     elif any(isinstance(part, TFun) for part in parts):
-        for use in filter(_may_create_iterator, code):
-            yield use, Effect(name, "may capture an iterator that all runs share", advice)
+        for use in filter(_may_create_iterator, _startup_code(world, modules, module, let)):
+            yield use, Effect(name, f"may capture {iterator}", advice)
+
+
+def _advice(name: str) -> str:
+    return f"replace the top-level `let {name}` with a function, and call that"
 
 
 def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:

@@ -268,6 +268,24 @@ class Upgrade:
 
 
 @dataclass(slots=True, eq=False)
+class ViewInfo:
+    """The `view` function of an entity. The check sets all attributes but `clauses`.
+
+    Attributes:
+        row: The struct that the function returns, or None after an error.
+        columns: The name, the type name and the nullability of each field of `row`.
+        name, indexes, digest: See `meshrt.entities.rules.view.ViewDefinition`.
+    """
+
+    clauses: tuple[tree.FunctionDef, ...]
+    row: StructInfo | None = None
+    name: str = ""
+    columns: tuple[tuple[str, str, bool], ...] = ()
+    indexes: tuple[tuple[str, ...], ...] = ()
+    digest: str = ""
+
+
+@dataclass(slots=True, eq=False)
 class EntityInfo:
     """The properties that `@entity` adds to a service.
 
@@ -282,6 +300,13 @@ class EntityInfo:
     state: Type
     upgrades: list[Upgrade]
     has_stored_name: bool
+    view: ViewInfo | None = None
+
+    @property
+    def functions(self) -> list[tree.FunctionDef]:
+        """The clauses of the `upgrade` functions and of `view`."""
+        clauses = [definition for upgrade in self.upgrades for definition in upgrade.clauses]
+        return clauses if self.view is None else [*clauses, *self.view.clauses]
 
 
 @dataclass(slots=True, eq=False)
@@ -376,6 +401,7 @@ class Interface:
         process_callbacks: The functions that may use a mailbox because they run only as callbacks
             (`meshc.types.resolution.process_callbacks`).
         stored_names: The name of each workflow and step, by its stored name.
+        view_names: The name of each entity that has a view, by the name of its relation.
         imports: The modules that the module imports.
         mentions_never: Whether the word `Never` occurs in the module's source.
         uses_workflows: Whether the module, or one that it imports, defines a workflow or uses a
@@ -397,6 +423,7 @@ class Interface:
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
     process_callbacks: set[str] = field(default_factory=set)
     stored_names: dict[str, str] = field(default_factory=dict)
+    view_names: dict[str, str] = field(default_factory=dict)
     imports: tuple[str, ...] = ()
     mentions_never: bool = False
     uses_workflows: bool = False

@@ -26,7 +26,7 @@ class Frame:
     checked.
 
     Attributes:
-        kind: The kind of body. The `init` and `upgrade` functions of an entity have `entity`.
+        kind: The kind of body. The functions of an entity, such as `init`, have `entity`.
         result: The result type.
         declared: The result type annotation, if any.
         receives: Whether `receive` and `self()` are allowed.

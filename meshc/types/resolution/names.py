@@ -233,7 +233,7 @@ def _entity_key(cx: Context, node: tree.Name | tree.Field) -> Type:
     entity = cx.entity.entity if cx.entity else None
     if entity is not None and entity.key is not None:
         return entity.key
-    message = "`Entity.key` is allowed only directly in a handler of an entity"
+    message = "`Entity.key` is allowed only directly in a handler or the view of an entity"
     help_ = "call it in the handler, and pass the key as an argument"
     if cx.entity is not None:
         message = f"entity `{cx.entity.name}` has no key"

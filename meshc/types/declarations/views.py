@@ -1,0 +1,177 @@
+"""The declaration of an entity's view, and the rules for its relation (E0086).
+
+The rules are those of the stricter database, so a view that compiles works on both stores.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.syntax import tree
+from meshc.syntax.tree import Span
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.derived import column_type
+from meshc.types.environment.declarations import ServiceInfo, StructInfo, ViewInfo
+from meshc.types.terms.print import show
+from meshc.types.terms.term import ERROR, TCon, Type, prune
+
+_SIGNATURE: Final = "write `fn view(state) -> Summary? = …`, where the struct `Summary` derives Row"
+
+# PostgreSQL truncates longer identifiers.
+_MAX_NAME_BYTES: Final = 63
+# With these limits and those of `meshrt.entities.rules.view`, rows and index entries fit in a page.
+_MAX_COLUMNS: Final = 250
+_MAX_INDEX_COLUMNS: Final = 16
+_RESERVED_PREFIXES: Final = {"_mesh": "the store", "sqlite_": "SQLite", "pg_": "PostgreSQL"}
+_SYSTEM_COLUMNS: Final = ("cmax", "cmin", "ctid", "tableoid", "xmax", "xmin")
+
+_WORD_BOUNDARY: Final = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
+
+
+def relation_name(stored_name: str) -> str:
+    """Return the relation for a struct's stored name: `Main.HTTPLog` becomes `http_log`."""
+    return _WORD_BOUNDARY.sub("_", stored_name.rpartition(".")[2]).lower()
+
+
+def declare_view(cx: Context, item: tree.ServiceDef) -> ViewInfo | None:
+    """Return the view of an entity, or None if it has no valid clause of `view`."""
+    clauses: list[tree.FunctionDef] = []
+    for function in item.functions:
+        if function.name != "view":
+            continue
+        if len(function.clause.params) != 1:
+            message = "`view` must have one parameter"
+            _report(cx, message, function.name_span, "its parameter is the state", _SIGNATURE)
+        elif function.type_params:
+            message = "`view` cannot have type parameters"
+            _report(cx, message, function.name_span, "the columns have fixed types", _SIGNATURE)
+        else:
+            clauses.append(function)
+    return ViewInfo(tuple(clauses)) if clauses else None
+
+
+def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo, result: Type) -> None:
+    """Check the result type and the indexes of a view, and complete `view` with them."""
+    first = view.clauses[0]
+    span = first.name_span if first.result is None else first.result.span
+    view.row = row = _row_struct(cx, result, span)
+    if row is None:
+        return
+    view.name = relation_name(row.stored_name)
+    _check_name(cx, service, view.name, row, span)
+    _check_columns(cx, row, span)
+    view.columns = tuple(
+        (name, *column) for name, type_ in row.fields.items() if (column := column_type(type_))
+    )
+    indexes: dict[tuple[str, ...], Span] = {}
+    for index in (index for clause in view.clauses for index in clause.indexes):
+        _check_index(cx, row, index)
+        names = tuple(name for name, _ in index.fields)
+        if (earlier := indexes.setdefault(names, index.span)) != index.span:
+            message = f"`@index({', '.join(names)})` is repeated"
+            label = Label(earlier, "first definition")
+            _report(cx, message, index.span, "defined again here", "remove one of them", label)
+    view.indexes = tuple(sorted(indexes))
+
+
+def _row_struct(cx: Context, result: Type, span: Span) -> StructInfo | None:
+    row = prune(result)
+    if isinstance(row, TCon) and row.built_in == "Option":
+        row = prune(row.args[0])
+    info = cx.world.type_of(row) if isinstance(row, TCon) and row.module is not None else None
+    if isinstance(info, StructInfo) and "Row" in info.derives:
+        return info
+    if isinstance(info, StructInfo):
+        _report(
+            cx,
+            f"`{info.name}` must derive `Row` to be the result of `view`",
+            span,
+            "the fields of this struct become columns",
+            f"add `Row` to `deriving(…)` after the `end` of `{info.name}`",
+            Label(info.definition.name_span, "defined here", info.source),
+        )
+    elif row is not ERROR:
+        message = "`view` must return a struct that derives `Row`, or an Option of it"
+        _report(cx, message, span, f"the result has type {show(result)}", _SIGNATURE)
+    return None
+
+
+def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, span: Span) -> None:
+    problem = _length_problem(name)
+    for prefix, owner in _RESERVED_PREFIXES.items():
+        if name.startswith(prefix):
+            problem = f"{owner} reserves the names that start with `{prefix}`"
+    if problem:
+        help_ = f"rename `{row.name}`" + " in its `@stored`" * row.has_stored_name
+        _report(cx, f"a view cannot have the name `{name}`", span, problem, help_)
+        return
+    for module in (*cx.world.others.values(), cx.world.current):
+        if (other := module.view_names.get(name)) is not None:
+            _report(
+                cx,
+                f"two views have the name `{name}`",
+                span,
+                f"the view of `{module.name}.{other}` has this name too",
+                "a view is named after its struct, so give each entity a struct with another name",
+            )
+            return
+    cx.world.current.view_names[name] = service.name
+
+
+def _check_columns(cx: Context, row: StructInfo, span: Span) -> None:
+    if not 0 < len(row.fields) <= _MAX_COLUMNS:
+        message = f"a view must have 1 to {_MAX_COLUMNS} columns besides `key`"
+        label = f"`{row.name}` has {len(row.fields)} fields"
+        _report(cx, message, span, label, "give the struct the fields that the queries need")
+    # SQLite compares the names of columns without regard to case.
+    first_names: dict[str, str] = {}
+    for name in row.fields:
+        folded, problem = name.lower(), _length_problem(name)
+        if folded == "key":
+            problem = "the column `key` is reserved for the entity's key"
+        elif folded.startswith("_mesh"):
+            problem = "the store reserves the names that start with `_mesh`"
+        elif folded in _SYSTEM_COLUMNS:
+            problem = "PostgreSQL has a system column with this name"
+        elif (earlier := first_names.setdefault(folded, name)) != name:
+            problem = f"SQLite cannot distinguish this name from `{earlier}`"
+        if problem:
+            _report(
+                cx,
+                f"a view cannot have the column `{name}`",
+                span,
+                f"the fields of `{row.name}` become columns",
+                "rename the field",
+                Label(row.spans[name], problem, row.source),
+            )
+
+
+def _length_problem(name: str) -> str:
+    size = len(name.encode())
+    if size <= _MAX_NAME_BYTES:
+        return ""
+    return f"the name has {size} bytes, but the limit of PostgreSQL is {_MAX_NAME_BYTES}"
+
+
+def _check_index(cx: Context, row: StructInfo, index: tree.ViewIndex) -> None:
+    if len(index.fields) > _MAX_INDEX_COLUMNS:
+        message = f"an index can have at most {_MAX_INDEX_COLUMNS} columns"
+        label = f"this has {len(index.fields)}"
+        _report(cx, message, index.span, label, "keep the columns that select the fewest rows")
+    seen: set[str] = set()
+    for name, span in index.fields:
+        if name not in row.fields:
+            help_ = f"the fields are {', '.join(f'`{field}`' for field in row.fields)}"
+            if name == "key":
+                help_ = "remove `key`, which always has an index"
+            _report(cx, f"`{row.name}` has no field `{name}`", span, "not a column", help_)
+        elif name in seen:
+            message = f"the index lists `{name}` twice"
+            _report(cx, message, span, "listed again here", "remove one of them")
+        seen.add(name)
+
+
+def _report(cx: Context, message: str, span: Span, label: str, help_: str, *labels: Label) -> None:
+    cx.error("E0086", message, span, label=label, labels=list(labels), helps=[help_])

@@ -1,0 +1,153 @@
+"""The determinism check of views (E0087), and their digests.
+
+Any node can compute a row at any time, so a view has no journal and must have no effect.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from meshc.diagnostics.diagnostic import Label
+from meshc.source import Span
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
+from meshc.types.determinism.bodies import chain_notes
+from meshc.types.determinism.code_digest import code_digest
+from meshc.types.determinism.effects import Effect, class_of, effect_of, name_of
+from meshc.types.determinism.possible_code import PossibleCode, initializers, is_checked
+from meshc.types.determinism.top_level_values import shared_iterators
+from meshc.types.environment.declarations import EntityInfo, ViewInfo
+from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef
+from meshc.types.terms.print import show_stored
+from meshc.types.typed import TypedModule
+from meshrt.library.determinism import Determinism
+
+_USE_HANDLER: Final = "do this in a handler, and keep any result that `view` needs in the state"
+
+# The actions whose descriptions for workflows do not fit. The keys are functions or modules.
+_ACTIONS: Final = {
+    "Entity": "uses entities",
+    "Entity.cancel": "cancels a timer",
+    "Entity.delete": "deletes the entity",
+    "Metric": "uses metrics",
+    "Timer": "uses a timer or the clock",
+    "Trace": "uses traces",
+    "Workflow": "uses workflows",
+}
+
+
+def check_views(cx: Context, others: Mapping[str, TypedModule]) -> None:
+    """Report the views that are not deterministic, and set the digests. Types must be resolved.
+
+    `others` are the modules that were checked earlier.
+    """
+    modules = Modules(cx.typed, others)
+    for name, entity, view in _views(cx.typed):
+        # A helper can have many effects, and moving its call corrects all of them.
+        reported: set[Span] = set()
+        for use, effect in _violations(cx, modules, view):
+            first, *rest = use.labels(f"this {effect.action}")
+            if first.span not in reported:
+                reported.add(first.span)
+                cx.error(
+                    "E0087",
+                    f"the view of `{name}` must depend only on the state, but `{effect.name}` "
+                    f"{effect.action}",
+                    first.span,
+                    label=first.text,
+                    labels=rest,
+                    notes=chain_notes("view", use, effect),
+                    helps=[effect.advice],
+                )
+        view.digest = _digest(cx, modules, entity, view)
+    _check_foreign_impls(cx, modules)
+    cx.typed.inspected |= modules.inspected
+
+
+def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
+    for service in module.services:
+        if service.entity is not None and service.entity.view is not None:
+            yield service.definition.name, service.entity, service.entity.view
+
+
+def _search(cx: Context, modules: Modules, module: TypedModule, view: ViewInfo) -> PossibleCode:
+    search = PossibleCode(cx.world, modules)
+    for definition in view.clauses:
+        search.add(definition.clause, module)
+    return search
+
+
+def _violations(cx: Context, modules: Modules, view: ViewInfo) -> Iterator[tuple[Use, Effect]]:
+    values: set[GlobalRef] = set()
+    for use in _search(cx, modules, cx.typed, view):
+        ref = use.ref
+        if (effect := _effect(cx, modules, use)) is not None:
+            yield use, effect._replace(advice=_USE_HANDLER)
+        elif isinstance(ref, GlobalRef) and ref not in values and is_checked(modules, ref.module):
+            values.add(ref)
+            path = (*use.path, Step(use.node, ref.name, use.module, "reads"))
+            owner = modules[ref.module]
+            for let in initializers(owner, ref):
+                for inner, effect in shared_iterators(
+                    cx.world, modules, owner, let, ref.name, "turns"
+                ):
+                    yield inner._replace(path=(*path, *inner.path)), effect
+
+
+def _effect(cx: Context, modules: Modules, use: Use) -> Effect | None:
+    """Describe a use that a view must not make, or return None."""
+    ref, determinism = use.ref, class_of(use)
+    if isinstance(ref, ClientRef) and cx.world.service(ref).entity is not None:
+        return Effect(name_of(use), "uses an entity")
+    if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):
+        kind = definitions_of(modules[ref.module], ref)[0].kind
+        is_run = kind and use.node not in use.module.durable_names
+        return Effect(ref.name, f"is a {kind}") if is_run else None
+    if determinism in (None, Determinism.DETERMINISTIC):
+        return effect_of(cx.world, use)
+    name = name_of(use)
+    if name == "Entity.key":
+        return None
+    if determinism is Determinism.MUTED:
+        return Effect(name, "writes output")
+    action = _ACTIONS.get(name) or _ACTIONS.get(name.partition(".")[0])
+    return effect_of(cx.world, use) if action is None else Effect(name, action)
+
+
+def _digest(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -> str:
+    upgrades = sorted(entity.upgrades, key=lambda upgrade: show_stored(upgrade.old))
+    functions = [view.clauses, *(upgrade.clauses for upgrade in upgrades)]
+    types = [type_ and show_stored(type_) for type_ in (entity.key, entity.state)]
+    relation = view.name, types, view.columns, view.indexes
+    return code_digest(cx.world, modules, functions, relation)
+
+
+def _check_foreign_impls(cx: Context, modules: Modules) -> None:
+    """Report an impl of this module that the view of an earlier module may call.
+
+    Dispatch at run time finds such an impl, but the view's digest cannot cover it.
+    """
+    current = cx.scope.name
+    impls = [impl for impl in cx.world.current.impls if impl.head[0] != current]
+    for other, interface in cx.world.others.items() if impls else ():
+        if not interface.view_names or not is_checked(modules, other):
+            continue
+        for name, _, view in _views(modules[other]):
+            for use in _search(cx, modules, modules[other], view):
+                if isinstance(use.ref, FunctionRef) and use.ref.module == current:
+                    _report_foreign_impl(cx, f"{other}.{name}", other, use, use.ref)
+                    break
+
+
+def _report_foreign_impl(cx: Context, entity: str, module: str, use: Use, ref: FunctionRef) -> None:
+    method = definitions_of(cx.typed, ref)[0]
+    labels: list[Label] = use.labels(f"this may call `{method.name}`")
+    cx.error(
+        "E0087",
+        f"the view of `{entity}` may call an impl in a module that `{module}` does not import",
+        method.name_span,
+        label="a change of this method would leave the view's rows stale",
+        labels=labels,
+        helps=[f"move the impl into the module of its type, or into one that `{module}` imports"],
+    )
