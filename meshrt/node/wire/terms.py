@@ -93,6 +93,14 @@ MAX_ATOMS: Final = 65_536
 """The maximum number of new atoms that peers may create. Atoms are never freed."""
 INT_MAX: Final = 2**63 - 1
 
+RETIRED_FIELDS: Final[set[tuple[str, str]]] = set()
+"""The optional fields that earlier builds have stored and this build has removed.
+
+Each is the stored name of a struct and the key of a field: `("Main.Cart", "note#Qm3x_a")`. Such a
+key is an unknown field even if the struct now has a field of that name with another type, and the
+`upgrade` of an entity may discard it.
+"""
+
 _unpack: Callable[..., Any] = msgpack.unpackb
 # Converters for instances of subclasses, such as enums, which msgpack leaves to the hook.
 _EXACT: Final[dict[type, Callable[[Any], Any]]] = {
