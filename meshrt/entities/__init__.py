@@ -10,6 +10,7 @@
     lease_driver   runs the bodies of leases
     writer         the sequence of store operations
     admission      the steps that a member passes before it hosts its types
+    database       `Entity.database()`, the read-only pool for queries
     backlog        the count of the stored messages
     metrics        the metrics of a member
     memory         the sizes of the active states

@@ -286,7 +286,11 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             has_subclasses=True,
             unsendable="a database connection",
         ),
-        LibraryType("PoolHandle", ("meshrt.sql.pool.Pool",), unsendable="a database connection"),
+        LibraryType(
+            "PoolHandle",
+            ("meshrt.sql.pool.Pool", "meshrt.entities.database.StoreDatabase"),
+            unsendable="a database connection",
+        ),
         LibraryType("Metric", ("meshrt.observe.metrics.Metric",), unsendable="a metric"),
         LibraryType("Query", ("meshrt.sql.query.Query",), unsendable="a query"),
         LibraryType("Expr", ("meshrt.sql.expression.Expression",), unsendable="an SQL expression"),

@@ -267,10 +267,19 @@ def _expect_new_store(module: Any) -> None:
 
 @patches.each_copy("meshrt.entities.runtime")
 def _reject_private_store(module: Any) -> None:
-    def current_driver() -> Any:
+    _reject_outside_machines(module, "current_driver", "an entity or a lease")
+
+
+@patches.each_copy("meshrt.entities.database")
+def _reject_private_database(module: Any) -> None:
+    _reject_outside_machines(module, "_current_reader", "`Entity.database()`")
+
+
+def _reject_outside_machines(module: Any, function: str, subject: str) -> None:
+    def checked() -> Any:
         # An assertion would otherwise read an empty store, and might pass.
         if sim.running.name == TEST and len(sim.machines) > 1:
-            guard.reject("an entity or a lease outside the machines", "Use it through `Sim.on`")
+            guard.reject(f"{subject} outside the machines", "Use it through `Sim.on`")
         return real()
 
-    real = patches.replace(module, "current_driver", current_driver)
+    real = patches.replace(module, function, checked)

@@ -4,6 +4,7 @@ database                       the interfaces of connections and pools
 handle                         connection handles, transactions and savepoints
 sqlite, postgres               the database drivers
 pool, wait_queue               the connection pool and its queue of waiting processes
+read_only                      pools that accept only queries
 pool_transaction               transactions on a connection from the pool
 execute                        execution of statements through a pool
 rows                           result rows

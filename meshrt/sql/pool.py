@@ -69,11 +69,18 @@ class _Checkout(Handle):
 
 
 class Pool:
-    """The Mesh type `PoolHandle`. Create it with `open_pool`."""
+    """The Mesh type `PoolHandle`. Create it with `open_pool`. `name` labels its metrics."""
 
     def __init__(
-        self, dialect: Dialect, opener: Opener, min_size: int, max_size: int, timeout: int
+        self,
+        name: str,
+        dialect: Dialect,
+        opener: Opener,
+        min_size: int,
+        max_size: int,
+        timeout: int,
     ) -> None:
+        _names[self] = name
         self.dialect: Final[Dialect] = dialect
         self.checkouts: dict[Session, tuple[Process, ref[_Checkout]]] = {}
         self._open = opener
@@ -269,11 +276,15 @@ class Pool:
             self._idle.append((result._0, monotonic()))
         return None
 
+    def _close_idle(self) -> None:
+        while self._idle:
+            self._idle.pop()[0].end()
+            self._count -= 1
+
     def close(self) -> None:
         """Close the idle connections now, and the others when they are checked in."""
         self._closed = True
-        while self._idle:
-            self._idle.pop()[0].end()
+        self._close_idle()
         while self._waiters.wake_first(_VACANCY):
             pass
 
@@ -294,17 +305,16 @@ def open_pool(
     """
     min_size = max(min_size, 0)
     max_size = max(max_size, min_size, 1)
+    dialect: Dialect
     if url.startswith("sqlite:"):
         path = url.removeprefix("sqlite:")
         if path in ("", ":memory:"):
             # Each connection would have a separate database.
             min_size = max_size = 1
-        pool = Pool("sqlite", _sqlite(path), min_size, max_size, max(timeout, 100))
+        dialect, opener = "sqlite", _sqlite(path)
     else:
-        pool = Pool(
-            "postgresql", _postgres(url, no_read_timeout), min_size, max_size, max(timeout, 100)
-        )
-    _names[pool] = _name_of(url)
+        dialect, opener = "postgresql", _postgres(url, no_read_timeout)
+    pool = Pool(_name_of(url), dialect, opener, min_size, max_size, max(timeout, 100))
     failure = yield from pool.fill(me)
     return Ok(pool) if failure is None else failure
 

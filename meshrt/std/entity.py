@@ -10,6 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
+    from meshrt.entities.database import StoreDatabase
     from meshrt.process import Process
 
 
@@ -65,6 +66,25 @@ def cancel(timer: str) -> None:
     from meshrt.entities.rules.turn import current_turn
 
     current_turn("Entity.cancel").cancel(timer)
+
+
+@mesh("Entity.database", "() -> PoolHandle", process=True)
+def database() -> StoreDatabase:
+    """Return a read-only pool on the database of the store, for `Pool` and `Repo`.
+
+    The views of the entities are relations in that database. A query sees the effect of every call
+    that has returned, and activates no entity. In a handler, it does not see the running turn. A
+    transaction reads one snapshot.
+
+    A statement returns `Err` if it is not a query, or if it or its transaction exceeds
+    `MESH_QUERY_TIMEOUT_MS`. Outside of a handler, a query waits that long for a view of this
+    program that is still being filled. All callers share the pool, so `Pool.close` does nothing.
+
+    Example: Pool.query(Entity.database(), "SELECT 1 AS n", [])? == [%{"n" => "1"}]
+    """
+    from meshrt.entities.database import DATABASE
+
+    return DATABASE
 
 
 @mesh("Entity.advance", "(Int) -> ()", suspends=True)

@@ -86,6 +86,7 @@ def test_second_server_on_a_port_fails() -> None:
 
 SUBJECTS = {
     "entity in the test": "an entity or a lease outside the machines",
+    "query in the test": "`Entity.database()` outside the machines",
     "Entity.advance": "`Entity.advance` on a machine. Call it in the function of `Sim.run`",
     "Pg.connect": "PostgreSQL",
     "Pool.open": "PostgreSQL",

@@ -29,6 +29,7 @@ _ACTIONS: Final = {
     **dict.fromkeys(("Service", "Supervisor"), _PROCESSES),
     **dict.fromkeys(("Metric", "Trace"), "records or reads data outside of the journal"),
     **dict.fromkeys(("Entity.key", "Entity.delete", "Entity.cancel"), "needs an entity's handler"),
+    "Entity.database": "reads the store",
     "Command": "runs a program",
     "File": "uses the file system",
     "IO": "reads standard input",

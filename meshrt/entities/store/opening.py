@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import socket
+import sqlite3
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from ipaddress import ip_address
@@ -33,8 +34,8 @@ _COMMAND_LOCK_TIMEOUT: Final = 5000
 def configured_store() -> SqlStore:
     """Return the store that the environment selects. Raises `InvalidSetting`."""
     setting = STORE.get()
-    if setting is not None and not setting.startswith(_SQLITE):
-        store: SqlStore = PostgresStore(setting)
+    if (url := postgres_url(setting)) is not None:
+        store: SqlStore = PostgresStore(url)
     else:
         store = _LocalStore(setting, DISCOVERY_SEED.get())
 
@@ -48,11 +49,28 @@ def configured_store() -> SqlStore:
     return store
 
 
+def postgres_url(setting: str | None) -> str | None:
+    """Return a value of `MESH_STORE` if it selects PostgreSQL, and otherwise None."""
+    return None if setting is None or setting.startswith(_SQLITE) else setting
+
+
+def existing_file(setting: str | None) -> str:
+    """Return the absolute path of the SQLite store that `setting` selects. Raises `StoreError`."""
+    if setting is None:
+        _check_default_path()
+    path = os.path.abspath(_sqlite_path(setting))
+    if not os.path.exists(path):
+        raise StoreFailure(
+            f"there is no store at {path}. Run the command in the program's working "
+            f"directory, or set {STORE}"
+        )
+    return path
+
+
 def may_exist() -> bool:
     """Return false if the environment selects a SQLite file that does not exist."""
     setting = STORE.get()
-    is_sqlite = setting is None or setting.startswith(_SQLITE)
-    return not is_sqlite or os.path.exists(_sqlite_path(setting))
+    return postgres_url(setting) is not None or os.path.exists(_sqlite_path(setting))
 
 
 class MemoryStore(SqliteStore):
@@ -79,6 +97,10 @@ class MemoryStore(SqliteStore):
                 self.last_message = f"{message.type}.{message.handler}"
         return receipt
 
+    def connection(self) -> sqlite3.Connection | None:
+        """Return the connection that holds the data, or None before the store's first use."""
+        return self._database.connection
+
     async def next_due(self, types: Iterable[str], after: int, limit: int) -> int:
         """Return the first time after `after` at which a timer of `types` is due, or `limit`."""
         sql = """
@@ -103,19 +125,11 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
         # Opening another database for writing would change its journal mode.
         await (await existing_store(setting, read_only=True)).aclose()
     store: PostgresStore | SqliteStore
-    if setting is not None and not setting.startswith(_SQLITE):
-        store = PostgresStore(setting, read_only=read_only)
+    if (url := postgres_url(setting)) is not None:
+        store = PostgresStore(url, read_only=read_only)
         store.lock_timeout = _COMMAND_LOCK_TIMEOUT
     else:
-        if setting is None:
-            _check_default_path()
-        path = os.path.abspath(_sqlite_path(setting))
-        store = SqliteStore(path, read_only=read_only)
-        if not os.path.exists(path):
-            raise StoreFailure(
-                f"there is no store at {path}. Run the command in the program's working "
-                f"directory, or set {STORE}"
-            )
+        store = SqliteStore(existing_file(setting), read_only=read_only)
     store.may_create = store.may_migrate = False
     store.timeout = _COMMAND_TIMEOUT
     try:

@@ -7,7 +7,6 @@ also works through a connection pooler.
 
 from __future__ import annotations
 
-import re
 from struct import Struct
 from typing import Any, Final
 
@@ -18,19 +17,12 @@ from trio.lowlevel import wait_readable, wait_writable
 
 from meshrt.entities.store.interface import StoreError, StoreFailure, StoreUnavailable
 from meshrt.sql.postgres.connecting import ConnectionFailed, connect
+from meshrt.sql.postgres.failover import FAST_FAILURE, REJECT_STANDBY, is_misconfigured
 from meshrt.system.forking import close_on_fork
 
 _CONNECT_TIMEOUT: Final = 10.0
 
-# The URL can override these. They detect a server that has become unreachable within 3 seconds.
-_DEFAULTS: Final = {
-    "connect_timeout": "3",
-    "tcp_user_timeout": "3000",
-    "keepalives_idle": "1",
-    "keepalives_interval": "1",
-    "keepalives_count": "2",
-    "fallback_application_name": "mesh store",
-}
+_DEFAULTS: Final = FAST_FAILURE | {"fallback_application_name": "mesh store"}
 
 # The settings that every transaction needs. Below `on`, `synchronous_commit` would acknowledge a
 # commit that a crash or a failover loses. A warning is the only sign of a cancelled wait for the
@@ -53,10 +45,6 @@ _CONFIGURE: Final = f"""{_SETTINGS.format(lock_timeout="$2", is_local="false")},
     set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false)
 WHERE pg_backend_pid() = $1"""
 
-# A pooler can send any transaction to a standby, whatever it has reported at the login. A commit on
-# the primary would then overwrite newer states. The function raises a transient error on a standby.
-_REJECT_STANDBY: Final = ", CASE WHEN pg_is_in_recovery() THEN pg_current_wal_lsn() END"
-
 # Each combination of the parts of a commit is a statement. The rare ones are not worth keeping.
 _MAX_PREPARED: Final = 128
 
@@ -65,12 +53,6 @@ _REPLICA_WAIT: Final = b"SyncRepWaitForLSN"
 
 _LOCK_NOT_AVAILABLE: Final = b"55P03"
 _DISK_FULL: Final = "53100"
-
-# libpq reports no SQLSTATE for a failed connection.
-_MISCONFIGURED: Final = re.compile(
-    r"authentication|password|does not exist|invalid |pg_hba|permission denied|certificate|^URL "
-    r"|does not support SSL|unsupported startup parameter"
-)
 
 # The SQLSTATE classes for connection errors, rollbacks, unavailable locks and operator actions.
 _TRANSIENT: Final = ("08", "40", "55", "57", "53300", "25006")
@@ -135,7 +117,7 @@ class Connection:
             raise StoreUnavailable(f"{self._name} is unavailable: connection timed out") from None
         except ConnectionFailed as error:
             reason = str(error).removeprefix("connection failed: ")
-            if _MISCONFIGURED.search(reason):
+            if is_misconfigured(reason):
                 raise StoreFailure(
                     f"cannot connect to {self._name}: {reason}. Check MESH_STORE"
                 ) from None
@@ -182,7 +164,8 @@ class Connection:
     def _preamble(self, lock_timeout: int) -> str:
         """Return the statement that configures one transaction."""
         timeout = max(lock_timeout, self._lock_timeout)
-        check = "" if self._read_only else _REJECT_STANDBY
+        # After a read from a standby, a commit on the primary would overwrite newer states.
+        check = "" if self._read_only else f", {REJECT_STANDBY}"
         return _SETTINGS.format(lock_timeout=timeout, is_local="true") + check
 
     async def _execute(self, sql: str, parameters: Any, lock_timeout: int) -> pq.abc.PGresult:

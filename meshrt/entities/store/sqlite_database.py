@@ -38,6 +38,10 @@ HEADER = 8
 _LOCK_TIMEOUT = 2.0
 _LOCK_INTERVAL = 0.001
 
+# The size to which the write-ahead log shrinks after a long query has let it grow. It is below
+# `meshrt.sql.read_only.sqlite.MAX_WAL_BYTES`.
+_WAL_BYTES = 32 << 20
+
 
 class Database:
     """A connection to an existing file. It opens on first use, and again after a failure.
@@ -51,6 +55,11 @@ class Database:
         self._read_only = read_only
         self._connection: sqlite3.Connection | None = None
         self._file: os.stat_result | None = None
+
+    @property
+    def connection(self) -> sqlite3.Connection | None:
+        """The connection, if it is open."""
+        return self._connection
 
     def run(self, writes: bool, steps: Sequence[Step], max_bytes: int = 0) -> Reply:
         """Run the steps in one transaction, and return the rows of the first one and of queries.
@@ -102,7 +111,8 @@ class Database:
             # A reader does not use `mode=ro`, which would leave the WAL files behind.
             access = "query_only = ON" if self._read_only else "journal_mode = WAL"
             durability = "synchronous = FULL", "fullfsync = ON"
-            for setting in ("trusted_schema = OFF", "foreign_keys = ON", *durability, access):
+            checks = "trusted_schema = OFF", "foreign_keys = ON"
+            for setting in (*checks, *durability, f"journal_size_limit = {_WAL_BYTES}", access):
                 connection.execute(f"PRAGMA {setting}")
         except sqlite3.Error:
             connection.close()

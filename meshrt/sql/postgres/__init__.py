@@ -6,5 +6,7 @@ reactor.
     results              result rows and server errors
     prepared_statements  the prepared-statement cache
     session              a connection that processes share
+    read_only_session    a connection whose transactions are read-only
+    failover             the rules for following the primary server
     listener             LISTEN and NOTIFY as messages
 """

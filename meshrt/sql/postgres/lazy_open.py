@@ -7,7 +7,7 @@ import sys
 from collections.abc import Generator
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.values import Err, Ok, Variant
 
@@ -21,17 +21,27 @@ NOT_INSTALLED: Final = (
 )
 
 
+class ReadOnly(NamedTuple):
+    """The options of a `ReadOnlyPostgresSession`. The last two are arguments of `connect`."""
+
+    timeout: float
+    defaults: dict[str, str]
+    rotation: int
+
+
 def is_conninfo(text: str) -> bool:
     """Return whether `text` starts like a URL or a list of `key=value` pairs for libpq."""
     return re.match(r"postgres(ql)?://|\s*\w+\s*=", text) is not None
 
 
-def open_session(me: Process, url: str, seconds: float = inf) -> Generator[Any, Any, Variant]:
+def open_session(
+    me: Process, url: str, seconds: float = inf, read_only: ReadOnly | None = None
+) -> Generator[Any, Any, Variant]:
     """Return `Ok` of a `PostgresSession`, or `Err` if connecting fails or exceeds `seconds`."""
     if not is_conninfo(url):
         return Err("URL must start with postgres:// or postgresql://")
     due = monotonic() + seconds
-    opened: Variant = yield from me.trio(_open, url, seconds)
+    opened: Variant = yield from me.trio(_open, url, seconds, read_only)
     if not isinstance(opened, Ok):
         return opened
     session: PostgresSession = opened._0
@@ -44,13 +54,14 @@ def open_session(me: Process, url: str, seconds: float = inf) -> Generator[Any, 
             session.close()
 
 
-async def _open(url: str, seconds: float) -> Variant:
+async def _open(url: str, seconds: float, read_only: ReadOnly | None) -> Variant:
     from trio import to_thread
 
     try:
         # The import is slow enough to stall other processes.
         await to_thread.run_sync(_load)
         from meshrt.sql.postgres.connecting import ConnectionFailed, connect
+        from meshrt.sql.postgres.read_only_session import ReadOnlyPostgresSession
         from meshrt.sql.postgres.session import PostgresSession
     except ImportError:
         return Err(NOT_INSTALLED)
@@ -58,7 +69,10 @@ async def _open(url: str, seconds: float) -> Variant:
         # For example, no file descriptor is free.
         return Err(f"cannot load the PostgreSQL driver: {error.strerror}")
     try:
-        return Ok(PostgresSession(await connect(url, seconds)))
+        if read_only is None:
+            return Ok(PostgresSession(await connect(url, seconds)))
+        connection = await connect(url, seconds, read_only.defaults, read_only.rotation)
+        return Ok(ReadOnlyPostgresSession(connection, read_only.timeout))
     except ConnectionFailed as error:
         return Err(str(error))
 

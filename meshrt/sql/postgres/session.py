@@ -228,7 +228,7 @@ class PostgresSession:
             name = self._plans.names.get(sql)
             if name is None or types or connection.transaction_status != _IDLE:
                 return (yield from self._run_unprepared(me, sql, values, types))
-            connection.send_query_prepared(name, values)
+            self._submit(sql, connection.send_query_prepared, name, values)
             self._await_response(me)
             result: Result | Err = yield
             state = _state(result)
@@ -240,7 +240,7 @@ class PostgresSession:
         except OperationalError as error:
             if self._connection.status == _BAD:
                 self.close()
-            return Err(f"send query: {_reason(error)}")
+            return Err(f"send query: {first_line(error)}")
         except UnicodeEncodeError:
             return Err("send query: the statement or a parameter is not valid Unicode")
         finally:
@@ -277,7 +277,7 @@ class PostgresSession:
             if isinstance(last, Err):
                 return last
         formats = types and [int(oid != 0) for oid in types]
-        connection.send_query_params(sql.encode(), values, types, formats)
+        self._submit(sql, connection.send_query_params, sql.encode(), values, types, formats)
         self._await_response(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
@@ -286,6 +286,10 @@ class PostgresSession:
             if tag in _RESETS or (tag == b"SET" and "extra_float_digits" in sql.lower()):
                 self._floats_in_doubt = not self.pooled
         return result
+
+    def _submit(self, _sql: str, send: Callable[..., None], *arguments: Any) -> None:
+        """Queue the program's statement, which `send(*arguments)` passes to libpq."""
+        send(*arguments)
 
     def _prepare(self, me: Process, sql: str) -> Generator[Any, Any, Result | Err]:
         """Try to prepare `sql`, and return the server's last response."""
@@ -379,7 +383,7 @@ class PostgresSession:
             self._connection.send_query_params(b"ROLLBACK", [])
             self._send(_DRAIN_TIMEOUT)
         except OperationalError as error:
-            self._lose(_reason(error))
+            self._lose(first_line(error))
 
     # Reactor callbacks.
 
@@ -407,7 +411,7 @@ class PostgresSession:
             if self._in_flight:
                 self.due = monotonic() + self.read_timeout
         except OperationalError as error:
-            self._lose(_reason(error))
+            self._lose(first_line(error))
         except UnicodeDecodeError:
             self._lose("a notification is not valid UTF-8")
 
@@ -473,7 +477,7 @@ def _state(result: Result | Err) -> bytes:
     return result.error_field(pq.DiagnosticField.SQLSTATE) or b""
 
 
-def _reason(error: OperationalError) -> str:
+def first_line(error: OperationalError) -> str:
     """Return the first line of a libpq error, without psycopg's prefix or the hints after it."""
     line = str(error).strip().partition("\n")[0]
     return line.partition(" failed: ")[2] or line

@@ -64,9 +64,7 @@ class Database:
         self.closed = False
         self.strict: Final = strict
         path = to_os(path)
-        self._connection = sqlite3.connect(
-            path, timeout=_BUSY_TIMEOUT_MS / 1000, isolation_level=None, check_same_thread=False
-        )
+        self._connection = self._connect(path)
         # An in-memory database has no file.
         self._path = os.path.abspath(path) if path not in ("", ":memory:") else None
         self._file = self._present_file()
@@ -78,6 +76,12 @@ class Database:
         self._waits_for_locks = True
         self._until = inf
         self._slow_queries: dict[str, float] = {}
+
+    def _connect(self, path: str, uri: bool = False) -> sqlite3.Connection:
+        timeout = _BUSY_TIMEOUT_MS / 1000
+        return sqlite3.connect(
+            path, timeout=timeout, isolation_level=None, check_same_thread=False, uri=uri
+        )
 
     def close(self) -> None:
         """Close the database, rolling back any open transaction."""

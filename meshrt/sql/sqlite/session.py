@@ -10,6 +10,7 @@ is completed, because it may belong to another process's transaction.
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Sequence
+from functools import partial
 from queue import SimpleQueue
 from threading import Lock, Thread
 from typing import Any, Final, Literal
@@ -118,9 +119,9 @@ class _Worker:
             if self._running is not None and self.database is not None:
                 self.database.interrupt()
 
-    def open(self, path: str, strict: bool) -> Variant:
+    def open(self, opener: Callable[[], Variant]) -> Variant:
         """Open the database. This runs in the worker thread."""
-        result = open_database(path, strict)
+        result = opener()
         if result.__class__ is Ok:
             self.database = result._0
         return result
@@ -242,12 +243,22 @@ class SqliteSession:
 
 def connect(me: Process, path: str, strict: bool = False) -> Generator[Any, Any, Variant]:
     """Open a database file. Return `Ok(SqliteSession)` or `Err`. See `Database` for `strict`."""
+    return start_session(me, partial(open_database, path, strict), SqliteSession)
+
+
+def start_session(
+    me: Process, opener: Callable[[], Variant], session: Callable[[Any, Any], SqliteSession]
+) -> Generator[Any, Any, Variant]:
+    """Call `opener()` in a new worker thread. It returns `Ok(database)` or `Err`.
+
+    Returns `Ok(session(worker, database))` or that `Err`.
+    """
     if _close_all not in scheduler.shutdown_hooks:
         scheduler.at_shutdown(_close_all)
     worker = _Worker(current_trio_token())
     opened = False
     try:
-        result: Variant = yield from worker.request(me, worker.open, path, strict)
+        result: Variant = yield from worker.request(me, worker.open, opener)
         if result.__class__ is Err:
             return result
         opened = True
@@ -255,7 +266,7 @@ def connect(me: Process, path: str, strict: bool = False) -> Generator[Any, Any,
         if not opened:
             worker.stop()
     assert worker.database is not None
-    return Ok(SqliteSession(worker, worker.database))
+    return Ok(session(worker, worker.database))
 
 
 async def _close_all() -> None:

@@ -160,6 +160,10 @@ test("entity in the test") do
   Sim.run(1, fn -> (Sim.start("b", fn -> () end), Counter.keys(None, 1)) end)
 end
 
+test("query in the test") do
+  Sim.run(1, fn -> (Sim.start("b", fn -> () end), Pool.query(Entity.database(), "", [])) end)
+end
+
 test("getloadavg") do
   on_machine(fn -> attempt("getloadavg") end)
 end

@@ -1,0 +1,146 @@
+"""`Entity.database()`: a read-only pool on the database of the store.
+
+Its connections are separate from the writer's, so a slow query delays no commit. The pool neither
+creates a store nor joins one. Only a program that hosts entity types may first start its runtime.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.entities import runtime
+from meshrt.entities.store.interface import StoreError
+from meshrt.entities.store.opening import existing_file, postgres_url
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.run_state import RunLocal
+from meshrt.sql.read_only.pool import ReadOnlyPool
+from meshrt.sql.read_only.postgres import PrimaryOpener
+from meshrt.sql.read_only.session import Policy
+from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
+from meshrt.system.settings import QUERY_TIMEOUT_MS, STORE, InvalidSetting
+from meshrt.values import Err
+from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Sequence
+
+    from meshrt.process import Process
+    from meshrt.sql.database import Connection, Dialect
+    from meshrt.sql.instrument import Steps
+    from meshrt.sql.pool import Opener
+
+_READ_ONLY: Final = Err(
+    "`Entity.database()` is read-only, and accepts only queries, such as SELECT. To change an "
+    "entity, call it. To write other tables, use `Pool.open`"
+)
+
+
+class _Reader:
+    """The pool of a run, or of the test that has the store `sandbox`. Raises `InvalidSetting`."""
+
+    def __init__(self, sandbox: runtime.Sandbox | None) -> None:
+        self.sandbox = sandbox
+        self._timeout = timeout = QUERY_TIMEOUT_MS.seconds()
+        self._setting = STORE.get()
+        self._is_ready = False
+        url = None if sandbox else postgres_url(self._setting)
+        opener: Opener = self._open_file
+        if sandbox is not None:
+            opener = CopyOpener(sandbox.store.connection, timeout)
+        elif url is not None:
+            opener = PrimaryOpener(url, timeout)
+        self._files: FileOpener | None = None
+        expiry = Err(
+            f"the query or its transaction did not finish within {QUERY_TIMEOUT_MS.get()} ms "
+            f"({QUERY_TIMEOUT_MS})"
+        )
+        policy = Policy(timeout, _READ_ONLY, expiry, self._recover)
+        self.pool = ReadOnlyPool("store", "sqlite" if url is None else "postgresql", opener, policy)
+
+    def _open_file(self, me: Process, seconds: float) -> Steps:
+        if self._files is None:
+            try:
+                self._files = FileOpener(existing_file(self._setting), self._timeout)
+            except StoreError as error:
+                return Err(str(error))
+        return (yield from self._files(me, seconds))
+
+    def ready(self, me: Process) -> Generator[Any, Any, ReadOnlyPool]:
+        """Return the pool, once the store has the views of this build."""
+        if not self._is_ready and runtime.TYPES:
+            driver = runtime.current_driver()
+            yield from me.trio(driver.until, driver.admission.is_complete, self._timeout)
+            self._is_ready = True
+        return self.pool
+
+    def _recover(self, me: Process, error: Err, due: float) -> Generator[Any, Any, Err | None]:
+        return error
+        yield
+
+
+_reader: Final[RunLocal[_Reader]] = RunLocal()
+
+
+def _current_reader() -> _Reader:
+    """Return the reader of the run or of the test. Panics if a setting is invalid."""
+    sandbox = runtime.sandbox() if entity_hooks.is_testing else None
+    reader = _reader.value
+    if reader is None or reader.sandbox is not sandbox:
+        if reader is not None:
+            reader.pool.close()
+        try:
+            reader = _reader.value = _Reader(sandbox)
+        except InvalidSetting as error:
+            raise Panic(str(error)) from None
+    return reader
+
+
+class StoreDatabase:
+    """The `PoolHandle` for the store. `meshrt.sql.pool.Pool` describes its methods.
+
+    It has no state, so a top-level `let` can hold it across the tests, which have separate stores.
+    """
+
+    __slots__ = ()
+
+    def __str__(self) -> str:
+        return "PoolHandle"
+
+    def __reduce__(self) -> str:
+        """Serialize the handle by name, so that `Sim` can copy it to a machine."""
+        return "DATABASE"
+
+    @property
+    def dialect(self) -> Dialect:
+        return _current_reader().pool.dialect
+
+    @preemptible_in_callback
+    def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        pool = yield from _current_reader().ready(me)
+        return (yield from pool.query(me, sql, parameters))
+
+    def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        pool = yield from _current_reader().ready(me)
+        return (yield from pool.execute(me, sql, parameters))
+
+    def run(self, me: Process, sql: str) -> Steps:
+        return _current_reader().pool.run(me, sql)
+
+    @preemptible_in_callback
+    def transact(self, me: Process, function: Callable[..., Any]) -> Steps:
+        pool = yield from _current_reader().ready(me)
+        return (yield from pool.transact(me, function))
+
+    def checkout(self, me: Process) -> Steps:
+        pool = yield from _current_reader().ready(me)
+        return (yield from pool.checkout(me))
+
+    def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any, None]:
+        return _current_reader().pool.checkin(me, connection)
+
+    def close(self) -> None:
+        """Do nothing, because other parts of the program use the same pool."""
+
+
+DATABASE: Final = StoreDatabase()

@@ -1,0 +1,124 @@
+"""A PostgreSQL connection whose statements run in read-only transactions.
+
+A setting of the session would not be enough: a query can change it with `set_config`, and a pooler
+would pass it to other clients. Each statement therefore gets its own transaction, which is rolled
+back. The additional statements share its round trip, in libpq's pipeline mode.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from math import ceil
+from time import monotonic
+from typing import Any, Final
+
+from psycopg import OperationalError, pq
+
+from meshrt.sockets.reactor import READ, WRITE
+from meshrt.sql.postgres.failover import REJECT_STANDBY
+from meshrt.sql.postgres.session import PostgresSession, Result, first_line
+
+_BEGIN: Final = b"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
+_STANDBY_CHECK: Final = f"SELECT {REJECT_STANDBY}".encode()
+
+# In older versions of PostgreSQL, a query can reset `transaction_read_only` for the next one.
+_STAY_READ_ONLY: Final = b"SET TRANSACTION READ ONLY"
+
+# The seconds by which the client's timeouts and the server's differ, so that one side decides.
+_GRACE: Final = 2.0
+
+_MAX_MILLISECONDS: Final = 2**31 - 1
+
+_IDLE: Final = int(pq.TransactionStatus.IDLE)
+_OPEN: Final = int(pq.TransactionStatus.INTRANS)
+_FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
+_SYNC: Final = int(pq.ExecStatus.PIPELINE_SYNC)
+
+
+class ReadOnlyPostgresSession(PostgresSession):
+    """A connection on which the server stops each statement after `timeout` seconds.
+
+    The statement `BEGIN` opens a transaction for several queries. The caller must not commit it.
+    The connection closes when a pooler has sent a transaction to a standby.
+    """
+
+    __slots__ = ("_idle_limit", "_limit", "_position", "_results", "_stays_open")
+
+    def __init__(self, connection: pq.abc.PGconn, timeout: float) -> None:
+        super().__init__(connection)
+        self.read_timeout = timeout + _GRACE
+        # The server enforces both limits, because this OS process may be paused or killed.
+        self._limit = _setting("statement_timeout", timeout)
+        self._idle_limit = _setting("idle_in_transaction_session_timeout", timeout + _GRACE)
+        # The results of the pipeline so far, and the position of the program's statement in it.
+        self._results: list[Result] = []
+        self._position = 0
+        self._stays_open = False
+
+    def _submit(self, sql: str, send: Callable[..., None], *arguments: Any) -> None:
+        connection = self._connection
+        status = connection.transaction_status
+        if status == _IDLE:
+            prologue = [_BEGIN, _STANDBY_CHECK] if self.pooled else [_BEGIN]
+            prologue.append(self._limit)
+        else:
+            prologue = [_STAY_READ_ONLY] if status == _OPEN else []
+        self._position = len(prologue)
+        self._stays_open = status != _IDLE or sql == "BEGIN"
+        connection.enter_pipeline_mode()
+        for statement in prologue:
+            connection.send_query_params(statement, None)
+        if sql == "BEGIN":
+            connection.send_query_params(self._idle_limit, None)
+        else:
+            send(*arguments)
+        if not self._stays_open:
+            connection.send_query_params(b"ROLLBACK", None)
+        connection.pipeline_sync()
+
+    def ready(self, events: int) -> None:
+        connection = self._connection
+        if not connection.pipeline_status:
+            super().ready(events)
+            return
+        try:
+            if events & WRITE and not connection.flush():
+                self._reactor.change(self._number, READ)
+            connection.consume_input()
+            self.due = monotonic() + self.read_timeout
+            while not connection.is_busy():
+                if connection.status != pq.ConnStatus.OK:
+                    raise OperationalError("connection lost")
+                # None only separates the results of two statements.
+                result = connection.get_result()
+                if result is not None and result.status == _SYNC:
+                    self._on_pipeline_end()
+                    return
+                if result is not None:
+                    self._results.append(result)
+        except OperationalError as error:
+            self._lose(first_line(error))
+
+    def overdue(self, now: float) -> None:
+        # A working server has reported its own timeout by now.
+        self._lose("the server is not responding")
+
+    def _on_pipeline_end(self) -> None:
+        connection, results = self._connection, self._results
+        if not self._stays_open and connection.transaction_status != _IDLE:
+            # After an error, the server has skipped the rest of the pipeline.
+            connection.send_query_params(b"ROLLBACK", None)
+            connection.pipeline_sync()
+            return
+        connection.exit_pipeline_mode()
+        self._results = []
+        for result in results[: self._position]:
+            if result.status == _FAILED:
+                self._lose(result.get_error_message().partition("\n")[0].removeprefix("ERROR:  "))
+                return
+        self._result = results[self._position]
+        self._on_reply()
+
+
+def _setting(name: str, seconds: float) -> bytes:
+    return f"SET LOCAL {name} = {min(ceil(seconds * 1000), _MAX_MILLISECONDS)}".encode()

@@ -1,0 +1,67 @@
+"""A pool of read-only connections. A query has no effect, so the pool can repeat it."""
+
+from __future__ import annotations
+
+from math import ceil
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.sql.pool import Pool
+from meshrt.sql.read_only.session import Policy, ReadOnlySession
+from meshrt.values import Err, Ok
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from meshrt.process import Process
+    from meshrt.sql.database import Dialect
+    from meshrt.sql.instrument import Steps
+    from meshrt.sql.pool import Opener
+
+MAX_CONNECTIONS: Final = 8
+
+# The limit on the connections that one query may lose, because it may be what crashes the server.
+_MAX_LOSSES: Final = 3
+
+
+class ReadOnlyPool(Pool):
+    """A pool that opens connections on demand. Those of `opener` must be unable to write."""
+
+    def __init__(self, name: str, dialect: Dialect, opener: Opener, policy: Policy) -> None:
+        def open_session(me: Process, seconds: float) -> Steps:
+            result = yield from opener(me, seconds)
+            return Ok(ReadOnlySession(result._0, policy)) if isinstance(result, Ok) else result
+
+        timeout = ceil(policy.timeout * 1000)
+        super().__init__(name, dialect, open_session, 0, MAX_CONNECTIONS, timeout)
+        self._policy = policy
+
+    @preemptible_in_callback
+    def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        """Run a query. It holds no connection while it waits to be repeated."""
+        due, losses = monotonic() + self._policy.timeout, 0
+        while True:
+            session: Any = self._take_idle() or (yield from self._take(me))
+            if isinstance(session, Err):
+                return session
+            try:
+                result: Any = yield from session.query_once(me, sql, parameters)
+                if not isinstance(result, Err):
+                    return result  # type: ignore[no-any-return]
+                is_lost = not session.usable
+            finally:
+                self._return(session)
+            if is_lost:
+                # After a failover, the other connections lead to the same server.
+                self._close_idle()
+                losses += 1
+                if losses < _MAX_LOSSES and monotonic() < due:
+                    continue
+            if (failure := (yield from self._policy.recover(me, result, due))) is not None:
+                return failure
+
+    def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        """Run a query like `query`. Return `Ok(0)`, because it affects no row, or `Err`."""
+        result = yield from self.query(me, sql, parameters)
+        return result if isinstance(result, Err) else Ok(0)

@@ -1,0 +1,181 @@
+"""A connection that accepts only queries and read-only transactions.
+
+No transaction is ever committed, and each has a deadline, because its snapshot keeps the database
+from reusing space.
+"""
+
+from __future__ import annotations
+
+import re
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from meshrt.process import scheduler
+from meshrt.sql.read_only.statements import Kind, kind_of
+from meshrt.values import Err
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Sequence
+
+    from meshrt.process import Process
+    from meshrt.process.core.timers import Timer
+    from meshrt.sql.database import Dialect
+    from meshrt.sql.handle import Session
+    from meshrt.sql.instrument import Steps
+
+    Method = Callable[[Process, str, Sequence[str]], Steps]
+
+    Recovery = Callable[[Process, Err, float], Generator[Any, Any, Err | None]]
+    """A function of a failed query's error and its monotonic deadline. It returns the error to
+    report, or waits for a moment and returns None to have the query repeated."""
+
+_BEGIN: Final = {"postgresql": "BEGIN", "sqlite": "BEGIN DEFERRED"}
+
+_HEALTH_CHECK_TIMEOUT: Final = 3.0
+
+# The errors with which the databases reject a write that starts like a query.
+_WRITE_ERROR: Final = re.compile(
+    r"25006\t|attempt to write a readonly database|cannot modify .* because it is a view"
+    r"|55000\t.*\tcannot (insert into|update|delete from) view"
+)
+_INTERRUPTION: Final = re.compile(r"57014\t|interrupted\Z")
+
+
+class Policy(NamedTuple):
+    """The behaviour of a read-only pool.
+
+    Attributes:
+        timeout: The seconds that a query or a transaction may take.
+        refusal: The error for a statement that is not a query.
+        expiry: The error for a query or a transaction that has exceeded `timeout`.
+        recover: The treatment of any other error of a query.
+    """
+
+    timeout: float
+    refusal: Err
+    expiry: Err
+    recover: Recovery
+
+
+class ReadOnlySession:
+    """A `Session` around a driver's connection that cannot write and that limits each statement."""
+
+    def __init__(self, connection: Session, policy: Policy) -> None:
+        self.dialect: Final[Dialect] = connection.dialect
+        self._connection = connection
+        self._policy = policy
+        # The deadline of the open transaction.
+        self._timer: Timer | None = None
+        self._has_expired = False
+        self._has_snapshot = False
+
+    @property
+    def usable(self) -> bool:
+        return self._connection.usable
+
+    @property
+    def in_transaction(self) -> bool:
+        return self._timer is not None or self._connection.in_transaction
+
+    @property
+    def is_aborted(self) -> bool:
+        return self._has_expired or self._connection.is_aborted
+
+    def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
+        """Run a health check that leaves the caller time to open another connection."""
+        return self._connection.test(me, min(seconds, _HEALTH_CHECK_TIMEOUT))
+
+    def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        """Run a statement and return `Ok(rows)` or `Err`."""
+        return self._run_recovering(me, self._connection.query, sql, parameters)
+
+    def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        """Run a statement and return `Ok(number of rows)` or `Err`."""
+        return self._run_recovering(me, self._connection.execute, sql, parameters)
+
+    def query_once(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
+        """Run a statement like `query`, but leave the recovery to the caller."""
+        return self._run(me, self._connection.query, sql, parameters)
+
+    @preemptible_in_callback
+    def _run_recovering(
+        self, me: Process, method: Method, sql: str, parameters: Sequence[str]
+    ) -> Steps:
+        due = monotonic() + self._policy.timeout
+        while True:
+            # A transaction that has read nothing can start again with a newer snapshot.
+            can_repeat = not self._has_snapshot
+            result = yield from self._run(me, method, sql, parameters)
+            if not isinstance(result, Err):
+                return result
+            failure = yield from self._policy.recover(me, result, due if can_repeat else 0.0)
+            if failure is not None:
+                return failure
+            if self._timer is not None:
+                self.reset()
+                if isinstance(result := (yield from self.execute(me, "BEGIN", ())), Err):
+                    return result
+
+    @preemptible_in_callback
+    def _run(self, me: Process, method: Method, sql: str, parameters: Sequence[str]) -> Steps:
+        policy, kind = self._policy, kind_of(sql, self.dialect)
+        if kind is Kind.OTHER:
+            return policy.refusal
+        if self._has_expired and kind is not Kind.END:
+            return policy.expiry
+        if kind is not Kind.QUERY:
+            return (yield from self._control(me, method, kind, sql))
+        self._has_snapshot = self._timer is not None
+        started_at = monotonic()
+        result = yield from method(me, sql, parameters)
+        if isinstance(result, Err):
+            if _WRITE_ERROR.match(result._0):
+                return policy.refusal
+            if _INTERRUPTION.match(result._0) and monotonic() - started_at >= policy.timeout:
+                return policy.expiry
+        return result
+
+    def _control(self, me: Process, method: Method, kind: Kind, sql: str) -> Steps:
+        """Begin or end a transaction, or run a statement about a savepoint."""
+        if kind is Kind.BEGIN:
+            if self._timer is not None:
+                return Err("cannot start a transaction within a transaction")
+            self._timer = scheduler.timers.start(monotonic() + self._policy.timeout, self._expire)
+            result = yield from method(me, _BEGIN[self.dialect], ())
+            if isinstance(result, Err):
+                self.reset()
+            return result
+        if self._timer is None:
+            return Err("no transaction is active")
+        if kind is Kind.SAVEPOINT:
+            self._has_snapshot = True
+            return (yield from method(me, sql, ()))
+        has_expired = self._has_expired
+        self._forget_transaction()
+        return self._policy.expiry if has_expired else (yield from method(me, "ROLLBACK", ()))
+
+    def _expire(self, _timer: Timer) -> None:
+        self._has_expired = True
+        self._connection.reset()
+
+    def _forget_transaction(self) -> None:
+        if self._timer is not None:
+            scheduler.timers.cancel(self._timer)
+        self._timer = None
+        self._has_expired = self._has_snapshot = False
+
+    def reset(self) -> None:
+        """Roll back any open transaction before the next statement runs."""
+        self._forget_transaction()
+        self._connection.reset()
+
+    def end(self) -> None:
+        """Close the connection after the queued statements have run."""
+        self._forget_transaction()
+        self._connection.end()
+
+    def close(self) -> None:
+        """Close the connection immediately, if the driver supports that."""
+        self._forget_transaction()
+        self._connection.close()
