@@ -43,7 +43,7 @@ REJECTED = [
     (entity(init='fn init() = "${self()}"'), "E0015", "an entity is not a process"),
     (entity() + '@entity("Main.A") service B do end', "E0056", "stored name `Main.A`"),
     (entity("cast Keys() do |n| n end"), "E0023", "lists the stored keys"),
-    (entity("fn helper() = 1"), "P0001", "`init` and `upgrade` are the only"),
+    (entity("fn helper() = 1"), "P0001", "`upgrade` and `view` are the only"),
     (entity("fn upgrade(old) = old"), "E0056", "with a type annotation"),
     (entity("fn upgrade(old :: Int) = old"), "E0056", "the current state type"),
     (entity("fn upgrade(old :: Bool) = old"), "E0001", "must return the entity's current state"),
