@@ -390,6 +390,8 @@ class Turn:
             return
         if not (self.changes_row or self.rewrites_row):
             return
+        # The turn must fail if its process crashes or is killed in the view.
+        self.has_value = False
         try:
             row = view.row(me, state.value)
         except Exception as failure:
@@ -401,6 +403,7 @@ class Turn:
             self.fail(failure.message)
             return
         state.view_row, state.is_view_evaluated = row, True
+        self.has_value = True
 
     @property
     def is_remote_write(self) -> bool:
