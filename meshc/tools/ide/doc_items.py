@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from meshc.syntax import tree
 from meshc.tools.ide.decorators import decorator_of, durable_function
+from meshc.tools.ide.entity_views import view_lines
 from meshc.types.terms.print import show, show_header
 from meshc.types.typed import Function, TypedModule
 
@@ -44,6 +45,7 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
                 lines[0] = f'@entity("{info.entity.stored_name}") service {item.name}'
                 if info.entity.key is not None:
                     lines.insert(1, f"  fn init(key :: {show(info.entity.key)})")
+                lines += [f"  {line}" for line in view_lines(info.entity)]
             yield DocItem(item.name, "\n".join(lines), item.doc or "")
 
 

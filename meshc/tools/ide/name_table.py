@@ -15,6 +15,7 @@ from typing import Any
 from meshc.source import Span
 from meshc.syntax import tree
 from meshc.syntax.walk import children
+from meshc.tools.ide.entity_views import entity_at
 from meshc.tools.ide.symbol_resolver import SymbolResolver
 from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.token_index import TokenIndex
@@ -297,6 +298,7 @@ class _Walk:
             if not node.is_entity:
                 symbol = self.global_("client", "start", node.name)
                 self.add(function.name_span, symbol, "implementation", function)
+            self.indexes(node, function)
             self.function_parts(function, dict(scope))
         for handler in node.handlers:
             symbol = self.global_("client", client_name(handler.name), node.name)
@@ -316,6 +318,13 @@ class _Walk:
             self.state(node.terminate, inner)
             self.scopes.append((node.terminate.span, inner))
             self.visit(node.terminate.body, inner)
+
+    def indexes(self, service: tree.ServiceDef, function: tree.FunctionDef) -> None:
+        entity = entity_at(self.typed, service.name_span.start) if function.indexes else None
+        row = entity.view.row if entity is not None and entity.view is not None else None
+        for name, span in (field for index in function.indexes for field in index.fields):
+            if row is not None and row.module is not None and name in row.fields:
+                self.add(span, Symbol("field", row.module, name, row.name))
 
     def state(self, node: tree.Handler | tree.Messages | tree.Terminate, scope: Scope) -> None:
         if node.state is not None:

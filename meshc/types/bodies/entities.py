@@ -13,7 +13,7 @@ from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.views import check_relation
+from meshc.types.declarations.views import check_relation, row_struct
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade, ViewInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import tail_span
@@ -40,7 +40,6 @@ class EntityChecking(ServiceChecking):
         assert service.entity is not None
         self.entity = service.entity
         self._errors = cx.errors
-        self._view_result: Type = ERROR
         super().__init__(cx, service)
 
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
@@ -97,7 +96,7 @@ class EntityChecking(ServiceChecking):
             infer_bodies(cx, Env(None, frame), view.clauses, signature)
         finally:
             cx.entity = None
-        self._view_result = frame.result
+        view.result = frame.result
 
     def generalise(self, cx: Context) -> None:
         """Check the stored types, which are final now."""
@@ -106,11 +105,14 @@ class EntityChecking(ServiceChecking):
         entity.key = entity.key and resolve(entity.key)
         for upgrade in entity.upgrades:
             upgrade.old = resolve(upgrade.old)
+        if (view := entity.view) is not None:
+            view.result = resolve(view.result)
+            view.row = row_struct(cx, view.result)
         # An earlier error may be the reason why a type is unknown.
         if cx.errors == self._errors and self._check_key(cx):
             self._check_stored_types(cx)
             if entity.view is not None:
-                check_relation(cx, self.service, entity.view, resolve(self._view_result))
+                check_relation(cx, self.service, entity.view)
         super().generalise(cx)
 
     def _check_key(self, cx: Context) -> bool:

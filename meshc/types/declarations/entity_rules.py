@@ -16,6 +16,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_cycles import shortest_cycle, synchronous_calls
 from meshc.types.declarations.handler_results import find_new_state
 from meshc.types.declarations.reachable_code import Modules, Use, uses
+from meshc.types.declarations.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef
 from meshc.types.typed import TypedModule
@@ -43,6 +44,7 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
             # `meshc.types.determinism.views` has a stricter rule for `view`.
             if function.name != "view":
                 _check_never_waits(cx, function, modules)
+    check_index_placement(cx)
     _check_turn_operations(cx)
     cyclic = _check_cycles(cx, entities, modules)
     for service in entities:

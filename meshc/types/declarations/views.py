@@ -11,11 +11,12 @@ from typing import Final
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.derived import column_type
 from meshc.types.environment.declarations import ServiceInfo, StructInfo, ViewInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, TCon, Type, prune
+from meshc.types.terms.term import ERROR, TCon, Type, option_of, prune
 
 _SIGNATURE: Final = "write `fn view(state) -> Summary? = …`, where the struct `Summary` derives Row"
 
@@ -27,6 +28,7 @@ _MAX_INDEX_COLUMNS: Final = 16
 _RESERVED_PREFIXES: Final = {"_mesh": "the store", "sqlite_": "SQLite", "pg_": "PostgreSQL"}
 _SYSTEM_COLUMNS: Final = ("cmax", "cmin", "ctid", "tableoid", "xmax", "xmin")
 
+_INDEX: Final = re.compile(r"@\s*index\b")
 _WORD_BOUNDARY: Final = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 
 
@@ -49,15 +51,42 @@ def declare_view(cx: Context, item: tree.ServiceDef) -> ViewInfo | None:
             _report(cx, message, function.name_span, "the columns have fixed types", _SIGNATURE)
         else:
             clauses.append(function)
-    return ViewInfo(tuple(clauses)) if clauses else None
+    return ViewInfo(tuple(clauses), ERROR) if clauses else None
 
 
-def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo, result: Type) -> None:
-    """Check the result type and the indexes of a view, and complete `view` with them."""
-    first = view.clauses[0]
+def check_index_placement(cx: Context) -> None:
+    """Report `@index` on a function that is called `view`, but is not a member of a service."""
+    if not _INDEX.search(cx.source.text):
+        return
+    members: set[tree.Node] = set()
+    for node in descendants(cx.scope.tree):
+        if isinstance(node, tree.ServiceDef):
+            members.update(node.functions)
+        elif isinstance(node, tree.FunctionDef) and node.indexes and node not in members:
+            _report(
+                cx,
+                "`@index` is allowed only on the `view` function of an entity",
+                node.indexes[0].span,
+                "this function is not a member of an entity",
+                "move the function into an `@entity service`, or remove `@index`",
+            )
+
+
+def row_struct(cx: Context, result: Type) -> StructInfo | None:
+    """Return the struct that a view's result type is or holds in an Option, or None."""
+    row = prune(result)
+    if isinstance(row, TCon) and row.built_in == "Option":
+        row = prune(row.args[0])
+    info = cx.world.type_of(row) if isinstance(row, TCon) and row.module is not None else None
+    return info if isinstance(info, StructInfo) else None
+
+
+def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo) -> None:
+    """Check the result type and the indexes of a view, and complete `view` with its relation."""
+    first, row = view.clauses[0], view.row
     span = first.name_span if first.result is None else first.result.span
-    view.row = row = _row_struct(cx, result, span)
-    if row is None:
+    if row is None or "Row" not in row.derives:
+        _report_result(cx, view, span)
         return
     view.name = relation_name(row.stored_name)
     _check_name(cx, service, view.name, row, span)
@@ -76,14 +105,8 @@ def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo, result: Ty
     view.indexes = tuple(sorted(indexes))
 
 
-def _row_struct(cx: Context, result: Type, span: Span) -> StructInfo | None:
-    row = prune(result)
-    if isinstance(row, TCon) and row.built_in == "Option":
-        row = prune(row.args[0])
-    info = cx.world.type_of(row) if isinstance(row, TCon) and row.module is not None else None
-    if isinstance(info, StructInfo) and "Row" in info.derives:
-        return info
-    if isinstance(info, StructInfo):
+def _report_result(cx: Context, view: ViewInfo, span: Span) -> None:
+    if (info := view.row) is not None:
         _report(
             cx,
             f"`{info.name}` must derive `Row` to be the result of `view`",
@@ -92,10 +115,9 @@ def _row_struct(cx: Context, result: Type, span: Span) -> StructInfo | None:
             f"add `Row` to `deriving(…)` after the `end` of `{info.name}`",
             Label(info.definition.name_span, "defined here", info.source),
         )
-    elif row is not ERROR:
+    elif view.result not in (ERROR, option_of(ERROR)):
         message = "`view` must return a struct that derives `Row`, or an Option of it"
-        _report(cx, message, span, f"the result has type {show(result)}", _SIGNATURE)
-    return None
+        _report(cx, message, span, f"the result has type {show(view.result)}", _SIGNATURE)
 
 
 def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, span: Span) -> None:

@@ -101,9 +101,8 @@ def _effect(cx: Context, modules: Modules, use: Use) -> Effect | None:
     if isinstance(ref, ClientRef) and cx.world.service(ref).entity is not None:
         return Effect(name_of(use), "uses an entity")
     if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):
-        kind = definitions_of(modules[ref.module], ref)[0].kind
-        is_run = kind and use.node not in use.module.durable_names
-        return Effect(ref.name, f"is a {kind}") if is_run else None
+        is_step = definitions_of(modules[ref.module], ref)[0].kind == "step"
+        return Effect(ref.name, "is a step") if is_step else None
     if determinism in (None, Determinism.DETERMINISTIC):
         return effect_of(cx.world, use)
     name = name_of(use)

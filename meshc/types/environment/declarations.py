@@ -269,15 +269,17 @@ class Upgrade:
 
 @dataclass(slots=True, eq=False)
 class ViewInfo:
-    """The `view` function of an entity. The check sets all attributes but `clauses`.
+    """The `view` function of an entity. The check sets the attributes after `clauses`.
 
     Attributes:
-        row: The struct that the function returns, or None after an error.
+        result: The function's result type.
+        row: The struct in `result`, or None after an error.
         columns: The name, the type name and the nullability of each field of `row`.
         name, indexes, digest: See `meshrt.entities.rules.view.ViewDefinition`.
     """
 
     clauses: tuple[tree.FunctionDef, ...]
+    result: Type
     row: StructInfo | None = None
     name: str = ""
     columns: tuple[tuple[str, str, bool], ...] = ()

@@ -21,7 +21,7 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
     service = next((n for n in nodes if isinstance(n, tree.ServiceDef)), None)
     if service is None or not _is_about_state(service, span):
         return
-    values = [value for init in service.functions for value in results(init.clause.body)]
+    values = [value for init in _initializers(service) for value in results(init.clause.body)]
     type_ = view.analysis.typed.types.get(values[0]) if values else None
     if type_ is None:
         return
@@ -42,11 +42,16 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
 
 def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:
     """Return whether a span is at the service's name, at `init` or at a state parameter."""
-    places = [init.name_span for init in service.functions]
+    places = [init.name_span for init in _initializers(service)]
     places += [part.state.span for part in _parts(service) if part.state is not None]
     return span.start <= service.name_span.end or any(
         place.start <= span.start <= place.end for place in places
     )
+
+
+def _initializers(service: tree.ServiceDef) -> list[tree.FunctionDef]:
+    """Return the functions of a service that return the state."""
+    return [function for function in service.functions if function.name != "view"]
 
 
 def _parts(service: tree.ServiceDef) -> list[tree.Handler | tree.Messages | tree.Terminate]:

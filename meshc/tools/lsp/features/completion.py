@@ -17,6 +17,7 @@ from meshc.syntax.soft_keywords import TEST_WORDS, is_test_file
 from meshc.syntax.token_kinds import CODE, KEYWORDS, kind_set
 from meshc.syntax.walk import children
 from meshc.tools.ide.decorators import describe_option, options_at
+from meshc.tools.ide.entity_views import entity_at, indexed_before
 from meshc.tools.ide.members import Member, members_of_module, members_of_value
 from meshc.tools.ide.symbol_info import Signature, header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
@@ -26,6 +27,7 @@ from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
 from meshc.types.declarations.durable_options import OPTIONS
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
+from meshc.types.terms.print import show
 from meshrt.library.functions import LIBRARY
 from meshrt.library.types import LIBRARY_TYPES
 
@@ -96,6 +98,9 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
         return
     if (decorator := options_at(words, start)) is not None:
         yield from _options(*decorator)
+        return
+    if (indexed := indexed_before(words, start)) is not None:
+        yield from _index_fields(view, start, indexed)
         return
     if line.lstrip().startswith(("from ", "import ")):
         yield from _imports(view, line)
@@ -177,6 +182,15 @@ def _options(kind: str, others: set[str]) -> Iterator[dict[str, Any]]:
             }
 
 
+def _index_fields(view: View, offset: int, indexed: set[str]) -> Iterator[dict[str, Any]]:
+    """Yield the fields of the enclosing entity's row, except for those in `indexed`."""
+    entity = entity_at(view.analysis.typed, offset)
+    if entity is not None and entity.view is not None and entity.view.row is not None:
+        for name, type_ in entity.view.row.fields.items():
+            if name not in indexed:
+                yield _item(name, _FIELD, 0, show(type_))
+
+
 def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
     """Yield module names, or a module's exports inside its import list."""
     parts = line.split()
@@ -224,8 +238,6 @@ def _missing_fields(
 
 
 def _field_item(info: StructInfo, name: str) -> dict[str, Any]:
-    from meshc.types.terms.print import show
-
     # Required fields are listed first.
     rank = int(name in info.defaults)
     detail = show(info.fields[name]) + info.default_suffix(name)
@@ -277,8 +289,6 @@ def _locals(view: View, offset: int) -> Iterator[dict[str, Any]]:
     for name in names.occurrences:
         if name.symbol.is_local and name.node in view.analysis.typed.types:
             types[name.symbol] = view.analysis.typed.types[name.node]
-    from meshc.types.terms.print import show
-
     for label, symbol in names.local(offset).items():
         yield _item(label, _VARIABLE, 0, show(types[symbol]) if symbol in types else "")
 

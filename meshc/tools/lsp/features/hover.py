@@ -7,6 +7,7 @@ from typing import Any
 from meshc.source import Span
 from meshc.syntax import tree
 from meshc.tools.ide.decorators import describe_option
+from meshc.tools.ide.entity_views import entity_at, view_lines
 from meshc.tools.ide.supervision import render_tree
 from meshc.tools.ide.symbol_info import describe
 from meshc.tools.lsp.markup import code_block, safe_markdown
@@ -18,7 +19,7 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
     """Return the type and documentation of the name at `offset`."""
     name = view.analysis.names.at(offset)
     if name is None:
-        return _option_hover(view, offset)
+        return _option_hover(view, offset) or _view_hover(view, offset)
     description = describe(view.analysis, name)
     if description is None:
         return None
@@ -44,6 +45,21 @@ def _option_hover(view: View, offset: int) -> dict[str, Any] | None:
                 if span.start <= offset <= span.end and option.name in OPTIONS[item.kind]:
                     example, doc = describe_option(item.kind, option.name)
                     return _hover(view, span, f"{code_block(example, 'mesh')}\n\n{doc}")
+    return None
+
+
+def _view_hover(view: View, offset: int) -> dict[str, Any] | None:
+    """Return the signature and the relation of an entity's `view`, if its name is at `offset`."""
+    entity = entity_at(view.analysis.typed, offset)
+    if entity is None or entity.view is None or not (lines := view_lines(entity)):
+        return None
+    for clause in entity.view.clauses:
+        if clause.name_span.start <= offset <= clause.name_span.end:
+            text = code_block("\n".join(lines), "mesh")
+            doc = entity.view.clauses[0].doc
+            return _hover(
+                view, clause.name_span, f"{text}\n\n{safe_markdown(doc)}" if doc else text
+            )
     return None
 
 

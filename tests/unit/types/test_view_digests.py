@@ -1,0 +1,150 @@
+"""The digest of a view changes with everything that affects its rows, and with little else."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from types import CodeType
+
+import pytest
+
+from meshc.build.incremental import Build
+from meshc.build.module_store import ModuleStore
+from meshc.build.pipeline import analyse_program
+from tests.support.builds import inputs_of
+
+SOURCES = {
+    "rates": "let percent = 19\npub fn taxed(cents :: Int) = cents * (100 + percent) / 100\n",
+    "prices": """\
+import Rates
+pub struct Tag do
+  text :: String = "new"
+end
+pub struct Size do
+  width :: Int
+end
+impl Display for Size do
+  fn to_string(self) -> String = "${self.width} cm"
+end
+pub fn gross(cents :: Int) -> Int = Rates.taxed(cents)
+pub fn unrelated() -> Int = 1
+""",
+    "main": """\
+from Prices import gross, Size, Tag
+type Status do
+  Open
+  Done
+end
+struct Old do
+  amount :: Int
+end
+struct Order do
+  cents :: Int = 0
+  fee :: Int = 2
+  note :: String = ""
+  status :: Status = Open
+  tag :: Tag = Tag {}
+end
+struct Summary do
+  total :: Int
+  label :: String
+  rank :: Int = 5
+end deriving(Row)
+fn fee_of(any) = any.fee
+@entity service Shop do
+  fn init(_id :: String) = Order {}
+  fn upgrade(old :: Old) = Order { cents: old.amount, note: "old" }
+  cast Add(n :: Int) do |order| %{order | cents: order.cents + n} end
+  @index(total)
+  fn view(order) -> Summary? do
+    let sum = gross(order.cents)
+    let extra = fee_of(order)
+    let label = "${inspect(order.tag)} ${[Size { width: 1 }]}"
+    if order.status == Done do None else Some(Summary { total: sum - extra, label }) end
+  end
+end
+fn main() = ()
+""",
+}
+DIGEST = "83136bb4d7a4b6e61bea6d885fa8f64b"
+
+CHANGES = [
+    ("= 19", "= 20"),
+    ("(100 + percent)", "(100 - percent)"),
+    ("sum - extra", "extra - sum"),
+    ("== Done", "== Open"),
+    ("gross(order.cents)", "gross(order.fee)"),
+    ("cents :: Int = 0", "cents :: Int = 1"),
+    ("fee :: Int = 2", "fee :: Int = 3"),
+    ("rank :: Int = 5", "rank :: Int = 6"),
+    ("rank", "place"),
+    (" cm", " mm"),
+    ('text :: String = "new"', '@stored("text") word :: String = "new"'),
+    ("old.amount,", "old.amount * 100,"),
+    ("@index(total)", "@index(total, label)"),
+    ("_id :: String", "_id :: Int"),
+]
+NEUTRAL = [
+    ("    let extra", "\n    # A comment.\n    let   extra"),
+    ("let sum =", "let sum :: Int ="),
+    ("unrelated() -> Int = 1", "unrelated() -> Int = 2"),
+    ("order.cents + n", "order.cents - n"),
+    ("extra", "surcharge"),
+    ("taxed", "with_tax"),
+    ("percent", "rate"),
+    ("  Done\n", "  Done\n  Lost\n"),
+    ("Done", "Closed", "  Closed\n", '  @stored("Done") Closed\n'),
+    ("Order", "Sale", "struct Sale", '@stored("Main.Order") struct Sale'),
+    ("status", "phase", "  phase ::", '  @stored("status") phase ::'),
+]
+
+
+def edited(*edits: str) -> dict[str, str]:
+    sources = SOURCES
+    for old, new in zip(edits[::2], edits[1::2], strict=True):
+        assert any(old in text for text in sources.values()), old
+        sources = {name: text.replace(old, new) for name, text in sources.items()}
+    return sources
+
+
+def digest(sources: dict[str, str]) -> str:
+    (service,) = analyse_program(inputs_of(sources)).modules[-1].services
+    assert service.entity is not None and service.entity.view is not None
+    return service.entity.view.digest
+
+
+def test_digest_is_the_same_in_every_process_and_release() -> None:
+    """A new value makes all programs fill their views again, so it needs a changelog entry."""
+    assert digest(SOURCES) == DIGEST
+
+
+@pytest.mark.parametrize("edits", CHANGES, ids=lambda edits: edits[1])
+def test_digest_changes_with_the_rows(edits: tuple[str, ...]) -> None:
+    assert digest(edited(*edits)) != DIGEST
+
+
+@pytest.mark.parametrize("edits", NEUTRAL, ids=lambda edits: edits[1])
+def test_digest_ignores_other_edits(edits: tuple[str, ...]) -> None:
+    assert digest(edited(*edits)) == DIGEST
+
+
+def test_digest_ignores_a_field_that_no_function_uses() -> None:
+    without_upgrade = ("  fn upgrade", "  # fn upgrade")
+    with_field = edited(*without_upgrade, "  fee ::", "  coupon :: Int = 0\n  fee ::")
+    assert digest(with_field) == digest(edited(*without_upgrade))
+
+
+def test_incremental_build_has_the_current_digest(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def compiled_digest(sources: dict[str, str]) -> str:
+        program, _ = Build(inputs_of(sources), ModuleStore()).compile()
+        code: CodeType = program.codes["mesh.main"]
+        (text,) = re.findall(r"'([0-9a-f]{32})'", repr(code.co_consts))
+        return str(text)
+
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    assert compiled_digest(SOURCES) == DIGEST
+    for edit in (("= 19", "= 20"), ("Rates.taxed(cents)", "Rates.taxed(1)"), (" cm", " mm")):
+        assert compiled_digest(edited(*edit)) == digest(edited(*edit)) != DIGEST
+    assert compiled_digest(edited("let percent", "# A comment.\nlet percent")) == DIGEST
