@@ -106,7 +106,7 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
         upgrades.keys.append(py.constant(show_stored(upgrade.old)))
         upgrades.values.append(py.name(python_name))
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
-    key_type = entity.key and show_stored(entity.key)
+    key_type = None if entity.key is None else show_stored(entity.key)
     options = [
         ("key_type", py.constant(key_type)),
         ("state_type", py.constant(show_stored(entity.state))),

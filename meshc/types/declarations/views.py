@@ -136,7 +136,7 @@ def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, s
                 f"two views have the name `{name}`",
                 span,
                 f"the view of `{module.name}.{other}` has this name too",
-                "a view is named after its struct, so give each entity a struct with another name",
+                "a view is named after its struct, so each entity needs its own struct name",
             )
             return
     cx.world.current.view_names[name] = service.name
@@ -146,7 +146,7 @@ def _check_columns(cx: Context, row: StructInfo, span: Span) -> None:
     if not 0 < len(row.fields) <= _MAX_COLUMNS:
         message = f"a view must have 1 to {_MAX_COLUMNS} columns besides `key`"
         label = f"`{row.name}` has {len(row.fields)} fields"
-        _report(cx, message, span, label, "give the struct the fields that the queries need")
+        _report(cx, message, span, label, "declare the fields that the queries need")
     # SQLite compares the names of columns without regard to case.
     first_names: dict[str, str] = {}
     for name in row.fields:

@@ -107,7 +107,7 @@ def last_item(_me: Any, state: tuple[Any, ...]) -> Any:
 
 @pytest.fixture
 def stored_rows(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> list[Any]:
-    """Give `Box` a view of its last item, and return the view's row of each serialized state."""
+    """Add a view of the last item to `Box`, and return the view's row of each serialized state."""
 
     def row(self: Activation, *arguments: Any) -> Any:
         result = original(self, *arguments)
