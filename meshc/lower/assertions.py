@@ -180,7 +180,7 @@ class _TypeTable:
             constructors = [variant.payload for variant in info.variants.values()]
         else:
             return _ANY
-        name = f"{type_.module}.{type_.name}"
+        name = type_.stored_name
         if name not in self.declarations:
             # The placeholder stops the recursion of a recursive type.
             self.declarations[name] = None

@@ -1,4 +1,4 @@
-"""Reserved names, and the mapping from Mesh module names to Python module names."""
+"""Reserved names, stored names, and the mapping from Mesh module names to Python module names."""
 
 from __future__ import annotations
 
@@ -6,7 +6,11 @@ import re
 from functools import cache
 from keyword import iskeyword
 
+from meshc.syntax import tree
 from meshrt.module_aliases import SEPARATOR
+
+Stored = tree.StructDef | tree.SumDef | tree.ServiceDef | tree.FunctionDef
+"""A top-level definition that can have `@stored`."""
 
 ENTRY = "Main"
 
@@ -28,10 +32,19 @@ def without_package(module: str) -> str:
     return module.partition(".")[2] if module[0].islower() or module[0] == "_" else module
 
 
-def stored_name(module: str, name: str) -> str:
-    """Return the name under which the store knows an entity, a workflow or a step of `module`."""
-    # A new module of the same name adds the package, and the stored data must remain reachable.
-    return f"{without_package(module)}.{name}"
+def stored_name_of(module: str | None, definition: Stored) -> str:
+    """Return the name of a definition of `module` in stored and sent data."""
+    if definition.stored is not None:
+        return definition.stored.name
+    return definition.name if module is None else default_stored_name(module, definition)
+
+
+def default_stored_name(module: str, definition: Stored) -> str:
+    """Return the stored name that a definition of `module` has without `@stored`."""
+    if isinstance(definition, tree.FunctionDef) or getattr(definition, "is_entity", False):
+        # A new module of the same name adds the package, and stored data must remain reachable.
+        module = without_package(module)
+    return f"{module}.{definition.name}"
 
 
 @cache

@@ -25,6 +25,7 @@ from meshc.modules.import_paths import ImportPaths
 from meshc.modules.name_collisions import name_collisions
 from meshc.modules.project import Project, ProjectModule, import_chain
 from meshc.modules.scope import ModuleScope
+from meshc.modules.stored_name_collisions import stored_name_collisions
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.soft_keywords import is_test_file
@@ -50,6 +51,7 @@ def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
     exports = {module: exports_of(module.tree) for module in project.by_name.values()}
 
     diagnostics, shared_wire_names = name_collisions(project.modules)
+    diagnostics += stored_name_collisions(project.modules)
 
     @cache
     def environment(package: Package | None) -> tuple[_Importables, Callable[..., ModuleScope]]:

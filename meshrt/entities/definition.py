@@ -22,6 +22,7 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.rules.source_names import SOURCE_NAMES, handler_title
 from meshrt.entities.rules.turn import (
     RUNNING,
     Behaviour,
@@ -71,6 +72,7 @@ class EntityType(Behaviour):
         state_type: The Mesh type of the state, which is stored with it.
         upgrades: For each former state type, the function `upgrade(me, old)` that converts it.
         view: The view whose row is stored with each state, or None.
+        source_name: The name in messages for the user, if it differs from the stored name.
     """
 
     def __init__(
@@ -82,8 +84,10 @@ class EntityType(Behaviour):
         state_type: str,
         upgrades: Mapping[str, Callable[..., Any]] | None = None,
         view: View | None = None,
+        source_name: str = "",
     ) -> None:
         super().__init__(name, init, key_type, state_type, upgrades or {}, view)
+        SOURCE_NAMES[name, ""] = source_name or name
         register(self)
 
     def __reduce__(self) -> tuple[Callable[[str], Behaviour], tuple[str]]:
@@ -98,11 +102,13 @@ class EntityType(Behaviour):
         *,
         inline: bool = False,
         suspends: bool = False,
+        source_name: str = "",
         guard: Callable[..., bool] | None = None,
     ) -> Callable[..., Generator[Any, Any, Any]]:
         """Register a call handler, and return `client(me, key, *arguments, id, timeout)`.
 
-        Other builds identify the handler by `name` and `types`. `timeout` is in milliseconds.
+        Other builds identify the handler by `name` and `types`. Messages for the user contain
+        `source_name`, which defaults to `name`. `timeout` is in milliseconds.
 
         With a `guard`, each call is a long poll, and the handler must not change anything.
         `guard(state, *arguments)` must be cheap and pure, and `state` is None if the entity does
@@ -110,6 +116,7 @@ class EntityType(Behaviour):
         checked again after each change of the state. At its timeout, it fails with `Unavailable`.
         """
         is_inline = inline and not suspends
+        SOURCE_NAMES[self.name, name] = source_name or name
         self.handlers[name] = Handler(function, types, True, is_inline, suspends, guard)
 
         def client(
@@ -131,6 +138,7 @@ class EntityType(Behaviour):
         *,
         inline: bool = False,
         suspends: bool = False,
+        source_name: str = "",
     ) -> Any:
         """Register a cast handler, and return its client function.
 
@@ -138,12 +146,14 @@ class EntityType(Behaviour):
         stores a message and does not wait. Its attribute `in_turn` does only that, takes no
         process, and is not a generator.
         """
+        SOURCE_NAMES[self.name, name] = source_name or name
         self.handlers[name] = Handler(function, types, False, inline and not suspends, suspends)
+        title = handler_title(self.name, name)
 
         def in_turn(
             key: Key, *arguments: Any, after: int | None = None, timer: str | None = None
         ) -> None:
-            turn = current_turn(f"{self.name.removeprefix('Main.')}.{name}")
+            turn = current_turn(title)
             encoded = _encode_key(key)
             timer_name = None if timer is None else encode_name(timer, "timer name")
             data = serialize(arguments, "the arguments", protocol.MAX_ARGUMENTS)
@@ -208,7 +218,7 @@ class EntityType(Behaviour):
             raise self._call_error(handler, protocol.UNKNOWN, text) from None
 
     def _call_error(self, handler: str, status: int, text: str) -> Panic:
-        return EntityCallFailed(f"{self.name}.{handler}".rstrip("."), status, text)
+        return EntityCallFailed(handler_title(self.name, handler), status, text)
 
     def keys(self, me: Process, after: Any, limit: int) -> Generator[Any, Any, List]:
         """Return at most `limit` stored keys in order, after the key in the Option `after`."""

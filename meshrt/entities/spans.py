@@ -20,6 +20,7 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
 from meshrt.entities.rules.protocol import Item, Request
+from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Cast, Turn
 from meshrt.entities.store.interface import Message
 from meshrt.observe.tracing.spans import (
@@ -131,7 +132,7 @@ def _name(entity: str, handler: str) -> str:
     for namer in NAMERS:
         if (name := namer(entity, handler)) is not None:
             return name
-    return f"{entity.removeprefix('Main.')}.{handler}"
+    return handler_title(entity, handler)
 
 
 def _with_parent_span(request: Request, parent: Span) -> Request:

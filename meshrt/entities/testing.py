@@ -9,6 +9,7 @@ from typing import Any, Final
 from meshrt.calendar.civil import LAST
 from meshrt.entities import runtime
 from meshrt.entities.driver import Driver
+from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import RUNNING
 from meshrt.entities.store.opening import MemoryStore
 from meshrt.process.core.entity_hooks import entity_hooks
@@ -43,7 +44,7 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     if not is_complete:
         cause = "".join(f"The {title} was due {n} times. " for title, n in stops.most_common(1))
         if store.last_message:
-            cause += f"The last message stored was {store.last_message.removeprefix('Main.')}. "
+            cause += f"The last message stored was {handler_title(*store.last_message)}. "
         raise Panic(
             f"`Entity.advance` gave up after {MAX_ROUNDS} rounds of casts and timers, with "
             f"{target - wall_clock.now()} of {ms} ms left. {cause}Advance the clock by less, or "

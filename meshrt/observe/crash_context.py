@@ -115,10 +115,9 @@ def _entity_turn(failure: BaseException) -> _Activity | None:
     turn, states = getattr(failure, "mesh_turn", (None, ()))
     if turn is None:
         return None
-    name = turn.behaviour.name.removeprefix("Main.")
+    name, handler = turn.titles()
     key = "" if turn.behaviour.key_type is None else f"({preview([turn.key])})"
     state = [("", value) for value in states]
-    handler = f"{name}.{turn.request.handler}"
     return _Activity(f"entity {name}{key}", handler, turn.arguments or (), state)
 
 

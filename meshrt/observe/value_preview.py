@@ -52,7 +52,8 @@ def type_name(value: Any) -> str:
     cls = value.__class__
     if _is_being_changed(value):
         return _BEING_CHANGED
-    name: str = getattr(cls, "mesh_type", cls.__name__).rpartition(".")[2]
+    name: str = getattr(cls, "mesh_source_type", "") or getattr(cls, "mesh_type", cls.__name__)
+    name = name.rpartition(".")[2]
     return _TYPE_NAMES.get(name) or name[0].upper() + name[1:]
 
 

@@ -67,7 +67,7 @@ def _trace_sends(interception: Any) -> None:
     def trace(process: object, message: object) -> None:
         sender = scheduler.running
         if isinstance(message, Request):
-            text = _call_text(*message.handler.full_name[:2], message.arguments)
+            text = _call_text(message.handler.service.name, message.handler.name, message.arguments)
         else:
             text = _show((message,))
         _record(text, sender if sender.__class__ is process.__class__ else None, process)
@@ -129,10 +129,11 @@ def _trace_entity_calls(_module: object) -> None:
     from meshrt.entities.rules.placement import WORKFLOW_PREFIX
     from meshrt.entities.rules.protocol import OK, REDIRECTED, Item, Reply, Request
     from meshrt.entities.rules.serialization import decode_term
+    from meshrt.entities.rules.source_names import handler_name, type_title
     from meshrt.entities.store.interface import decode_key
 
     def entity(type_: str, key: bytes) -> str:
-        name = type_.removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
+        name = type_title(type_).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
         return f"{name}({_show((decode_key(key),)) if key else ''})"
 
     # These are generators, so that `_show` handles data that cannot be decoded.
@@ -146,7 +147,7 @@ def _trace_entity_calls(_module: object) -> None:
         if type_.startswith(WORKFLOW_PREFIX):
             (fields,) = values
             return entity(type_, key) + workflow_events.request_text(handler, fields, _show)
-        return _call_text(entity(type_, key), handler or "send", values)
+        return _call_text(entity(type_, key), handler_name(type_, handler) or "send", values)
 
     def reply_text(call: Call | None, reply: Any) -> str:
         if call is not None and call.address[0].startswith(WORKFLOW_PREFIX):

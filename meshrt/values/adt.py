@@ -19,6 +19,9 @@ Generated code subclasses them:
         mesh_arity = 0
     Eof = EofVariant()
 
+`mesh_type` is the stored name of the type. With `@stored`, `mesh_source_type` is the type's name in
+the source. `mesh_name` is the name of the struct or variant in the source.
+
 `mesh_shape` is a digest of the types of the required fields, if any. Defining a subclass creates
 its `mesh_parts` accessor (see `meshrt.values.structural`) and registers it in `TYPES`. Values are
 immutable after `__init__`, except that generated code updates a value in place if it is the only
@@ -50,8 +53,9 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 
-# The registry of types. It maps a struct's name and wire name to its class, and a sum type's name
-# to its variant classes by wire name. A wire name ends with the shape: `Main.Rgb#x0Zq-a`.
+# The registry of types. It maps a struct's stored name and wire name to its class, and a sum type's
+# stored name to its variant classes by wire name. A wire name is a stored name followed by the
+# shape: `Main.Rgb#x0Zq-a`.
 TYPES: dict[str, type[Struct] | dict[str, type[Variant]]] = {}
 
 
@@ -110,6 +114,7 @@ class _Composite:
     __slots__ = ()
 
     mesh_type: ClassVar[str]
+    mesh_source_type: ClassVar[str] = ""
     mesh_name: ClassVar[str]
     mesh_derives: ClassVar[frozenset[str]]
     mesh_shape: ClassVar[str] = ""
@@ -177,12 +182,14 @@ class Struct(_Composite):
 
     `mesh_defaults` maps each field with a declared default to a function that returns the value.
     `mesh_optional` maps those fields and the `Option` fields to the digests of their types. They
-    are not part of the shape. `mesh_keys` holds the wire name of each field.
+    are not part of the shape. `mesh_stored_fields` holds the stored name of each field, and
+    `mesh_keys` its wire name.
     """
 
     __slots__ = ()
 
     mesh_fields: ClassVar[tuple[str, ...]]
+    mesh_stored_fields: ClassVar[tuple[str, ...]]
     mesh_keys: ClassVar[tuple[str, ...]]
     mesh_defaults: ClassVar[dict[str, Callable[[], Any]]] = {}
     mesh_optional: ClassVar[dict[str, str]] = {}
@@ -194,8 +201,10 @@ class Struct(_Composite):
         add_aliases(cls)
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
-        digests = cls.mesh_optional
-        cls.mesh_keys = tuple([wire_name(name, digests.get(name, "")) for name in cls.mesh_fields])
+        if "mesh_stored_fields" not in cls.__dict__:
+            cls.mesh_stored_fields = cls.mesh_fields
+        digests = [cls.mesh_optional.get(name, "") for name in cls.mesh_fields]
+        cls.mesh_keys = tuple(map(wire_name, cls.mesh_stored_fields, digests))
         if cls.mesh_plain:
             install_native_equality(cls, slots)
             if {"Eq", "Hash"} <= cls.mesh_derives:
@@ -212,13 +221,14 @@ class Variant(_Composite):
     """The base class of all variants of sum types.
 
     `mesh_tag` is the variant's index in the declaration. A variant without a payload is a
-    singleton, which calling its class returns.
+    singleton, which calling its class returns. `mesh_stored_name` defaults to `mesh_name`.
     """
 
     __slots__ = ()
 
     mesh_tag: ClassVar[int]
     mesh_arity: ClassVar[int]
+    mesh_stored_name: ClassVar[str]
 
     def __init_subclass__(cls) -> None:
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
@@ -238,14 +248,14 @@ class Variant(_Composite):
         if cls.mesh_plain:
             PLAIN.add(cls)
         cls.mesh_debug_layout = cls.mesh_display_layout
+        if "mesh_stored_name" not in cls.__dict__:
+            cls.mesh_stored_name = cls.mesh_name
         variants = TYPES.setdefault(cls.mesh_type, {})
         if not isinstance(variants, dict):
             variants = TYPES[cls.mesh_type] = {}
-        for name in [
-            name for name, variant in variants.items() if variant.mesh_name == cls.mesh_name
-        ]:
+        for name in [name for name in variants if name.partition("#")[0] == cls.mesh_stored_name]:
             del variants[name]
-        variants[wire_name(cls.mesh_name, cls.mesh_shape)] = cls
+        variants[wire_name(cls.mesh_stored_name, cls.mesh_shape)] = cls
 
 
 def _has_equal_payload(self: Any, other: Any) -> bool:

@@ -18,6 +18,7 @@ from meshrt.entities.lease_driver import LOST, start_while_member
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
+from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import serialize
 from meshrt.entities.store.interface import decode_key, encode_key
 from meshrt.entities.store.tables import SqlStore
@@ -367,7 +368,7 @@ class Attempt:
             raise Blocked(failure.message) if call.has_crashed_owners else failure
         reply = encode_term(call.value) if call.data is None else call.data
         if len(reply) > MAX_VALUE:
-            target = f"{short_name(fields[0])}.{fields[2]}"
+            target = handler_title(fields[0], fields[2])
             raise Blocked(
                 f"the reply of `{target}` has {len(reply)} bytes, but the limit is {MAX_VALUE}"
             )

@@ -19,13 +19,14 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import decode_term, encode_term
+from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Message, StoreError, encode_key
 from meshrt.entities.store.tables import SqlStore
 from meshrt.process.core.process import Process
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
-from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, short_name
+from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, source_name
 
 T = TypeVar("T")
 
@@ -101,8 +102,8 @@ def request(
 def call_failure(type: str, handler: str, status: int, text: str) -> EntityCallFailed:
     """Return the panic for a failed request to an entity or a run."""
     if type.startswith(TYPE_PREFIX):
-        return EntityCallFailed(f"Workflow.{handler} of {short_name(type)}", status, text)
-    return EntityCallFailed(f"{type}.{handler}", status, text)
+        return EntityCallFailed(f"Workflow.{handler} of {source_name(type)}", status, text)
+    return EntityCallFailed(handler_title(type, handler), status, text)
 
 
 def persistently(

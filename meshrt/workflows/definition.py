@@ -12,6 +12,7 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 from meshrt.entities import runtime
+from meshrt.entities.rules.source_names import SOURCE_NAMES
 from meshrt.process.core.process import Process
 from meshrt.workflows import limiters, records
 from meshrt.workflows.dispatcher import current_dispatcher
@@ -19,13 +20,24 @@ from meshrt.workflows.execution import EXECUTIONS
 from meshrt.workflows.registry import WORKFLOWS, Step, Workflow
 from meshrt.workflows.registry import TailCall as TailCall
 from meshrt.workflows.rules import limits
+from meshrt.workflows.rules.record import TYPE_PREFIX
 from meshrt.workflows.steps import call_plainly
 
 
 def define_workflow(
-    name: str, function: Callable[..., Any], parameters: str, result_type: str, **schedule: Any
+    name: str,
+    function: Callable[..., Any],
+    parameters: str,
+    result_type: str,
+    *,
+    source_name: str = "",
+    **schedule: Any,
 ) -> Workflow:
-    """Make this program host a workflow, and return it. `Workflow` describes the arguments."""
+    """Make this program host a workflow, and return it. `Workflow` describes the arguments.
+
+    `source_name` is the name in messages for the user, if it differs from the stored name.
+    """
+    SOURCE_NAMES[TYPE_PREFIX + name, ""] = source_name or name
     workflow = Workflow(name, function, parameters, result_type, **schedule)
     records.host(workflow)
     if limits.TYPE not in runtime.TYPES:
@@ -39,9 +51,17 @@ def define_workflow(
 
 
 def define_step(
-    name: str, function: Callable[..., Any], parameters: str, result_type: str, **options: Any
+    name: str,
+    function: Callable[..., Any],
+    parameters: str,
+    result_type: str,
+    *,
+    source_name: str = "",
+    **options: Any,
 ) -> Callable[..., Generator[Any, Any, Any]]:
     """Return `call(me, *arguments)` for a step, with the `Step` as its attribute `mesh_step`."""
+    # Steps and workflows share a namespace.
+    SOURCE_NAMES[TYPE_PREFIX + name, ""] = source_name or name
     step = Step(name, function, f"{parameters} -> {result_type}", **options)
 
     def call(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:

@@ -16,7 +16,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.redaction import abbreviate
 from meshrt.workflows.client import Address
-from meshrt.workflows.rules.record import is_clustered_work, short_name
+from meshrt.workflows.rules.record import is_clustered_work, short_name, source_name
 
 _MAX_ID_LENGTH: Final = 200
 
@@ -29,8 +29,8 @@ _failure_logs: Final[dict[str, FailureLog]] = per_run({})
 
 def title(address: Address, step: str = "") -> str:
     """Return the name of a run, or of one of its steps, in a message."""
-    run = f"the run `{abbreviate(address[1], _MAX_ID_LENGTH)}` of {short_name(address[0])}"
-    return f"the step `{short_name(step)}` in {run}" if step else run
+    run = f"the run `{abbreviate(address[1], _MAX_ID_LENGTH)}` of {source_name(address[0])}"
+    return f"the step `{source_name(step)}` in {run}" if step else run
 
 
 def label(process: Process, address: Address, step: str = "") -> None:
@@ -48,7 +48,7 @@ def write_failure(level: str, kind: str, address: Address, text: str) -> None:
     write = partial(log.write, level, logger="mesh.workflows")
     if kind not in _failure_logs:
         _failure_logs[kind] = FailureLog(write, kind, "meshc workflows list")
-    failures, name, now = _failure_logs[kind], short_name(address[0]), monotonic()
+    failures, name, now = _failure_logs[kind], source_name(address[0]), monotonic()
     if (count := failures.count(name, now)) == 1:
         scheduler.timers.start(now + INTERVAL, lambda _timer: failures.flush(now + INTERVAL))
     if count <= LINES:

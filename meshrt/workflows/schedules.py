@@ -36,7 +36,7 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.workflows import client
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import schedule
-from meshrt.workflows.rules.record import TYPE_PREFIX, State, short_name
+from meshrt.workflows.rules.record import TYPE_PREFIX, State, short_name, source_name
 
 # The first and the longest pause before a failed request is repeated, in milliseconds.
 _FIRST_PAUSE: Final = 100
@@ -74,7 +74,7 @@ class _Alarm:
         # The timer is punctual, but misses a step of the wall clock.
         driver.after_step.append(self._ring_if_due)
         driver.idle_checks.append(self._is_idle)
-        title = f"schedule of `{short_name(workflow.name)}`"
+        title = f"schedule of `{source_name(workflow.name)}`"
         driver.due_times.append((title, lambda: self.due if self._is_enabled else inf))
 
     @property
@@ -150,7 +150,7 @@ def _set_alarms() -> None:
 def _warn_of_exit() -> None:
     node = entity_hooks.node.value
     is_node = node is not None and node.cluster.is_started
-    names = ", ".join(short_name(workflow.name) for workflow in _scheduled_workflows())
+    names = ", ".join(source_name(workflow.name) for workflow in _scheduled_workflows())
     if names and RUN_MODE.is_standalone and not (is_node or entity_hooks.is_testing):
         text = (
             f"workflows: the schedules of {names} will not run, because `main` has returned and "

@@ -28,7 +28,7 @@ from meshrt.workflows.rules.record import (
     TYPE_PREFIX,
     Record,
     is_clustered_work,
-    short_name,
+    source_name,
 )
 
 MAX_PASSES: Final = MAX_HOPS // 2
@@ -51,7 +51,7 @@ def _name_request(type: str, handler: str) -> str | None:
     if not type.startswith(TYPE_PREFIX):
         return None
     is_visible = handler in _PROGRAM_REQUESTS and not is_clustered_work(type)
-    return f"Workflow.{handler} {short_name(type)}" if is_visible else ""
+    return f"Workflow.{handler} {source_name(type)}" if is_visible else ""
 
 
 class _Tracer:
@@ -97,7 +97,7 @@ class _Tracer:
             return launch()
         process, CURRENT[me] = launch(), parent
         if process is not None:
-            span = _steps[me] = CURRENT[process] = Span(parent, f"step {short_name(step.name)}")
+            span = _steps[me] = CURRENT[process] = Span(parent, f"step {source_name(step.name)}")
             span.set("mesh.workflow.attempt", attempt)
             process.at_exit(_forget)
         return process
@@ -115,7 +115,7 @@ class _Tracer:
         operation = entry.operation
         # A name with the id of a run would make each span's name unique.
         name, id_ = operation.target or (operation.name, "")
-        span = Span(parent, f"{operation.kind} {short_name(name)}".rstrip())
+        span = Span(parent, f"{operation.kind} {source_name(name)}".rstrip())
         span.start -= max(entry.finished - entry.started, 0) * 1_000_000
         span.set("mesh.workflow.outcome", entry.outcome)
         if id_:
@@ -151,6 +151,6 @@ def _from_trace(trace: str) -> Span | None:
 
 
 def _describe(span: Span, address: Address, outcome: str) -> None:
-    span.name += f" {short_name(address[0])}"
+    span.name += f" {source_name(address[0])}"
     span.set("mesh.workflow.run", address[1])
     span.set("mesh.workflow.outcome", outcome)

@@ -31,8 +31,8 @@ from meshrt.values.collections.range import Range
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, Signal
 
-Declarations = Mapping[tuple[str, str], TypeInfo]
-"""The types of a project, by module and name."""
+Declarations = Mapping[str, StructInfo | SumInfo]
+"""The types of a project, by stored name."""
 
 _TYPED_NAMES: Final[dict[str, Callable[[str, str], object]]] = {
     "Name": Name,
@@ -123,7 +123,7 @@ class _Converter:
             raise UnknownType(show_stored(type_))
         if type_.module is None:
             return self._built_in(type_, tree)
-        return self._declared(self._declarations.get((type_.module, type_.name)), type_, tree)
+        return self._declared(self._declarations.get(type_.stored_name), type_, tree)
 
     def _built_in(self, type_: TCon, tree: Any) -> Any:
         match type_.name, type_.args:
@@ -160,7 +160,7 @@ class _Converter:
         return items.to_python()
 
     def _declared(self, info: TypeInfo | None, type_: TCon, tree: Any) -> Any:
-        name = type_.stored_name
+        name = type_.stored_name or type_.name
         if not isinstance(info, StructInfo | SumInfo) or len(info.variables) != len(type_.args):
             raise UnknownType(name)
         instance = partial(substitute, mapping=dict(zip(info.variables, type_.args, strict=True)))

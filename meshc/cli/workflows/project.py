@@ -18,6 +18,7 @@ from meshc.cli.report import Reporter
 from meshc.cli.workflows.json_values import Declarations
 from meshc.discovery import ProjectError, discover
 from meshc.types.determinism.top_level_values import lets_of_workflows
+from meshc.types.environment.declarations import AliasInfo
 from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import TCon, free_variables
 from meshc.types.typed import TypedModule
@@ -96,8 +97,9 @@ def _describe(modules: list[TypedModule]) -> Project:
         if isinstance(type_, TCon) and type_.built_in == "Signal" and not free_variables([type_])
     }
     types = {
-        (module.name, name): info
+        info.stored_name: info
         for module in modules
-        for name, info in module.interface.types.items()
+        for info in module.interface.types.values()
+        if not isinstance(info, AliasInfo)
     }
     return Project(types, signals, signal_types)

@@ -36,7 +36,9 @@ from meshc.lower.expressions.receive import take
 from meshc.lower.matching.sequential import destructure
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.rewriting import as_generator
+from meshc.modules.naming import default_stored_name
 from meshc.syntax import tree
+from meshc.types.declarations.services import client_name
 from meshc.types.environment.declarations import ViewInfo
 from meshc.types.terms.print import show_handler, show_stored
 from meshc.types.typed import Handler, Service
@@ -59,9 +61,11 @@ def service(module: ModuleContext, definition: Service) -> Statements:
         out.append(init)
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
     arguments: list[ast.expr] = [py.constant(f"{module.typed.name}.{name}")]
+    stored = definition.definition.stored
+    options = [] if stored is None else [("stored_name", py.constant(stored.name))]
     if definition.definition.messages is None:
         constructor_call = py.call(
-            module.runtime("meshrt.process.behaviours.service", "Service"), arguments
+            module.runtime("meshrt.process.behaviours.service", "Service"), arguments, options
         )
     else:
         out.append(_messages(module, name, definition.definition.messages))
@@ -69,6 +73,7 @@ def service(module: ModuleContext, definition: Service) -> Statements:
         constructor_call = py.call(
             module.runtime("meshrt.process.behaviours.service_receive", "ReceivingService"),
             arguments,
+            options,
         )
     out.append(py.assign(names[("service", name)], constructor_call))
     if definition.definition.terminate is not None:
@@ -115,6 +120,9 @@ def _entity(module: ModuleContext, definition: Service) -> Statements:
     if entity.view is not None:
         out.append(function(names[("view", name)], entity.view.clauses))
         options.append(("view", _view(module, name, key_type, entity.view)))
+    if entity.has_stored_name:
+        source_name = default_stored_name(module.typed.name, definition.definition)
+        options.append(("source_name", py.constant(source_name)))
     entity_type = module.runtime("meshrt.entities.definition", "EntityType")
     constructor_call = py.call(
         entity_type, [py.constant(entity.stored_name), py.name(init)], options
@@ -202,7 +210,10 @@ def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
     info = module.typed.interface.services[service_]
     replies = node.kind == "call"
     types = show_handler(info.clients[client].type, replies=replies, is_keyless=info.is_keyless)
-    client_value = py.call(make, [py.constant(client), function, py.constant(types)], options)
+    stored_name = client_name(handler.stored_name)
+    if stored_name != client:
+        options.append(("source_name", py.constant(client)))
+    client_value = py.call(make, [py.constant(stored_name), function, py.constant(types)], options)
     result = py.assign(names[("client", service_, client)], client_value)
     py.back(before)
     return result

@@ -9,6 +9,8 @@ from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
+from meshc.modules.naming import stored_name_of
+from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.digests import digest
 from meshc.types.terms.term import TVar, Type
@@ -22,7 +24,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     slots = [slot_name(name) for name in ref.fields]
     facts: Statements = [
         _slots(module, slots),
-        py.assign("mesh_type", py.constant(f"{ref.module}.{ref.name}")),
+        *_type_names(module, definition.definition),
         # Structs from inline modules and blocks print without their qualifier.
         py.assign("mesh_name", py.constant(ref.name.rpartition(".")[2])),
         _derives(module, definition.derives),
@@ -56,8 +58,9 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
         slots = [f"_{i}" for i in range(variant.arity)]
         body: Statements = [
             _slots(module, slots),
-            py.assign("mesh_type", py.constant(f"{variant.module}.{type_name}")),
+            *_type_names(module, definition.definition),
             py.assign("mesh_name", py.constant(variant.name)),
+            *_stored_variant(module, definition, variant.name),
             _derives(module, definition.derives),
             py.assign("mesh_tag", py.constant(variant.tag)),
             py.assign("mesh_arity", py.constant(variant.arity)),
@@ -75,6 +78,23 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             out.append(py.assign(name, py.call(cls, [])))
     py.back(before)
     return out
+
+
+def _type_names(module: ModuleContext, definition: tree.StructDef | tree.SumDef) -> Statements:
+    py = module.python
+    out = [py.assign("mesh_type", py.constant(stored_name_of(module.typed.name, definition)))]
+    if definition.stored is not None:
+        out.append(py.assign("mesh_source_type", py.constant(definition.name)))
+    return out
+
+
+def _stored_variant(module: ModuleContext, definition: Sum, name: str) -> Statements:
+    py = module.python
+    return [
+        py.assign("mesh_stored_name", py.constant(variant.stored.name))
+        for variant in definition.definition.variants
+        if variant.name == name and variant.stored is not None
+    ]
 
 
 def _slots(module: ModuleContext, slots: list[str]) -> ast.stmt:
@@ -105,18 +125,22 @@ def _shape(
 
 
 def _field_tables(module: ModuleContext, info: StructInfo) -> Statements:
-    """Return the assignments of `mesh_shape`, `mesh_optional` and `mesh_defaults`."""
+    """Return the assignments that describe the fields to the codec, such as `mesh_optional`."""
     py = module.python
+    stored = {name: name for name in info.fields} | info.stored_fields
     optional: dict[str, ast.expr] = {
-        name: py.constant(digest(info.variables, {name: info.fields[name]}))
+        name: py.constant(digest(info.variables, {stored[name]: info.fields[name]}))
         for name in info.optional_fields
     }
     defaults: dict[str, ast.expr] = {
         name: py.name(module.own_exports.names["default", info.name, name])
         for name in info.defaults
     }
-    required = {name: type_ for name, type_ in info.fields.items() if name not in optional}
+    required = {stored[name]: type_ for name, type_ in info.fields.items() if name not in optional}
     out = _shape(module, info.variables, required)
+    if info.stored_fields:
+        names = py.tuple_([py.constant(name) for name in stored.values()])
+        out.append(py.assign("mesh_stored_fields", names))
     for attribute, table in (("mesh_optional", optional), ("mesh_defaults", defaults)):
         if table:
             keys: list[ast.expr | None] = [py.constant(name) for name in table]

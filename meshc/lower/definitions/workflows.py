@@ -12,6 +12,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import ModuleContext
+from meshc.modules.naming import default_stored_name
 from meshc.types.terms.print import show_result, show_signature
 from meshc.types.typed import DurableFunction
 
@@ -35,6 +36,9 @@ def _define(module: ModuleContext, constructor: str, function: DurableFunction) 
         py.constant(show_result(function.type)),
     ]
     options = [(name, py.constant(value)) for name, value in function.options.items()]
+    if function.has_stored_name:
+        source_name = default_stored_name(module.typed.name, function.definition)
+        options.append(("source_name", py.constant(source_name)))
     call = py.call(module.runtime("meshrt.workflows.definition", constructor), arguments, options)
     result = py.assign(names["fn", ref.name, ref.arity], call)
     py.back(before)

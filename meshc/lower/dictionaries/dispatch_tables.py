@@ -43,7 +43,7 @@ def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
     py = f.py
     name = impl.target.name
     if impl.target.module is not None:
-        name = f"{impl.target.module}.{name}"
+        name = impl.target.stored_name
         if impl.target.module != f.module.typed.name:
             # The runtime finds the type by name, so its module must be loaded first.
             f.module.import_module(impl.target.module)

@@ -315,7 +315,9 @@ class Conversions:
             crossing = Marshalling(variables, is_async=True, passed_to_python=variables)
             if types and crossing.first(types, to_python=False) is None:
                 return f"{self._struct_reader(type_, info, types)}({value})"
-        return f"{self.runtime('to_own')}({value}, {f'{type_.module}.{type_.name}'!r})"
+        name = type_.name.rpartition(".")[2]
+        source_name = "" if type_.stored_name.endswith(f".{name}") else f", {name!r}"
+        return f"{self.runtime('to_own')}({value}, {type_.stored_name!r}{source_name})"
 
     def _struct_reader(self, type_: TCon, info: StructInfo, types: list[Type]) -> str:
         """Return the name of the module-level helper that converts a Python value to a struct."""

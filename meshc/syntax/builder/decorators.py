@@ -22,9 +22,11 @@ DECORATED = {
 """The definitions to which each decorator applies, for error messages."""
 DECORATORS = tuple(sorted((*DECORATED, "python")))
 """The names of all decorators."""
-# Neither form can contain `@` or `#`, which the runtime uses in its internal names.
+# No form can contain `@` or `#`, which the runtime uses in its internal names.
 _MEMBER_NAME = re.compile(r"[^\W\d]\w*")
-_DOTTED_NAME = re.compile(r"\w+(\.\w+)*")
+# The module distinguishes the name from those of the built-in types.
+_FULL_NAME = re.compile(r"\w+(\.\w+)+")
+_ENTITY_NAME = re.compile(r"\w+(\.\w+)*")
 # The count that `@cluster` has when no number is written.
 _DEFAULT_CLUSTER_COUNT = 2
 OPTION_EXAMPLES = {"step": "@step(retries: 3)", "workflow": '@workflow(cron: "0 14 * * *")'}
@@ -86,7 +88,8 @@ def build_service_decorators(cx: TreeBuilder, decorators: Node) -> tuple[bool, S
             return True, _stored_name(cx, entity, "an entity")
         help_ = "write `@entity` without an argument"
         cx.problem(entity, "the entity has two stored names", help=help_)
-    return entity is not None, None if stored is None else _stored_name(cx, stored, "a service")
+    target = "a service" if entity is None else "an entity"
+    return entity is not None, None if stored is None else _stored_name(cx, stored, target)
 
 
 def build_stored_name(cx: TreeBuilder, decorators: Node, target: str) -> StoredName | None:
@@ -172,10 +175,12 @@ def _stored_name(cx: TreeBuilder, decorator: Node, target: str) -> StoredName | 
     example = _STORED_EXAMPLES[target]
     is_dotted = "." in example
     at = decorator.start + (3 if _argument_form(decorator) else 1)
-    form = _DOTTED_NAME if is_dotted else _MEMBER_NAME
+    form = _ENTITY_NAME if target == "an entity" else _FULL_NAME if is_dotted else _MEMBER_NAME
     if cx.kinds[at] == CODE["STR"] and form.fullmatch(cx.string_at(at)):
         return StoredName(cx.span(decorator), cx.string_at(at))
     content = "of dotted words" if is_dotted else "with one word"
+    if form is _FULL_NAME:
+        content += " that begins with the module"
     help_ = f'write the name as a string {content}, such as `@{_word(cx, decorator)}("{example}")`'
     cx.problem_at(at, f"invalid stored name for {target}", help=help_)
     return None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.modules.naming import stored_name
+from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, results_of, tail_callees
 from meshc.syntax.walk import descendants
@@ -104,24 +104,9 @@ def _declare(cx: Context, overload: Overload, *, has_all_types: bool) -> None:
         return
     if has_all_types or not free_variables([type_]):
         _check_stored_types(cx, first, type_)
-    name = first.stored.name if first.stored else stored_name(cx.scope.name, first.name)
-    _claim_stored_name(cx, first, name)
+    name = stored_name_of(cx.scope.name, first)
     functions = cx.typed.workflows if overload.kind == "workflow" else cx.typed.steps
     functions.append(DurableFunction(overload.ref, name, type_, options, first))
-
-
-def _claim_stored_name(cx: Context, first: tree.FunctionDef, name: str) -> None:
-    for module in (*cx.world.others.values(), cx.world.current):
-        if (other := module.stored_names.get(name)) is not None:
-            cx.error(
-                "E0074",
-                f"two functions have the stored name `{name}`",
-                first.name_span,
-                label=f"the store would confuse this with `{module.name}.{other}`",
-                helps=['give it another stored name: `@stored("Other.name")`'],
-            )
-            return
-    cx.world.current.stored_names[name] = first.name
 
 
 def _check_scheduled_parameters(cx: Context, first: tree.FunctionDef, type_: TFun) -> bool:

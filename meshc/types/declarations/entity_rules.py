@@ -39,7 +39,6 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
     entities = [service for service in cx.world.current.services.values() if service.entity]
     for service in entities:
         _check_members(cx, service)
-        _check_stored_name(cx, service)
         for function in service.definition.functions:
             # `meshc.types.determinism.views` has a stricter rule for `view`.
             if function.name != "view":
@@ -77,24 +76,6 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
                 label="an entity is not a process",
                 helps=["`Entity.key()` returns the key that addresses this entity"],
             )
-
-
-def _check_stored_name(cx: Context, service: ServiceInfo) -> None:
-    assert service.entity is not None
-    name = service.entity.stored_name
-    for module in (*cx.world.others.values(), cx.world.current):
-        for other in module.services.values():
-            if other is service:
-                return
-            if other.entity is not None and other.entity.stored_name == name:
-                cx.error(
-                    "E0056",
-                    f"two entities have the stored name `{name}`",
-                    service.definition.name_span,
-                    label=f"this entity would share its states with `{module.name}.{other.name}`",
-                    helps=['give one of them another stored name: `@entity("Other.Name")`'],
-                )
-                return
 
 
 # ---------------------------------------------------------------- `init` and `upgrade`

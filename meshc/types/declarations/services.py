@@ -8,6 +8,7 @@ has a key, it has the function `keys` instead.
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
+from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
@@ -18,7 +19,6 @@ from meshc.types.environment.declarations import (
     EntityInfo,
     ServiceInfo,
     Upgrade,
-    stored_name_of,
 )
 from meshc.types.environment.refs import ClientRef
 from meshc.types.terms.term import ERROR

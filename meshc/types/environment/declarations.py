@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from meshc.modules.naming import stored_name
+from meshc.modules.naming import stored_name_of
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -40,19 +40,6 @@ from meshc.types.terms.term import (
 from meshrt.library.functions import LibraryFunction
 
 # ---------------------------------------------------------------- types
-
-
-def stored_name_of(
-    module: str | None, definition: tree.StructDef | tree.SumDef | tree.ServiceDef
-) -> str:
-    """Return the name of a type or service of `module` in stored and sent data."""
-    if definition.stored is not None:
-        return definition.stored.name
-    if module is None:
-        return definition.name
-    if isinstance(definition, tree.ServiceDef) and definition.is_entity:
-        return stored_name(module, definition.name)
-    return f"{module}.{definition.name}"
 
 
 def service_term(module: str, definition: tree.ServiceDef) -> TCon:
@@ -402,7 +389,6 @@ class Interface:
             The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
         process_callbacks: The functions that may use a mailbox because they run only as callbacks
             (`meshc.types.resolution.process_callbacks`).
-        stored_names: The name of each workflow and step, by its stored name.
         view_names: The name of each entity that has a view, by the name of its relation.
         imports: The modules that the module imports.
         mentions_never: Whether the word `Never` occurs in the module's source.
@@ -424,7 +410,6 @@ class Interface:
     selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
     process_callbacks: set[str] = field(default_factory=set)
-    stored_names: dict[str, str] = field(default_factory=dict)
     view_names: dict[str, str] = field(default_factory=dict)
     imports: tuple[str, ...] = ()
     mentions_never: bool = False

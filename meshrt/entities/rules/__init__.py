@@ -22,6 +22,7 @@ protocol        the messages between members
 serialization   the encoding of stored values
 checksums       detection of damaged rows
 failure_log     the rate limit of the log lines about single entities
+source_names    the names of entity types and handlers in messages
 instrument      the events to which tracing and the simulator listen
 settings        the limits and timeouts of a member
 """

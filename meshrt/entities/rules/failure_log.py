@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
+from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 
@@ -53,7 +54,7 @@ class FailureLog:
                 del self._intervals[name]
                 if count > LINES:
                     self._log(
-                        f"{name.removeprefix('Main.')}: {count - LINES} more {self._kind} within "
+                        f"{type_title(name)}: {count - LINES} more {self._kind} within "
                         f"{INTERVAL:.0f} s were not logged. Run `{self._command}`"
                     )
 
@@ -70,6 +71,6 @@ def key_text(key: bytes) -> str:
 
 def entity_name(address: Address) -> str:
     """Return the name of an entity in a message, such as `Account("ann")`."""
-    name, key = address[0].removeprefix("Main."), key_text(address[1])
+    name, key = type_title(address[0]), key_text(address[1])
     key = abbreviate(key, _MAX_KEY_LENGTH + 1)
     return f"{name}({key})" if key else name

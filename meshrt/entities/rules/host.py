@@ -21,6 +21,7 @@ from meshrt.entities.rules.owner import Owner
 from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
 from meshrt.entities.rules.protocol import Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.source_names import handler_name
 from meshrt.entities.rules.turn import Behaviour, Turn
 from meshrt.entities.store.interface import NEVER, READ_BYTES, Message, StoreError, View
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
@@ -438,4 +439,5 @@ class Host:
 
 def _describe(message: Message) -> str:
     """Return the name of a stored message in a log line, with its id in `meshc entities`."""
-    return f"the {'cast' if message.timer is None else 'timer'} {message.handler} (id {message.id})"
+    handler = handler_name(message.type, message.handler)
+    return f"the {'cast' if message.timer is None else 'timer'} {handler} (id {message.id})"

@@ -30,6 +30,7 @@ from meshrt.entities.rules.serialization import (
     encode_state,
     encode_term,
 )
+from meshrt.entities.rules.source_names import handler_title, type_title
 from meshrt.entities.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
 from meshrt.node.wire.terms import Unsendable
 from meshrt.process.behaviours.job import owners
@@ -273,6 +274,11 @@ class Turn:
         self.before_cast: Callable[[Message], Message] | None = None
         self.effects: list[Callable[[], None]] | None = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
+
+    def titles(self) -> tuple[str, str]:
+        """Return the names of the entity type and of the handler in a crash report."""
+        name = self.behaviour.name
+        return type_title(name), handler_title(name, self.request.handler)
 
     def fresh_copy(self) -> Turn:
         """Return a turn for the same request that has not run yet."""

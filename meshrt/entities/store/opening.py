@@ -86,7 +86,7 @@ class MemoryStore(SqliteStore):
         super().__init__(MEMORY, clock=clock)
         self.errors: list[str] = []
         self.rounds = 0
-        self.last_message = ""
+        self.last_message: tuple[str, str] | None = None
 
     async def commit(self, commit: Commit) -> Receipt | None:
         receipt = await super().commit(commit)
@@ -94,7 +94,7 @@ class MemoryStore(SqliteStore):
             self.errors += [retry.error for retry in commit.retries]
             self.rounds += bool(commit.consumed or commit.retries)
             for message in commit.messages[-1:]:
-                self.last_message = f"{message.type}.{message.handler}"
+                self.last_message = message.type, message.handler
         return receipt
 
     def connection(self) -> sqlite3.Connection | None:

@@ -371,7 +371,7 @@ class TermCodec:
             field = key.partition("#")[0]
             if is_unknown_field(cls, key):
                 self.skip_field(cls, field)
-            elif field in cls.mesh_optional:
+            elif any(other.startswith(f"{field}#") for other in cls.mesh_keys):
                 return self.on_unknown_type(
                     f"{cls.mesh_type} with a different type for field `{field}`"
                 )
@@ -450,7 +450,9 @@ class TermCodec:
     def _miss_variant(self, type_name: str, wire: str) -> None:
         name, _, _ = wire.partition("#")
         variants = TYPES.get(type_name)
-        other = isinstance(variants, dict) and any(v.mesh_name == name for v in variants.values())
+        other = isinstance(variants, dict) and any(
+            v.mesh_stored_name == name for v in variants.values()
+        )
         self.on_unknown_type(f"{type_name}.{name}{' with different fields' if other else ''}")
 
     def on_unknown_type(self, name: str) -> None:
@@ -460,7 +462,9 @@ class TermCodec:
 
 def is_unknown_field(cls: type[Struct], key: object) -> bool:
     """Return whether `key` is the wire name of an optional field that `cls` does not have."""
-    return isinstance(key, str) and "#" in key and key.partition("#")[0] not in cls.mesh_fields
+    return (
+        isinstance(key, str) and "#" in key and key.partition("#")[0] not in cls.mesh_stored_fields
+    )
 
 
 def triple_of(fields: Any) -> PidTriple:
@@ -527,7 +531,7 @@ def _struct_encoder(cls: type[Struct]) -> Callable[[Any], dict[Any, Any]]:
 
 
 def _variant_encoder(cls: type[Variant]) -> Callable[[Any], dict[Any, Any]]:
-    head = {VARIANT: cls.mesh_type, 0: wire_name(cls.mesh_name, cls.mesh_shape)}
+    head = {VARIANT: cls.mesh_type, 0: wire_name(cls.mesh_stored_name, cls.mesh_shape)}
     if cls.mesh_arity == 0:
         return lambda value: head
     return _fields_encoder(head, dict(enumerate(cls.__match_args__, 1)))

@@ -60,6 +60,9 @@ _SWEEPS: Final = 1 + int(CALL_TIMEOUT / 1000 / _SWEEP_INTERVAL)
 # The servers that the next sweep checks.
 _watched: Final[list[Server]] = per_run([])
 
+# The service and handler names in the source, by the `full_name` of each handler.
+_source_names: Final[dict[tuple[str, str, str], tuple[str, str]]] = {}
+
 next_rank: Final = count().__next__
 """Return a number that grows with time. It records the order in which services start."""
 
@@ -230,7 +233,8 @@ class Handler:
 
     The client function of a cast is `send`, and `requester` creates the client function of a call.
     `types` is the formatted signature: the parameter types and the result type. `full_name` is the
-    service name, handler name and signature, which identify the handler across nodes.
+    stored names of the service and the handler, and the signature. It identifies the handler across
+    nodes. `name` is the name in the source.
 
     If tracing is on, `twin` handles the requests that are part of a trace. The instrument creates
     it. `hidden` is the number of leading arguments that the program did not pass.
@@ -258,7 +262,7 @@ class Handler:
         self.types = types
         self.replies = replies
         self.suspends = suspends
-        self.full_name = (service.name, name, types)
+        self.full_name = (service.stored_name, name, types)
         self.inline = inline
         self.twin: Any = None
 
@@ -301,6 +305,7 @@ class Twin(Handler):
             plain.suspends,
             plain.inline,
         )
+        self.full_name = plain.full_name
         self.request = requester(self)
 
 
@@ -503,19 +508,26 @@ def _await_reply(me: Process, request: Request) -> Generator[Any, Any, Any]:
 class Service:
     """A service definition. `name` is its qualified name, such as `Main.Till`.
 
+    Other nodes identify it by `stored_name`, which defaults to `name`.
+
     The generator function `other(process, state, message)` handles messages that are not requests,
     and returns the new state. If `other` is None, such messages are dropped.
     """
 
-    __slots__ = ("handlers", "name", "other", "terminate")
+    __slots__ = ("handlers", "name", "other", "stored_name", "terminate")
 
     # Whether the default timeout applies to calls of this service.
     limited: ClassVar[bool] = True
 
     def __init__(
-        self, name: str, other: Callable[[Process, Any, object], Any] | None = None
+        self,
+        name: str,
+        other: Callable[[Process, Any, object], Any] | None = None,
+        *,
+        stored_name: str = "",
     ) -> None:
         self.name = name
+        self.stored_name = stored_name or name
         self.other = other
         self.terminate: Callable[[Process, Server], Any] | None = None
         stop = StopHandler(self, STOP[1], _stop, STOP[2], True, True)
@@ -529,12 +541,15 @@ class Service:
         *,
         inline: bool = False,
         suspends: bool = False,
+        source_name: str = "",
     ) -> Callable[..., Generator[Any, Any, Any]]:
         """Register a call handler and return its client function.
 
-        Other nodes identify the handler by `name` and `types`.
+        Other nodes identify the handler by `name` and `types`. Messages for the user contain
+        `source_name`, which defaults to `name`.
         """
-        handler = self.handlers[name] = Handler(self, name, function, types, True, suspends, inline)
+        handler = Handler(self, name, function, types, True, suspends, inline)
+        self._add(handler, source_name or name)
         return _instrumented(handler, requester(handler))
 
     def cast(
@@ -545,12 +560,17 @@ class Service:
         *,
         inline: bool = False,
         suspends: bool = False,
+        source_name: str = "",
     ) -> Callable[..., None]:
         """Register a cast handler and return its client function."""
-        handler = self.handlers[name] = Handler(
-            self, name, function, types, False, suspends, inline
-        )
+        handler = Handler(self, name, function, types, False, suspends, inline)
+        self._add(handler, source_name or name)
         return _instrumented(handler, handler.send)
+
+    def _add(self, handler: Handler, source_name: str) -> None:
+        self.handlers[handler.name] = handler
+        handler.name = source_name
+        _source_names[handler.full_name] = self.name, source_name
 
     def start(self, state: object, since: int | None = None) -> Process:
         """Start an instance of this service with the initial state `state`.
@@ -715,7 +735,7 @@ scheduler.add_wait_check(_has_timed_calls)
 
 def record_timeout(handler: tuple[str, str, str], ms: int) -> str:
     """Count a call that timed out and return its error. `handler` is a `Handler.full_name`."""
-    service, name, _ = handler
+    service, name = _source_names.get(handler, handler[:2])
     CALL_TIMEOUTS[service] += 1
     return f"timeout: {_display_name(service)}.{name} timed out after {ms} ms"
 
@@ -738,8 +758,8 @@ def accept(
     service, handler_name, types = name
     server = process.role
     if name == STOP and isinstance(server, Server):
-        service, handler_name = server.service.name, STOP[0]
-    if not isinstance(server, Server) or server.service.name != service:
+        service, handler_name = server.service.stored_name, STOP[0]
+    if not isinstance(server, Server) or server.service.stored_name != service:
         return _not_served(process, service)
     handler = server.service.handlers.get(handler_name)
     if handler is None or handler.replies is not (client is not None):

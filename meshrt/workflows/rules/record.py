@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.store.interface import INTERNAL_PREFIX
 from meshrt.workflows.rules.journal import Operation
 
@@ -178,8 +179,13 @@ def is_clustered_work(type: str) -> bool:
 
 
 def short_name(name: str) -> str:
-    """Return the name that users see for a step, a workflow or a workflow's entity type."""
+    """Return the name of a step, a workflow or a workflow's entity type in metrics and commands."""
     return name.removeprefix(TYPE_PREFIX).removeprefix("Main.")
+
+
+def source_name(name: str) -> str:
+    """Return the name of a step, a workflow or a workflow's entity type in messages."""
+    return short_name(type_title(TYPE_PREFIX + name.removeprefix(TYPE_PREFIX)))
 
 
 def signal_name(text: str, type_: str) -> str:

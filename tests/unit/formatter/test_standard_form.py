@@ -335,6 +335,17 @@ def test_field_default_is_spaced_like_a_binding() -> None:
     assert laid_out(text) == "struct A do⏎  a :: Int? = Some(1)⏎  b :: List<Int> = [1, 2]⏎end⏎"
 
 
+def test_stored_name_stays_on_its_line_and_keeps_its_comments() -> None:
+    text = (
+        '@stored( "Old.A" ) # a⏎type A do⏎@stored("X")   Y(Int)⏎@stored("Z")⏎# b⏎W⏎end⏎'
+        '@stored("Old.B")⏎@entity⏎service B do⏎@stored("C")⏎cast D() do |n| n end⏎end'
+    )
+    assert laid_out(text) == (
+        '@stored("Old.A")  # a⏎type A do⏎  @stored("X") Y(Int)⏎  @stored("Z")⏎  # b⏎  W⏎end⏎⏎'
+        '@stored("Old.B")⏎@entity service B do⏎  @stored("C")⏎  cast D() do |n|⏎    n⏎  end⏎end⏎'
+    )
+
+
 def test_entity_decorator_is_on_the_line_of_its_service() -> None:
     text = '@entity ( "Old.A" )⏎service A do⏎cast B() do |n|⏎A.b(after:  5)⏎n end⏎end'
     assert laid_out(text) == (

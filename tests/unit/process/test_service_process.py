@@ -386,6 +386,25 @@ def main(process):
     assert ran.log[-1] == 0
 
 
+def test_other_nodes_use_stored_names_and_messages_use_source_names(program: Program) -> None:
+    ran = program("""
+from meshrt.process.behaviours.service import Service, accept, record_timeout
+
+Safe = Service("Main.Safe", stored_name="Old.Box")
+Safe.cast("put", lambda me, state, n: log.append(n), "(Int)", source_name="deposit")
+
+def main(me):
+    pid, name = Safe.start(0), Safe.handlers["put"].full_name
+    assert name == ("Old.Box", "put", "(Int)")
+    assert accept(pid, ("Main.Safe", "put", "(Int)"), (1,), None) is not None
+    assert accept(pid, name, (2,), None) is None
+    while not log:
+        yield from me.sleep(1)
+    log.append(record_timeout(name, 5))
+""")
+    assert ran.log == [2, "timeout: Safe.deposit timed out after 5 ms"]
+
+
 def test_a_service_cannot_call_itself(program: Program) -> None:
     ran = program("""
 from meshrt.process.behaviours.service import Service

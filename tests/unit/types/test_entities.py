@@ -41,7 +41,6 @@ REJECTED = [
     (entity(running("link(Process.self())")), "E0056", "cannot use `link`"),
     (entity(running("receive do\n_ -> 1\nend")), "E0017", "an entity is not a process"),
     (entity(init='fn init() = "${self()}"'), "E0015", "an entity is not a process"),
-    (entity() + '@entity("Main.A") service B do end', "E0056", "stored name `Main.A`"),
     (entity("cast Keys() do |n| n end"), "E0023", "lists the stored keys"),
     (entity("fn helper() = 1"), "P0001", "`upgrade` and `view` are the only"),
     (entity("fn upgrade(old) = old"), "E0056", "with a type annotation"),
@@ -182,7 +181,7 @@ def test_handler_that_casts_is_brief_and_callers_are_not_portable(check: Check) 
     ("text", "expected"),
     [
         ("@entity fn f() = 1", "`@entity` is not allowed on a function"),
-        ("@entity struct S do\nend", "write `@entity service Name do`"),
+        ("@entity struct S do\nend", "`@entity` must be followed by a service"),
         ("@entity\nactor a() do\n1\nend", "write `@entity service Name do`"),
         ("pub @entity service A do\nend", "remove `pub`"),
         ("@cluster service A do\nend", "`@cluster` is not allowed on a service"),

@@ -1,34 +1,69 @@
-"""The option `name:` of workflows and steps."""
+"""The decorator `@stored`: collisions and incremental builds."""
 
 from __future__ import annotations
 
 import pytest
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
-from meshc.discovery import InputFile, Inputs
+from meshc.tools.ide.doc_items import documented_items
+from tests.support.builds import inputs_of, verified_build
 
-TAKEN = "two functions have the stored name `Cards.charge`"
+CARDS = """\
+@step fn charge() = 1
+pub struct Card do end
+service Reader do end
+@entity service Bank do end
+"""
+HANDLER = "do |n| n end"
 
 
 @pytest.mark.parametrize(
     ("main", "message"),
     [
-        ('@stored("Cards.charge") @step fn pay() = 1', TAKEN),
-        ('@stored("Cards.charge") @workflow fn pay() = 1', TAKEN),
+        ('@stored("Cards.charge") @workflow fn pay() = 1', "functions `Cards.charge`"),
+        ('@stored("Main.b") @step fn a() = 1\n@step fn b() = 1', "functions `Main.b`"),
+        ('@stored("Cards.Card") type Chip do A end', "types `Cards.Card`"),
         (
-            '@stored("Main.b") @step fn a() = 1\n@step fn b() = 1',
-            "two functions have the stored name `Main.b`",
+            '@stored("Main.M.A") struct B do end\nmodule M do struct A do end end',
+            "types `Main.M.A`",
         ),
-        ('@stored("") @step fn pay() = 1', "Parse error: invalid stored name for a function"),
+        ('@stored("Cards.Reader") service Till do end', "services `Cards.Reader`"),
+        ('@stored("Cards.Bank") @entity service Vault do end', "entities `Cards.Bank`"),
+        ('struct S do\n  @stored("b") a :: Int\n  b :: Int\nend', "fields `b`"),
+        ('type T do\n  A\n  @stored("A") B\nend', "variants `A`"),
         (
-            '@stored("a b") @workflow fn pay() = 1',
-            "Parse error: invalid stored name for a function",
+            f'service S do\ncast TryAdd() {HANDLER}\n@stored("try_add") cast B() {HANDLER}\nend',
+            "handlers `try_add`",
         ),
     ],
 )
-def test_stored_name_must_be_valid_and_unique(main: str, message: str) -> None:
-    texts = {"main.mpl": main, "cards.mpl": "@step fn charge() = 1"}
-    files = [InputFile(name, name, text.encode()) for name, text in texts.items()]
+def test_stored_name_must_be_unique(main: str, message: str) -> None:
+    plural, name = message.split()
+    assert errors(main) == [f"two {plural} have the stored name {name}"]
+
+
+def errors(main: str) -> list[str]:
     with pytest.raises(CompilationFailed) as failed:
-        analyse_program(Inputs(".", False, None, files), needs_main=False)
-    assert [diagnostic.message for diagnostic in failed.value.diagnostics] == [message]
+        analyse_program(inputs_of({"main": main, "cards": CARDS}), needs_main=False)
+    return [diagnostic.message for diagnostic in failed.value.diagnostics]
+
+
+def test_name_option_and_name_without_a_module_are_rejected() -> None:
+    assert errors('@step(name: "Main.a") fn b() = 1') == ["`@step` has no option `name:`"]
+    assert errors('@stored("Option") type Maybe do A end') == [
+        "Parse error: invalid stored name for a sum type"
+    ]
+
+
+def test_documentation_shows_stored_names() -> None:
+    main = f'@stored("Old.S")\nservice S do\n  @stored("A")\n  cast B() {HANDLER}\nend\n'
+    (module,) = analyse_program(inputs_of({"main": main}), needs_main=False).modules
+    (item,) = documented_items(module)
+    assert item.header == '@stored("Old.S") service S\n  @stored("A") cast B()'
+
+
+def test_new_stored_name_recompiles_the_modules_that_mention_the_type() -> None:
+    main = "import Cards\n@step fn pay(_card :: Card) = 1\nfn main() = ()\n"
+    for decorator in ("", '@stored("Old.Card") ', '@stored("Older.Card") '):
+        cards = f"{decorator}pub struct Card do end\n"
+        assert "Main" in verified_build(inputs_of({"main": main, "cards": cards})).lowered
