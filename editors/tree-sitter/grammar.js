@@ -85,6 +85,12 @@ module.exports = grammar({
         choice(
           $.annotated,
           seq(optional("pub"), choice($.definition, alias($.declared, $.function))),
+          // The first word of a field, a variant or a handler.
+          $.identifier,
+          $.type,
+          $.key,
+          "call",
+          "cast",
         ),
       ),
     // A declaration can have a return type without a parameter list: `fn pi -> Float`.

@@ -49,3 +49,8 @@ fn main() do
 end
 
 let accented = "caf\u{e9}"
+
+@stored("Old.Row")
+struct Bench do
+  @stored("places") seats :: Int
+end

@@ -79,7 +79,7 @@ def test_renamed_entity_keeps_its_stored_name(shared: Editor) -> None:
 
 def test_handler_named_start_can_be_renamed_but_keys_cannot(shared: Editor) -> None:
     text = program('Shelf.st¦art("a", 1)')
-    expected = program('Shelf.fill("a", 1)').replace("Start", "Fill")
+    expected = program('Shelf.fill("a", 1)').replace("cast Start", '@stored("Start") cast Fill')
     assert renamed(shared, text, "fill") == expected
     with pytest.raises(Exception, match="already defined"):
         renamed(shared, text, "keys")

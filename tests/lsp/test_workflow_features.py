@@ -35,8 +35,16 @@ def at(text: str, word: str) -> str:
 
 
 def test_completion_offers_decorators_options_and_library_functions(shared: Editor) -> None:
-    assert labels(shared, "@¦\n") == ["cluster", "entity", "python", "step", "workflow"]
-    assert labels(shared, "@workflow(¦\n") == ["cron", "name", "zone"]
+    assert labels(shared, "@¦\n") == [
+        "cluster",
+        "entity",
+        "index",
+        "python",
+        "step",
+        "stored",
+        "workflow",
+    ]
+    assert labels(shared, "@workflow(¦\n") == ["cron", "zone"]
     text = "@step(rate: 1,\n  r¦, retries: 1) fn f() = 1\n"
     assert labels(shared, text) == ["concurrency", "interruptible"]
     assert "patience" in labels(shared, "let patience = 1\n@step(rate: p¦) fn f() = 1\n")
@@ -96,16 +104,16 @@ def test_names_in_library_calls_and_options_refer_to_their_definitions(shared: E
 @pytest.mark.parametrize(
     ("word", "before", "after"),
     [
-        ("checkout", "@workflow", '@stored("Main.checkout") @workflow'),
-        ("checkout", "@workflow()", '@stored("Main.checkout") @workflow'),
-        ("charge", "@step(", '@stored("Main.charge") @step('),
+        ("checkout", "@workflow", '@stored("Main.checkout")\n@workflow'),
+        ("charge", "@step(", '@stored("Main.charge")\n@step('),
     ],
 )
 def test_renaming_keeps_the_stored_name(shared: Editor, word: str, before: str, after: str) -> None:
-    text = program(USES).replace("@workflow", before) if word == "checkout" else program(USES)
+    text = program(USES)
     once = renamed(shared, at(text, word), "first")
     assert once == text.replace(word, "first").replace(before, after)
     assert renamed(shared, at(once, "first"), "second") == once.replace("first", "second")
+    assert renamed(shared, at(once, "first"), word) == text
 
 
 def test_quick_fix_turns_a_function_with_an_effect_into_a_step(shared: Editor) -> None:

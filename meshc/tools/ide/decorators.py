@@ -1,9 +1,10 @@
-"""The decorators of workflows and steps, as editors and documents show them."""
+"""The decorators of definitions, as editors and documents show them."""
 
 from __future__ import annotations
 
 import json
 
+from meshc.syntax import tree
 from meshc.syntax.token_kinds import CODE
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.types.declarations.durable_options import OPTIONS
@@ -23,6 +24,11 @@ def decorator_of(function: DurableFunction) -> str:
     listed = ", ".join(f"{name}: {_literal(value)}" for name, value in function.options.items())
     options = f"({listed})" if listed else ""
     return f'@stored("{function.stored_name}") @{function.definition.kind}{options}'
+
+
+def stored_prefix(stored: tree.StoredName | None) -> str:
+    """Return the source of a `@stored` decorator and a space, or "" for None."""
+    return "" if stored is None else f'@stored("{stored.name}") '
 
 
 def _literal(value: OptionValue) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from meshc.syntax import tree
-from meshc.tools.ide.decorators import decorator_of, durable_function
+from meshc.tools.ide.decorators import decorator_of, durable_function, stored_prefix
 from meshc.tools.ide.entity_views import view_lines
 from meshc.types.terms.print import show, show_header
 from meshc.types.typed import Function, TypedModule
@@ -39,7 +39,10 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
             yield DocItem(item.name, source_text, item.doc or "")
         elif isinstance(item, (tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)):
             parts = item.handlers if isinstance(item, tree.ServiceDef) else ()
-            lines = [_first_line(text, item), *(f"  {_first_line(text, part)}" for part in parts)]
+            lines = [_first_line(text, item)]
+            lines += (f"  {stored_prefix(part.stored)}{_first_line(text, part)}" for part in parts)
+            if isinstance(item, tree.ServiceDef) and item.stored is not None:
+                lines[0] = f"{stored_prefix(item.stored)}service {item.name}"
             info = module.interface.services.get(item.name)
             if info is not None and info.definition is item and info.entity is not None:
                 lines[0] = f'@entity("{info.entity.stored_name}") service {item.name}'

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from meshc.syntax import tree
-from meshc.tools.ide.decorators import decorator_of, durable_function
+from meshc.tools.ide.decorators import decorator_of, durable_function, stored_prefix
 from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.library_index import type_declaration
@@ -296,7 +296,8 @@ def _client(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descrip
     parameters = signature.parameters[client.ref.arity - len(handler.params) :]
     listed = ", ".join(f"{name} :: {type_}" for name, type_ in parameters)
     result = f" :: {signature.result}" if handler.kind == "call" else ""
-    return Description(f"{handler.kind} {handler.name}({listed}){result}", signature.doc)
+    header = f"{stored_prefix(handler.stored)}{handler.kind} {handler.name}({listed}){result}"
+    return Description(header, signature.doc)
 
 
 def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Description | None:
@@ -310,7 +311,9 @@ def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Descri
         service = interface.services.get(symbol.name)
         if service is None:
             return None
-        decorator = f'@entity("{service.entity.stored_name}") ' if service.entity else ""
+        decorator = stored_prefix(service.definition.stored)
+        if service.entity is not None:
+            decorator = f'@entity("{service.entity.stored_name}") '
         lines = [f"{decorator}service {symbol.name}"]
         for name in service.clients:
             client = Symbol("client", symbol.module, name, symbol.name)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from typing import Any, cast
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.suggest import Replacement
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.tools.ide.workspace import Analysis
 from meshc.tools.lsp.actions.code_action import PLACEHOLDER, QUICK_FIX, CodeAction, indent_at
 from meshc.tools.lsp.actions.nodes import below, nodes_at, results
 from meshc.tools.lsp.features.auto_import import import_edit
@@ -239,19 +239,12 @@ def _add_pub(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:
         for item in analysis.module.tree.items:
             is_private = getattr(item, "public", None) is False
             if getattr(item, "name", None) == name and is_private and analysis is not view.analysis:
-                # `pub` follows the decorators of a function.
-                start = item.span.start
-                if isinstance(item, tree.FunctionDef):
-                    start = _keyword_start(analysis, item)
+                # `pub` follows the decorators, and precedes the keyword before the name.
+                words = analysis.names.words
+                start = words.starts[words.before(cast(Any, item).name_span.start)]
                 edit = (Span(start, start), "pub ")
                 title = f"Add `pub` to `{name}` in `{analysis.module.path_name}`"
                 yield CodeAction(title, QUICK_FIX, [], diagnostic, {relative: [edit]})
-
-
-def _keyword_start(analysis: Analysis, function: tree.FunctionDef) -> int:
-    """Return the offset of the `fn` of a definition."""
-    words = analysis.names.words
-    return words.starts[words.before(function.name_span.start)]
 
 
 def _add_step(view: View, diagnostic: Diagnostic) -> Iterator[CodeAction]:

@@ -6,10 +6,8 @@ import re
 from typing import Any
 
 from meshc.modules.exports import library_modules
-from meshc.modules.naming import stored_name
-from meshc.source import Span
-from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS
+from meshc.tools.ide.stored_names import keep_stored_name
 from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.lsp.features.navigation import places
@@ -54,25 +52,17 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
             continue
         text = analysis.names.replacement(place, text)
         positions = view.projects.positions(analysis.source)
+        edits = [(place.span, text)]
+        for span, decorator in keep_stored_name(view.project.workspace, analysis, place, text):
+            # Some editors reorder an insertion and a replacement that start at one position.
+            if span.start == place.span.start:
+                edits[0] = place.span, decorator + text
+            else:
+                edits.insert(0, (span, decorator))
         changes.setdefault(view.projects.uri_of(analysis.source), []).extend(
-            {"range": positions.range(span), "newText": replacement}
-            for span, replacement in (*_keep_stored_name(analysis, place), (place.span, text))
+            {"range": positions.range(span), "newText": replacement} for span, replacement in edits
         )
     return {"changes": changes}
-
-
-def _keep_stored_name(analysis: Analysis, place: Occurrence) -> list[tuple[Span, str]]:
-    """Return the edit that keeps the stored name of an entity, workflow or step at `place`."""
-    node = place.node
-    if isinstance(node, tree.FunctionDef) and node.durable is not None:
-        text = f'@stored("{stored_name(place.symbol.module, node.name)}")\n'
-        return [] if node.stored else [(Span(node.span.start, node.span.start), text)]
-    if not isinstance(node, tree.ServiceDef) or not node.is_entity or node.stored is not None:
-        return []
-    entity = analysis.typed.interface.services[place.symbol.name].entity
-    word = analysis.names.words.find("entity", *node.span)
-    assert entity is not None and word is not None
-    return [(Span(word.end, word.end), f'("{entity.stored_name}")')]
 
 
 def _name(view: View, offset: int) -> Occurrence:
