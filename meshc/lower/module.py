@@ -40,6 +40,7 @@ from meshc.lower.pyast.global_names import Exports, bound_names, plan
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.walking import parts_of, walk
+from meshc.lower.schema.definitions import stored_schema
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import Ranges, ranges
 from meshc.syntax import tree
@@ -89,6 +90,7 @@ def lower(
     Raises:
         RecursionError: The code is nested beyond the interpreter's limit.
     """
+    schema = stored_schema(typed, effects.modules)
     if "specialize" in enabled:
         typed = specialize_module(typed)
     bounds = ranges(typed) if "ranges" in enabled else Ranges()
@@ -105,6 +107,10 @@ def lower(
     module.cycles += _cycles(module)
     _claim_imports(module)
     body: Statements = []
+    if schema is not None:
+        define = module.runtime("meshrt.schema.registry", "define_schema")
+        arguments = [python.name("__name__"), python.constant(schema.to_json())]
+        body.append(python.expression(python.call(define, arguments)))
     for struct_ in typed.structs:
         body += struct(module, struct_)
     for sum_ in typed.sums:

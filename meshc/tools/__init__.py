@@ -8,6 +8,6 @@ repl                the REPL
 library_index       the public modules and functions of the standard library
 docsite             the HTML documentation generator
 python_signatures   checks and generates `@python` declarations
-compat              compatibility checks between two builds
+compat              the contract of a build, for `meshc compat`
 packages            git dependencies and the package registry
 """

@@ -23,6 +23,8 @@ ALLOWED = {
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "python/thread_copy.py: id(value)": "the key of a dict",
+    "schema/defaults.py: id(first)": "a member of a set that is never iterated",
+    "schema/defaults.py: id(second)": "a member of a set that is never iterated",
     "sockets/sharing.py: self._open[key]": "a pair that contains a set",
     "system/forking.py: _owners": "collected into a set of ints",
     "system/forking.py: descriptors - {null}": "a set of ints",

@@ -10,14 +10,17 @@ HELP = "check that two builds can run in one cluster"
 DESCRIPTION = (
     "Compare two versions of a program before a rolling upgrade. Each difference in entities, "
     "services, workflows, steps, signals, remotely callable functions, names, groups and their "
-    "types is reported as safe, staged or breaking. The command fails if a difference is breaking."
+    "types is reported as safe, staged or breaking, with advice. The exit status is 0 if all "
+    "differences are safe, 3 if one is staged, and 1 if one is breaking or a program has errors."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument("old", metavar="OLD", help="the deployed project directory or .mpl file")
     parser.add_argument("new", metavar="NEW", help="the project directory or .mpl file to deploy")
-    parser.add_argument("--strict", action="store_true", help="also fail if a difference is staged")
+    parser.add_argument(
+        "--strict", action="store_true", help="exit with 1 instead of 3 if a difference is staged"
+    )
     parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Mapping
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
+from meshc.lower.shapes import optional_shapes, struct_shape, variant_shape
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.terms.digests import digest
-from meshc.types.terms.term import TVar, Type
 from meshc.types.typed import Struct, Sum
 
 
@@ -64,7 +62,11 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             _derives(module, definition.derives),
             py.assign("mesh_tag", py.constant(variant.tag)),
             py.assign("mesh_arity", py.constant(variant.arity)),
-            *(_payload_shape(module, info, variant.name) if isinstance(info, SumInfo) else ()),
+            *(
+                _shape(module, variant_shape(info, variant.name))
+                if isinstance(info, SumInfo)
+                else ()
+            ),
             *([py.assign("mesh_plain", py.constant(True))] if is_plain else []),
             *_init(module, slots),
             *variant_encoder(module, definition, variant.name),
@@ -109,18 +111,8 @@ def _derives(module: ModuleContext, derives: frozenset[str]) -> ast.stmt:
     return py.assign("mesh_derives", value)
 
 
-def _payload_shape(module: ModuleContext, info: SumInfo, variant: str) -> Statements:
-    payload = info.variants[variant].payload
-    # Pad the positions with zeros so that they sort numerically.
-    parts = {f"{at:03}": type_ for at, type_ in enumerate(payload)}
-    return _shape(module, info.variables, parts)
-
-
-def _shape(
-    module: ModuleContext, variables: tuple[TVar, ...], parts: Mapping[str, Type]
-) -> Statements:
+def _shape(module: ModuleContext, shape: str) -> Statements:
     """Return the assignment of `mesh_shape`, the digest of the required fields."""
-    shape = digest(variables, parts)
     return [module.python.assign("mesh_shape", module.python.constant(shape))] if shape else []
 
 
@@ -129,15 +121,13 @@ def _field_tables(module: ModuleContext, info: StructInfo) -> Statements:
     py = module.python
     stored = {name: name for name in info.fields} | info.stored_fields
     optional: dict[str, ast.expr] = {
-        name: py.constant(digest(info.variables, {stored[name]: info.fields[name]}))
-        for name in info.optional_fields
+        name: py.constant(shape) for name, shape in optional_shapes(info).items()
     }
     defaults: dict[str, ast.expr] = {
         name: py.name(module.own_exports.names["default", info.name, name])
         for name in info.defaults
     }
-    required = {stored[name]: type_ for name, type_ in info.fields.items() if name not in optional}
-    out = _shape(module, info.variables, required)
+    out = _shape(module, struct_shape(info))
     if info.stored_fields:
         names = py.tuple_([py.constant(name) for name in stored.values()])
         out.append(py.assign("mesh_stored_fields", names))

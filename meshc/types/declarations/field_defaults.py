@@ -15,6 +15,7 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import strongly_connected_components
+from meshc.types.declarations.default_values import default_value
 from meshc.types.dictionaries.passing import settle_group, settle_types
 from meshc.types.environment.declarations import StructInfo, parameter_names
 from meshc.types.environment.refs import LibraryRef, StructRef, VariantRef
@@ -68,6 +69,7 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
             ],
         )
         return
+    info.default_values[name] = default_value(cx, value)
     first: dict[TVar, str] = {}
     for parameter, type_ in zip(parameter_names(info.definition), mapping.values(), strict=True):
         pruned = prune(type_)

@@ -47,11 +47,16 @@ def service_term(module: str, definition: tree.ServiceDef) -> TCon:
     return TCon(definition.name, (), module, stored_name=stored_name_of(module, definition))
 
 
+DefaultValue = tuple[str, tuple["DefaultValue", ...], "dict[str, DefaultValue] | None"]
+"""The canonical form of a default, with the attributes of `meshrt.schema.model.Constant`."""
+
+
 @dataclass(slots=True, eq=False)
 class StructInfo:
     """A struct declaration.
 
     `fields` holds the field types in terms of `variables`, and `spans` their positions in `source`.
+    `default_values` holds the canonical forms of the `defaults` once they are checked.
     """
 
     ref: StructRef
@@ -62,6 +67,7 @@ class StructInfo:
     derives: frozenset[str]
     public: bool
     definition: tree.StructDef
+    default_values: dict[str, DefaultValue] = field(default_factory=dict)
 
     @property
     def name(self) -> str:

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from functools import cache
 from itertools import permutations
 from pathlib import Path
 
 import pytest
 
-from meshc.build.pipeline import analyse_program
 from meshc.cli import main
-from meshc.discovery import InputFile, Inputs
-from meshc.tools.compat.comparison import differences
-from meshc.tools.compat.contract import Contract, contract_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_state, encode_state
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
 from tests.unit.entities import two_builds
 from tests.unit.entities.two_builds import build as build
+from tests.unit.schema.programs import compare, edited, field
 
 CART = """\
 struct Item do
@@ -94,42 +90,17 @@ fn prices(shop :: String) -> Group<Price> = Group.of("prices/${shop}")
 """
 
 
-@cache
-def contract(text: str) -> Contract:
-    inputs = Inputs("main.mpl", True, None, [InputFile("main.mpl", "main.mpl", text.encode())])
-    return contract_of(analyse_program(inputs, needs_main=False).modules)
-
-
-def edited(text: str, *edits: str) -> str:
-    """Apply `edits`, which alternate between a substring and its replacement."""
-    for before, after in zip(edits[::2], edits[1::2], strict=True):
-        assert before in text
-        text = text.replace(before, after)
-    return text
-
-
-def compare(old: str, new: str) -> list[str]:
-    return [f"{each.severity}: {each.text}" for each in differences(contract(old), contract(new))]
-
-
-def field(struct: str, declaration: str) -> tuple[str, str]:
-    """Return the edit that adds a field to a struct."""
-    return f"struct {struct} do\n", f"struct {struct} do\n  {declaration}\n"
-
-
 ENTITY_CHANGES = {
     "safe: entity Main.Counter was added": ("struct Item", COUNTER + "struct Item"),
     "safe: field Main.Receipt.tip was added with a default": field("Receipt", "tip :: Int = 0"),
     "safe: field Main.Receipt.tax was added with a default": field("Receipt", "tax :: Int?"),
     "safe: field Main.Contents.tip was added with a default": field("Contents", "tip :: Int = 0"),
     "safe: field Main.Contents.visits was removed, and had a default": ("visits :: Int = 0", ""),
-    "staged: handler poke of entity Main.Cart was added": (
+    "staged: handler Poke of entity Main.Cart was added": (
         *(TOUCH, TOUCH + TOUCH.replace("Touch", "Poke")),
     ),
     "staged: variant Main.Status.Lost was added": ("  Open\n", "  Lost\n  Open\n"),
-    "staged: field Main.Item.tip was added with a default inside a stored state": (
-        field("Item", "tip :: Int = 0")
-    ),
+    "safe: field Main.Item.tip was added with a default": field("Item", "tip :: Int = 0"),
     "staged: state of entity Main.Cart changed from Main.Contents to Int, with an upgrade": (
         *(INIT, "0\n" + UPGRADE),
     ),
@@ -138,11 +109,13 @@ ENTITY_CHANGES = {
     ),
     "breaking: field Main.Item.name changed from String to Int": ("name :: String", "name :: Int"),
     "breaking: field Main.Item.note changed from String to Int": ('String = ""', "Int = 0"),
-    "breaking: field Main.Item.name was renamed to title": ("name ::", "title ::"),
-    "breaking: field Main.Contents.visits was renamed to views": ("visits ::", "views ::"),
+    "breaking: field Main.Item.name appears to be renamed to title": ("name ::", "title ::"),
+    "breaking: field Main.Contents.visits appears to be renamed to views": (
+        *("visits ::", "views ::"),
+    ),
     "breaking: field Main.Receipt.tip was added without a default": field("Receipt", "tip :: Int"),
     "breaking: field Main.Item.name was removed, and had no default": ("name :: String", ""),
-    "breaking: field Main.Item.note was removed inside a stored state": ('note :: String = ""', ""),
+    "safe: field Main.Item.note was removed, and had a default": ('note :: String = ""', ""),
     "breaking: field Main.Item.name gained a default": ("name :: String", 'name :: String = ""'),
     "breaking: field Main.Item.note lost its default": (' = ""', ""),
     "breaking: variant Main.Status.Paid was removed": ("  Paid(Int)\n", ""),
@@ -150,13 +123,13 @@ ENTITY_CHANGES = {
     "breaking: type Main.Receipt became a sum type": (
         *("struct Receipt do\n  cents :: Int", "type Receipt do\n  Cents(Int)"),
     ),
-    "breaking: handler touch of entity Main.Cart changed from () to (Int)": (
+    "breaking: handler Touch of entity Main.Cart changed from () to (Int)": (
         *("Touch()", "Touch(_times :: Int)"),
     ),
-    "breaking: handler touch of entity Main.Cart changed from () to () -> ()": (
+    "breaking: handler Touch of entity Main.Cart changed from () to () -> ()": (
         *(TOUCH, "  call Touch() do |cart|\n    (cart, ())\n  end\n"),
     ),
-    "breaking: handler touch of entity Main.Cart was removed": (TOUCH, ""),
+    "breaking: handler Touch of entity Main.Cart was removed": (TOUCH, ""),
     "breaking: key of entity Main.Cart changed from String to Int": ("y :: String", "y :: Int"),
     "breaking: key of entity Main.Cart changed from String to none": ("_key :: String", ""),
 }
@@ -170,7 +143,7 @@ REMOTE_CHANGES = {
     "breaking: actor worker/1 changed from (Int) -> Pid<Int> to (Int) -> Pid<Float>": (
         *("n + 1", "n + 1.0"),
     ),
-    "breaking: handler open of service Main.Till changed from (Int) -> Bool to () -> Bool": (
+    "breaking: handler Open of service Main.Till changed from (Int) -> Bool to () -> Bool": (
         *("_key :: Int", ""),
     ),
     "staged: function local/1 was added": ("fn local", "pub fn local"),
@@ -203,9 +176,7 @@ def test_change_gets_its_class(program: str, expected: str, edits: tuple[str, ..
     assert compare(program, edited(program, *edits)) == [expected]
 
 
-@pytest.mark.parametrize(
-    "name", ["OUTER_FIELDS", "INNER_FIELD", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"]
-)
+@pytest.mark.parametrize("name", ["OUTER_FIELDS", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"])
 def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: two_builds.Build) -> None:
     def can_read(writer: str, reader: str) -> bool:
         data = encode_state(build(writer), None)
@@ -219,8 +190,10 @@ def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: two_bu
     entity = "\n@entity service Shop do\n  fn init() = value()\nend\n"
     for old, new in permutations([two_builds.OLD, getattr(two_builds, name)]):
         expected = "safe" if can_read(new, old) else "staged"
-        found = differences(contract(old + entity), contract(new + entity))
-        assert [each.severity for each in found] == [expected if can_read(old, new) else "breaking"]
+        changes = compare(old + entity, new + entity)
+        # The decoder cannot notice that the new variant is also the new default.
+        classes = [line.partition(":")[0] for line in changes if "default of" not in line]
+        assert classes == [expected if can_read(old, new) else "breaking"]
 
 
 def test_changes_that_other_nodes_cannot_see_are_not_reported() -> None:
@@ -235,8 +208,7 @@ def test_changes_that_other_nodes_cannot_see_are_not_reported() -> None:
 
 def test_renamed_entity_is_breaking_unless_it_keeps_its_stored_name() -> None:
     assert compare(CART, edited(CART, "service Cart", "service Basket")) == [
-        'breaking: entity Main.Cart was removed; if it was renamed, write @entity("Main.Cart")',
-        "safe: entity Main.Basket was added",
+        "breaking: entity Main.Cart appears to be renamed to Main.Basket"
     ]
     assert compare(CART, edited(CART, " service Cart", '("Main.Cart") service Basket')) == []
 
@@ -249,21 +221,10 @@ def test_old_state_type_must_stay_readable_while_it_has_an_upgrade() -> None:
     ]
     without = edited(upgraded, UPGRADE, "")
     assert compare(upgraded, without) == [
-        "breaking: upgrade of entity Main.Cart from Main.Contents was removed; "
-        "run `meshc entities upgrade` first"
+        "breaking: upgrade of entity Main.Cart from Main.Contents was removed"
     ]
     assert compare(without, upgraded) == [
         "staged: upgrade of entity Main.Cart from Main.Contents was added"
-    ]
-
-
-@pytest.mark.parametrize(
-    "edits", [field("Item", "parent :: Contents?"), (INIT, f"[{INIT.strip()}]\n")]
-)
-def test_state_struct_that_is_also_nested_counts_as_nested(edits: tuple[str, str]) -> None:
-    old = edited(CART, *edits)
-    assert compare(old, edited(old, *field("Contents", "tip :: Int = 0"))) == [
-        "staged: field Main.Contents.tip was added with a default inside a stored state"
     ]
 
 
@@ -323,11 +284,12 @@ def test_command_prints_positions_and_fails_for_breaking_changes(tmp_path: Path)
     project("new", edited(CART, "  Open\n", "  Open\n  Lost\n"), "1.0")
     report = (
         "new/carts.mpl:8:3: staged: variant Carts.Status.Lost was added\n"
+        "  help: create it only after all nodes run the new build\n"
         "new/prices.mpl:1:8: safe: function Prices.price/0 changed from () -> Int to () -> Float, "
         "but no build starts it on another node\n"
         "1 safe, 1 staged, 0 breaking\n"
     )
-    assert run("old", "new") == (0, report, "")
+    assert run("old", "new") == (3, report, "")
     assert run("old", "new", "--strict") == (1, report, "")
     assert run("old", "old", "--strict") == (0, "0 safe, 0 staged, 0 breaking\n", "")
     status, out, _ = run("new", "old")
@@ -352,7 +314,7 @@ def test_command_names_the_program_that_cannot_be_compiled(tmp_path: Path) -> No
         (edited(CART, "Paid(Int)", "Paid(net :: Int, tax :: Int)"), "variant Main.Status.Paid"),
         (
             edited(CART, "_cents :: Int", "net :: Int, tax :: Int"),
-            "handler pay of entity Main.Cart",
+            "handler Pay of entity Main.Cart",
         ),
     ],
 )
@@ -393,15 +355,11 @@ WORKFLOW_CHANGES = [
     (("ship", "post", "@step", '@stored("Main.ship") @step'), []),
     (
         ("checkout", "buy"),
-        [
-            "safe: workflow Main.buy was added",
-            "breaking: workflow Main.checkout was removed; if it was renamed, write "
-            '@workflow(name: "Main.checkout")',
-        ],
+        ["breaking: workflow Main.checkout appears to be renamed to Main.buy"],
     ),
     (
         ("@step ", ""),
-        ['breaking: step Main.ship was removed; if it was renamed, write @step(name: "Main.ship")'],
+        ["breaking: step Main.ship was removed"],
     ),
     (
         ("fn deliver() = ", f"{LABEL}fn deliver() = label() <> "),

@@ -1,0 +1,151 @@
+"""The definitions in a schema: entities, services, workflows, steps, names, groups and signals."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from meshc.lower.schema.types import TypeTable
+from meshc.modules.naming import default_stored_name
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.types.declarations.services import client_name
+from meshc.types.environment.refs import LibraryRef
+from meshc.types.terms.print import show_handler, show_result, show_signature, show_stored
+from meshc.types.terms.term import Scheme, TCon, TFun, Type, free_variables, prune
+from meshc.types.typed import DurableFunction, Service, TypedModule
+from meshrt.schema import model
+
+
+def stored_schema(module: TypedModule, modules: Mapping[str, TypedModule]) -> model.Schema | None:
+    """Return the schema that the code of `module` registers, or None if it stores nothing."""
+    has_entities = any(service.entity for service in module.services)
+    if not (has_entities or module.steps or module.signals or module.interface.uses_workflows):
+        return None
+    table = TypeTable(modules, has_places=False)
+    schema = Definitions(module, table).stored()
+    return None if schema == model.Schema() else model.merge([schema, table.schema()])
+
+
+class Definitions:
+    """The definitions of one module. Their types are added to `table`."""
+
+    def __init__(self, module: TypedModule, table: TypeTable) -> None:
+        self._module = module
+        self._table = table
+
+    def stored(self) -> model.Schema:
+        """Return the entities, workflows, steps and signals, without their types."""
+        module = self._module
+        return model.Schema(
+            entities={s.entity.stored_name: self._entity(s) for s in module.services if s.entity},
+            workflows={f.stored_name: self._durable(f) for f in module.workflows},
+            steps={f.stored_name: self._durable(f) for f in module.steps},
+            signals=self.addresses("Signal"),
+        )
+
+    def service(self, service: Service) -> model.Service:
+        """Return a service that is not an entity."""
+        definition, handlers = service.definition, self._handlers(service)
+        if definition.messages is not None:
+            start = self._module.interface.services[definition.name].clients["start"]
+            pid = _function_type(start.type).result
+            handlers["receive"] = self._value(definition.messages.span, pid, "receive")
+        return model.Service(**self._top_level(definition), handlers=handlers)
+
+    def function(self, scheme: Scheme | Type, **attributes: Any) -> model.Endpoint:
+        """Return the endpoint of a function. `attributes` are its name and the like."""
+        type_ = _function_type(scheme)
+        return model.Endpoint(
+            signature=f"{show_signature(type_)} -> {show_result(type_)}",
+            accepts=self._table.convert(type_.params),
+            returns=self._table.convert([type_.result]),
+            **attributes,
+        )
+
+    def addresses(self, kind: str) -> model.Addresses:
+        """Return the uses of `Name`, `Group` or `Signal`, including those through generic code."""
+        module = self._module
+        uses = [
+            (node, type_)
+            for node, type_ in module.types.items()
+            if isinstance(type_, TCon) and type_.built_in == kind and not free_variables([type_])
+        ]
+        addresses: model.Addresses = {}
+        for node, type_ in sorted(uses, key=lambda use: use[0].span):
+            endpoint = self._value(node.span, type_.args[0])
+            text = _address_text(module, node, f"{kind}.of")
+            addresses.setdefault(text, {}).setdefault(endpoint.signature, endpoint)
+        return addresses
+
+    def _top_level(self, definition: tree.ServiceDef | tree.FunctionDef) -> dict[str, Any]:
+        name = default_stored_name(self._module.name, definition)
+        return self._table.naming(self._module.source, definition, name)
+
+    def _value(self, span: Span, type_: Type, name: str = "") -> model.Endpoint:
+        """Return the endpoint for values of one type."""
+        return model.Endpoint(
+            source_name=name,
+            place=self._table.place(self._module.source, span),
+            signature=show_stored(type_),
+            accepts=self._table.convert([type_]),
+        )
+
+    def _durable(self, function: DurableFunction) -> model.Endpoint:
+        parameters = _parameter_names(function.definition.clause.params)
+        naming = self._top_level(function.definition)
+        return self.function(function.type, parameters=parameters, **naming)
+
+    def _handlers(self, service: Service) -> dict[str, model.Endpoint]:
+        info, table = self._module.interface.services[service.definition.name], self._table
+        handlers = {}
+        for handler in service.handlers:
+            node = handler.definition
+            type_ = _function_type(info.clients[handler.client.name].type)
+            replies = node.kind == "call"
+            handlers[client_name(handler.stored_name)] = model.Endpoint(
+                **table.naming(self._module.source, node),
+                signature=show_handler(type_, replies=replies, is_keyless=info.is_keyless),
+                accepts=table.convert(type_.params if info.is_keyless else type_.params[1:]),
+                returns=table.convert([type_.result]) if replies else None,
+                parameters=_parameter_names(node.params),
+            )
+        return handlers
+
+    def _entity(self, service: Service) -> model.Entity:
+        entity = service.entity
+        assert entity is not None
+        view = entity.view
+        init = service.init[0] if service.init else service.definition
+        upgrades = [self._value(u.clauses[0].name_span, u.old) for u in entity.upgrades]
+        return model.Entity(
+            **self._top_level(service.definition),
+            handlers=self._handlers(service),
+            key_type=None if entity.key is None else show_stored(entity.key),
+            state=self._value(init.name_span, entity.state),
+            upgrades={upgrade.signature: upgrade for upgrade in upgrades},
+            view=None if view is None else model.ViewSchema(view.name, view.digest),
+        )
+
+
+def _function_type(scheme: Scheme | Type) -> TFun:
+    type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+    assert isinstance(type_, TFun)
+    return type_
+
+
+def _parameter_names(params: Sequence[tree.Param]) -> tuple[str, ...]:
+    return tuple(p.pattern.name if isinstance(p.pattern, tree.PName) else "" for p in params)
+
+
+def _address_text(module: TypedModule, node: tree.Node, constructor: str) -> str:
+    """Return the text that `node` passes to `constructor`, as far as it is a literal."""
+    if isinstance(node, tree.Call | tree.Pipe):
+        ref, arguments = module.application(node)
+        if isinstance(ref, LibraryRef) and ref.function.name == constructor:
+            match arguments:
+                case [tree.String(value=text), *_]:
+                    return text
+                case [tree.Interpolation(parts=parts), *_]:
+                    return "".join(p if isinstance(p, str) else model.ANY_TEXT for p in parts)
+    return model.ANY_TEXT

@@ -1,0 +1,14 @@
+"""The schemas of builds and their comparison. This package performs no I/O.
+
+registry     the schemas that the modules of the running program define
+model        a schema as plain data
+json_form    the conversion of that data to and from JSON
+evidence     descriptions of the stored data that a change endangers
+difference   one difference between two schemas
+defaults     the comparison and the display of default values
+renames      the heuristics that recognize a renamed definition
+report       collects differences, and the uses of each type
+declarations compares the structs and sum types
+comparison   compares two schemas
+history      compares a build with all schemas that a store has recorded
+"""

@@ -1,0 +1,319 @@
+"""Comparison of the schemas of two builds, for `meshc compat` and for the check at start-up.
+
+Signatures contain only the names of structs and sum types. The comparison therefore also follows
+each unchanged signature to the declarations that it reaches, and notes which rows can hold them:
+
+    state, type of an upgrade    the entity's states
+    arguments of a cast          the entity's stored messages
+    arguments of a workflow      its runs
+    reply of an entity, result   the runs of any workflow, whose journals record them
+    of a step or of a workflow,
+    signal
+
+The arguments of calls and steps are stored only as digests.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from meshrt.schema.declarations import compare_declarations
+from meshrt.schema.difference import Difference
+from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, SIGNAL, STATE, STEP, Evidence
+from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, Entity, Schema, Service
+from meshrt.schema.renames import Rename, short_name
+from meshrt.schema.report import Report, Use
+
+_NOT_STORED = Use()
+_AFTER_ROLLOUT = "use it only after all nodes run the new build"
+
+
+def differences(
+    old: Schema, new: Schema, is_plausible: Callable[[Rename], bool] = lambda rename: True
+) -> list[Difference]:
+    """Return the differences that affect an upgrade from `old` to `new`, sorted by position.
+
+    If `is_plausible` refutes an apparent rename, the result has a removal and an addition instead.
+    """
+    report = Report(old, new, is_plausible)
+    _Comparison(report).run()
+    compare_declarations(report)
+    return report.finish()
+
+
+class _Comparison:
+    def __init__(self, report: Report) -> None:
+        self._report = report
+        self._old, self._new, self._renames = report.old, report.new, report.renames
+        self._workflow_successors = self._renames.successors(
+            self._old.workflows,
+            self._new.workflows,
+            self._renames.is_similar_workflow,
+            lambda name: Rename("workflow", name),
+        )
+        continued = self._old.workflows.keys() & self._new.workflows.keys()
+        self._journals = Use(workflows=frozenset({*continued, *self._workflow_successors}))
+
+    def run(self) -> None:
+        self._entities()
+        self._services()
+        self._functions()
+        self._workflows()
+        self._steps()
+        self._addresses("signal", self._old.signals, self._new.signals, self._journals)
+        self._addresses("name", self._old.names, self._new.names, _NOT_STORED)
+        self._addresses("group", self._old.groups, self._new.groups, _NOT_STORED)
+
+    # ------------------------------------------------------------ entities and services
+
+    def _entities(self) -> None:
+        report, old, new = self._report, self._old.entities, self._new.entities
+        successors = self._renames.successors(
+            old, new, self._renames.is_similar_entity, lambda name: Rename("entity", name)
+        )
+        for name, before in old.items():
+            subject, rows = f"entity {before.source_name}", Use(entities=frozenset({name}))
+            after = new.get(successors.get(name, name))
+            if after is not None:
+                if name in successors:
+                    evidence = rows.evidence(ENTITY)
+                    report.add_rename("entity", subject, before, after, evidence, is_silent=True)
+                subject = f"entity {after.source_name}"
+                self._handlers(name, subject, before, after, rows, self._journals)
+                self._key(subject, before, after, rows)
+                self._states(name, subject, before, after, rows)
+                self._view(subject, before, after)
+            elif name in self._new.services:
+                text = f"{subject} became a service, which does not read the stored states"
+                report.add(self._new.services[name], "breaking", text, "restore `@entity`")
+            else:
+                advice = f'keep it while it is in use. If it was renamed, write `@stored("{name}")`'
+                report.add(before, "breaking", f"{subject} was removed", advice)
+        for name, after in new.items():
+            if name not in (*old, *successors.values(), *self._old.services):
+                report.add(after, "safe", f"entity {after.source_name} was added")
+
+    def _services(self) -> None:
+        report, old, new = self._report, self._old.services, self._new.services
+        for name, before in old.items():
+            subject = f"service {new.get(name, before).source_name}"
+            if name in new:
+                self._handlers(name, subject, before, new[name], _NOT_STORED, _NOT_STORED)
+            elif name in self._new.entities:
+                advice = "keep the service while it is in use, and give the entity another name"
+                text = f"{subject} became an entity"
+                report.add(self._new.entities[name], "breaking", text, advice)
+            else:
+                advice = f'keep it while it is in use. If it was renamed, write `@stored("{name}")`'
+                report.add(before, "breaking", f"{subject} was removed", advice)
+        for name, after in new.items():
+            if name not in old and name not in self._old.entities:
+                report.add(after, "safe", f"service {after.source_name} was added")
+
+    def _handlers(
+        self, name: str, owner: str, old: Service, new: Service, rows: Use, replies: Use
+    ) -> None:
+        report = self._report
+        successors = self._renames.successors(
+            old.handlers,
+            new.handlers,
+            self._renames.has_same_signature,
+            lambda handler: Rename("handler", handler, name),
+        )
+        for key, before in old.handlers.items():
+            subject = f"handler {new.handlers.get(key, before).source_name} of {owner}"
+            arguments = rows if before.returns is None else _NOT_STORED
+            evidence = arguments.evidence(MESSAGE, key, before.signature)
+            after = new.handlers.get(successors.get(key, key))
+            if after is None:
+                advice = "keep the handler until no node uses it"
+                advice += " and no stored cast or timer is left" if evidence else ""
+                report.add(before, "breaking", f"{subject} was removed", advice, evidence)
+                continue
+            if key in successors:
+                report.add_rename("handler", subject, before, after, evidence)
+            advice = "keep the handler as it was, and add one with another name"
+            if report.compare_endpoints(subject, before, after, advice, evidence):
+                report.follow(before, after, arguments, replies)
+        for key, after in new.handlers.items():
+            if key not in old.handlers and key not in successors.values():
+                text = f"handler {after.source_name} of {owner} was added"
+                report.add(after, "staged", text, _AFTER_ROLLOUT)
+
+    def _key(self, subject: str, old: Entity, new: Entity, rows: Use) -> None:
+        if old.key_type != new.key_type:
+            before, after = old.key_type or "none", new.key_type or "none"
+            text = f"key of {subject} changed from {before} to {after}"
+            advice = "restore the key. For other keys, add an entity type and copy the states to it"
+            self._report.add(new, "breaking", text, advice, rows.evidence(ENTITY), is_silent=True)
+
+    def _states(self, name: str, subject: str, old: Entity, new: Entity, rows: Use) -> None:
+        report = self._report
+        readers = (new.state, *new.upgrades.values())
+        unused = dict(new.upgrades)
+        for stored in (old.state, *old.upgrades.values()):
+            evidence = rows.evidence(STATE, stored.signature)
+            reader = next(
+                (reader for reader in readers if self._renames.has_same_signature(stored, reader)),
+                None,
+            )
+            text = f"state of {subject} changed from {stored.signature} to {new.state.signature}"
+            if reader is not None:
+                report.compare_endpoints(subject, stored, reader, "", evidence)
+                report.follow(stored, reader, rows, rows)
+                unused.pop(reader.signature, None)
+                if stored is old.state and reader is not new.state:
+                    advice = "the old build cannot read an upgraded state, even after a rollback"
+                    report.add(new.state, "staged", f"{text}, with an upgrade", advice)
+            elif stored is old.state:
+                advice = (
+                    f"keep the old type, and add `fn upgrade(old :: {_as_source(stored)})`, "
+                    "which returns the new state"
+                )
+                report.add(new.state, "breaking", f"{text}, without an upgrade", advice, evidence)
+            else:
+                text = f"upgrade of {subject} from {stored.signature} was removed"
+                advice = f"run `meshc entities upgrade {name}` while the old build still runs"
+                report.add(stored, "breaking", text, advice, evidence)
+        for signature, upgrade in unused.items():
+            report.add(upgrade, "staged", f"upgrade of {subject} from {signature} was added")
+
+    def _view(self, subject: str, old: Entity, new: Entity) -> None:
+        report, before, after = self._report, old.view, new.view
+        if before == after:
+            return
+        if before is not None and (after is None or after.name != before.name):
+            advice = "stop querying it before the first node runs the new build"
+            report.add(new, "staged", f"view {before.name} of {subject} was removed", advice)
+        if after is not None:
+            change = "changed" if before is not None and before.name == after.name else "was added"
+            advice = "queries fail until all nodes run the new build and the view is filled"
+            report.add(new, "staged", f"view {after.name} of {subject} {change}", advice)
+
+    # ------------------------------------------------------------ functions
+
+    def _functions(self) -> None:
+        """Compare the functions and actors. The callers in each build need those of the other."""
+        report, old, new = self._report, self._old.functions, self._new.functions
+        for name, before in old.items():
+            after = new.get(name)
+            is_used = before.is_used or (after is not None and after.is_used)
+            advice = "keep it as it was while other nodes start it, and add one with another name"
+            if after is not None and is_used and self._renames.has_same_signature(before, after):
+                report.compare_endpoints(name, before, after, advice)
+                report.follow(before, after, _NOT_STORED, _NOT_STORED)
+                continue
+            if after is None:
+                text = f"{name} was removed"
+            elif before.signature != after.signature:
+                text = f"{name} changed from {before.signature} to {after.signature}"
+            else:
+                continue
+            if before.is_used:
+                report.add(after or before, "breaking", text, advice)
+            elif is_used:
+                report.add(after or before, "staged", text, _AFTER_ROLLOUT)
+            else:
+                text += ", but no build starts it on another node"
+                report.add(after or before, "safe", text)
+        for name, after in new.items():
+            if name not in old and after.is_used:
+                report.add(after, "staged", f"{name} was added", _AFTER_ROLLOUT)
+
+    # ------------------------------------------------------------ workflows
+
+    def _workflows(self) -> None:
+        report, old, new = self._report, self._old.workflows, self._new.workflows
+        successors = self._workflow_successors
+        for name, before in old.items():
+            subject = f"workflow {new.get(name, before).source_name}"
+            runs = Use(workflows=frozenset({name}))
+            after = new.get(successors.get(name, name))
+            if after is None:
+                report.add(before, "breaking", f"{subject} was removed", _keep_for_runs(name))
+                continue
+            if name in successors:
+                evidence = runs.evidence(RUN)
+                report.add_rename("workflow", subject, before, after, evidence, is_silent=True)
+            advice = "keep the workflow until its runs have finished, and add one with another name"
+            evidence = runs.evidence(RUN, "", before.signature)
+            if report.compare_endpoints(subject, before, after, advice, evidence):
+                report.follow(before, after, runs, self._journals)
+        for name, after in new.items():
+            if name not in old and name not in successors.values():
+                report.add(after, "safe", f"workflow {after.source_name} was added")
+
+    def _steps(self) -> None:
+        """Compare the steps. Replay detects a changed or removed one, so that has no evidence."""
+        report, old, new = self._report, self._old.steps, self._new.steps
+        successors = self._renames.successors(
+            old, new, self._renames.has_same_signature, lambda name: Rename("step", name)
+        )
+        for name, before in old.items():
+            subject = f"step {new.get(name, before).source_name}"
+            after = new.get(successors.get(name, name))
+            if after is None:
+                report.add(before, "breaking", f"{subject} was removed", _keep_for_runs(name))
+                continue
+            if name in successors:
+                evidence = self._journals.evidence(STEP, name)
+                report.add_rename("step", subject, before, after, evidence)
+            advice = (
+                "keep the step for unfinished runs, and call a new one under `Workflow.patched`"
+            )
+            if report.compare_endpoints(subject, before, after, advice):
+                report.follow(before, after, _NOT_STORED, self._journals)
+        for name, after in new.items():
+            if name in old or name in successors.values():
+                continue
+            text = f"step {after.source_name} was added"
+            # A step without a known caller can be reached through an impl or a top-level value.
+            if self._old.workflows.keys() & self._new.callers.get(name, self._new.workflows):
+                report.add(after, "staged", text, "call it under `Workflow.patched`")
+            else:
+                report.add(after, "safe", text)
+
+    # ------------------------------------------------------------ names, groups and signals
+
+    def _addresses(self, kind: str, old: Addresses, new: Addresses, use: Use) -> None:
+        report = self._report
+        for text in {**old, **new}:
+            subject = f'{kind} "{text}"'
+            before, added = old.get(text, {}), dict(new.get(text, {}))
+            is_retyped = len(before) == len(added) == 1
+            for signature, first in before.items():
+                evidence = self._unread_signals(text, signature, use)
+                same = (e for e in added.values() if self._renames.has_same_signature(first, e))
+                second = next(iter(added.values()) if is_retyped else same, None)
+                if second is None:
+                    change = f"{subject} of type {signature} was removed"
+                    report.add(first, "breaking", change, "keep it while it is in use", evidence)
+                    continue
+                del added[second.signature]
+                advice = f"keep the {kind} as it was, and add one with another text"
+                if report.compare_endpoints(subject, first, second, advice, evidence):
+                    report.follow(first, second, use, use)
+            for signature, second in added.items():
+                report.add(second, "safe", f"{subject} of type {signature} was added")
+
+    def _unread_signals(self, text: str, signature: str, use: Use) -> tuple[Evidence, ...]:
+        """Return the evidence of signals that the new build would receive with another type."""
+        signals = self._new.signals
+        if text not in signals:
+            return ()
+        if ANY_TEXT not in text:
+            return use.evidence(SIGNAL, text, signature)
+        is_still_used = any(signature in uses for uses in signals.values())
+        return () if is_still_used else use.evidence(SIGNAL, "", signature)
+
+
+def _keep_for_runs(name: str) -> str:
+    return f'keep it while unfinished runs need it. If it was renamed, write `@stored("{name}")`'
+
+
+def _as_source(state: Endpoint) -> str:
+    """Return the type of a state as an annotation in the module that defines the types."""
+    text = state.signature
+    for name in sorted(state.accepts.mentions, key=len, reverse=True):
+        text = text.replace(name, short_name(name))
+    return text

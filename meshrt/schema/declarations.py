@@ -1,0 +1,197 @@
+"""Comparison of the structs and sum types that two builds exchange."""
+
+from __future__ import annotations
+
+from meshrt.schema.defaults import is_same_default, show_default
+from meshrt.schema.evidence import STRUCT, VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
+from meshrt.schema.model import Field, Struct, Sum
+from meshrt.schema.renames import Rename, is_declared_new
+from meshrt.schema.report import Report, Use
+
+_IN_KEY = "inside a map key or set member"
+
+
+def compare_declarations(report: Report) -> None:
+    """Compare each type in `report.uses`."""
+    for (before, after), use in report.uses.items():
+        old, new = report.old.declaration(before), report.new.declaration(after)
+        assert old is not None and new is not None
+        if isinstance(old, Struct) and isinstance(new, Struct):
+            _StructComparison(report, before, old, new, use).run()
+        elif isinstance(old, Sum) and isinstance(new, Sum):
+            _compare_variants(report, before, old, new, use)
+        else:
+            evidence: list[Evidence] = []
+            if isinstance(old, Struct):
+                evidence += use.evidence(STRUCT, old.wire_name)
+            else:
+                for variant in old.variants.values():
+                    evidence += use.evidence(VARIANT, before, variant.wire_name)
+            kind = "struct" if isinstance(new, Struct) else "sum type"
+            text = f"type {new.source_name} became a {kind}"
+            report.add(new, "breaking", text, _replacement(new, use), tuple(evidence))
+
+
+def _replacement(declaration: Struct | Sum, use: Use) -> str:
+    """Return the advice for a change that needs a second type."""
+    advice = f"keep {declaration.source_name} as it was, and declare the new form as another type"
+    if use.entities:
+        return f"{advice}. Convert stored states with `fn upgrade(old :: OldState)`"
+    return f"{advice}. Use that in new handlers, functions, steps or workflows"
+
+
+def _compare_variants(report: Report, name: str, old: Sum, new: Sum, use: Use) -> None:
+    successors = report.renames.successors(
+        old.variants,
+        new.variants,
+        report.renames.has_same_signature,
+        lambda variant: Rename("variant", variant, name),
+    )
+    for key, before in old.variants.items():
+        subject = f"variant {new.source_name}.{new.variants.get(key, before).source_name}"
+        evidence = use.evidence(VARIANT, name, before.wire_name)
+        if key in new.variants:
+            advice = "keep the variant as it was, and add one with another name"
+            report.compare_endpoints(subject, before, new.variants[key], advice, evidence)
+        elif key in successors:
+            report.add_rename("variant", subject, before, new.variants[successors[key]], evidence)
+        else:
+            advice = "keep the variant until no node sends it and no stored value has it"
+            report.add(before, "breaking", f"{subject} was removed", advice, evidence)
+    for key, after in new.variants.items():
+        if key not in old.variants and key not in successors.values():
+            text = f"variant {new.source_name}.{after.source_name} was added"
+            report.add(after, "staged", text, "create it only after all nodes run the new build")
+
+
+class _StructComparison:
+    def __init__(self, report: Report, name: str, old: Struct, new: Struct, use: Use) -> None:
+        self._report = report
+        self._name = name
+        self._old = old
+        self._new = new
+        self._use = use
+        # A change of the required fields changes the wire name, so it affects every value.
+        self._any_value = use.evidence(STRUCT, old.wire_name)
+
+    def run(self) -> None:
+        old, new, renames = self._old.fields, self._new.fields, self._report.renames
+        successors = renames.successors(
+            old,
+            new,
+            lambda before, after: renames.align(before.type.text, after.type.text) is not None,
+            lambda name: self._rename(new[name]),
+        )
+        for name, before in old.items():
+            if name in new:
+                self._compare(before, new[name])
+            elif name in successors:
+                # The decoder accepts a renamed field with a default, but ignores its values.
+                after = new[successors[name]]
+                is_silent = before.default is not None and after.default is not None
+                evidence = self._with_key(before) if is_silent else self._any_value
+                subject = self._subject(before)
+                self._report.add_rename(
+                    "field", subject, before, after, evidence, is_silent=is_silent
+                )
+            else:
+                self._removed(before)
+        for name, after in new.items():
+            if name not in old and name not in successors.values():
+                self._added(after)
+
+    def _subject(self, field: Field) -> str:
+        return f"field {self._new.source_name}.{field.source_name}"
+
+    def _rename(self, field: Field) -> Rename:
+        return Rename("field", field.key, self._name)
+
+    def _with_key(self, field: Field) -> tuple[Evidence, ...]:
+        return self._use.evidence(WITH_KEY, self._old.wire_name, field.key)
+
+    def _compare(self, old: Field, new: Field) -> None:
+        if old.default is not None and new.default is not None:
+            if old.key == new.key:
+                self._compare_defaults(old, new)
+            else:
+                self._retyped(old, new)
+            return
+        report, subject = self._report, self._subject(new)
+        renamed = report.renames.align(old.type.text, new.type.text)
+        if renamed is None:
+            text = f"{subject} changed from {old.type.text} to {new.type.text}"
+            advice = _replacement(self._new, self._use)
+        elif old.default is not None:
+            text = f"{subject} lost its default"
+            advice = f"restore `= {show_default(old.default)}`"
+        elif new.default is not None:
+            text = f"{subject} gained a default"
+            advice = "remove the default, and write a function that creates the struct with it"
+        else:
+            report.blame(renamed, self._any_value)
+            return
+        report.add(new, "breaking", text, advice, self._any_value)
+
+    def _retyped(self, old: Field, new: Field) -> None:
+        """Compare two optional fields with the same name and different types."""
+        report = self._report
+        text = f"{self._subject(new)} changed from {old.type.text} to {new.type.text}"
+        if is_declared_new(new) or not report.renames.is_plausible(self._rename(new)):
+            if self._use.is_key:
+                self._removed(old)
+            # An old node knows the name, so it rejects the new field instead of keeping it.
+            advice = "deploy a build without the field first"
+            report.add(new, "staged", f"{text}, as a new field", advice)
+        elif renamed := report.renames.align(old.type.text, new.type.text):
+            report.blame(renamed, self._with_key(old))
+        else:
+            advice = (
+                f"restore the type {old.type.text}, and add a field with another name. To abandon "
+                "the old values, deploy a build without the field first"
+            )
+            evidence = self._with_key(old)
+            report.add(new, "breaking", text, advice, evidence, is_silent=True, is_suspicion=True)
+
+    def _compare_defaults(self, old: Field, new: Field) -> None:
+        report = self._report
+        assert old.default is not None and new.default is not None
+        if is_same_default(report.old, old.default, report.new, new.default):
+            return
+        before, after = show_default(old.default), show_default(new.default)
+        text = f"default of {self._subject(new)} changed from {before} to {after}"
+        advice = f"restore `= {before}`, and set the new value wherever the struct is created"
+        if before == after:
+            text = f"default of {self._subject(new)} changed inside {before}"
+            advice = "write the former values of all its fields in the default"
+        evidence = self._use.evidence(WITHOUT_KEY, self._old.wire_name, old.key)
+        if not evidence:
+            # Both builds always send the field.
+            report.add(new, "safe", f"{text}, but the struct is not stored")
+            return
+        owners = sorted(self._use.entities)
+        steps = [f"run `meshc entities upgrade {name} --all`" for name in owners]
+        if self._use.workflows:
+            steps.append("let the runs finish that are older than the field")
+        advice += f". Or, while the old build still runs, {' and '.join(steps)}"
+        report.add(new, "breaking", text, advice, evidence, is_silent=True)
+
+    def _removed(self, field: Field) -> None:
+        report, text = self._report, f"{self._subject(field)} was removed"
+        advice = _replacement(self._new, self._use)
+        if field.default is None:
+            report.add(field, "breaking", f"{text}, and had no default", advice, self._any_value)
+        elif self._use.is_key:
+            report.add(field, "breaking", f"{text} {_IN_KEY}", advice, self._with_key(field))
+        else:
+            report.add(field, "safe", f"{text}, and had a default")
+
+    def _added(self, field: Field) -> None:
+        report, text = self._report, f"{self._subject(field)} was added"
+        if field.default is None:
+            advice = f"give it a default: `{field.source_name} :: {field.type.text} = VALUE`"
+            report.add(field, "breaking", f"{text} without a default", advice, self._any_value)
+        elif self._use.is_key:
+            advice = "give it another value than its default only after all nodes run the new build"
+            report.add(field, "staged", f"{text} with a default {_IN_KEY}", advice)
+        else:
+            report.add(field, "safe", f"{text} with a default")

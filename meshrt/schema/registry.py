@@ -1,0 +1,29 @@
+"""The schemas of the running program's modules.
+
+Generated code registers a text, which is parsed only if the program opens a store.
+"""
+
+from __future__ import annotations
+
+from functools import lru_cache
+
+from meshrt.schema.model import Schema, merge
+
+SCHEMA_TEXTS: dict[str, str] = {}
+"""The JSON text of each module's schema, by the module's Python name, in order of definition."""
+
+
+def define_schema(module: str, text: str) -> None:
+    """Register the schema of `module`, before it defines its entity types and workflows."""
+    SCHEMA_TEXTS.pop(module, None)
+    SCHEMA_TEXTS[module] = text
+
+
+def current_schema() -> Schema:
+    """Return the schema of all modules so far. It is the same object until one registers."""
+    return _merged(tuple(SCHEMA_TEXTS.values()))
+
+
+@lru_cache(maxsize=1)
+def _merged(texts: tuple[str, ...]) -> Schema:
+    return merge(map(Schema.from_json, texts))
