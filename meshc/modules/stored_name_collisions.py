@@ -24,8 +24,10 @@ def stored_name_collisions(modules: Sequence[ProjectModule]) -> list[Diagnostic]
             name = stored_name_of(module.name, item)
             other, first = owners.setdefault((namespace, name), (module, item))
             other_name = f"{other.name}.{first.name}"
-            # Two definitions with one full name in the source have another error.
-            if other_name == f"{module.name}.{item.name}":
+            # Two definitions with one full name in the source have another error, except for
+            # functions in different modules.
+            is_duplicate = other_name == f"{module.name}.{item.name}"
+            if is_duplicate and (other is module or namespace != "functions"):
                 continue
             diagnostics.append(
                 Diagnostic(
