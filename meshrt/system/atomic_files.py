@@ -1,7 +1,7 @@
 """Atomic replacement of files: write a temporary file, then rename it.
 
-A reader sees either the old or the new contents. The data is not flushed to the disk, so a power
-failure can still lose it.
+A reader sees either the old or the new contents. Only `creating_private` flushes the data to the
+disk, so a power failure can still lose that of the other functions.
 
 `replacing` and `write_atomically` are for caches and executables. They replace whatever has the
 name, and never follow a link. `overwrite` and `overwriting` are for a user's files. They change
@@ -72,6 +72,40 @@ def write_atomically(path: str, data: bytes, mode: int = 0o666, *, use_umask: bo
         file.write(data)
         if not use_umask:
             os.fchmod(file.fileno(), mode)
+
+
+@contextmanager
+def creating_private(path: str, *, may_replace: bool) -> Iterator[BufferedWriter]:
+    """Yield a file that only its owner can read, and store it durably when the block completes.
+
+    An exception leaves `path` unchanged. A device or a FIFO receives the data directly.
+
+    Raises:
+        FileExistsError: `may_replace` is false, and `path` exists before or after the block.
+        OSError: The file cannot be written.
+    """
+    if _is_special(path):
+        with open(path, "wb") as stream:
+            yield stream
+        return
+    if not may_replace and os.path.lexists(path):
+        raise _error(errno.EEXIST, path)
+    with replacing(path) as temporary:
+        with _create(temporary, 0o600) as file:
+            yield file
+            file.flush()
+            os.fsync(file.fileno())
+        if not may_replace:
+            # This reserves the name. A hard link would do without the empty file, but not every
+            # file system has links.
+            _create(path, 0o600).close()
+    # Some file systems cannot flush a directory.
+    with suppress(OSError):
+        directory = os.open(os.path.dirname(path) or ".", os.O_RDONLY)
+        try:
+            os.fsync(directory)
+        finally:
+            os.close(directory)
 
 
 @contextmanager

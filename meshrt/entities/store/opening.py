@@ -124,25 +124,49 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
     if not read_only:
         # Opening another database for writing would change its journal mode.
         await (await existing_store(setting, read_only=True)).aclose()
-    store: PostgresStore | SqliteStore
-    if (url := postgres_url(setting)) is not None:
-        store = PostgresStore(url, read_only=read_only)
-        store.lock_timeout = _COMMAND_LOCK_TIMEOUT
-    else:
-        store = SqliteStore(existing_file(setting), read_only=read_only)
-    store.may_create = store.may_migrate = False
-    store.timeout = _COMMAND_TIMEOUT
+    if postgres_url(setting) is None:
+        existing_file(setting)
+    store = command_store(setting, read_only=read_only)
     try:
         await store.open()
         if store.version < SCHEMA_VERSION and not read_only:
-            raise StoreFailure(
-                f"{store.name} was written by an older version of Mesh. Run the program with "
-                "this version first, which migrates it"
-            )
+            raise migration_needed(store)
     except StoreError:
         await store.aclose()
         raise
     return store
+
+
+def command_store(setting: str | None, *, read_only: bool) -> SqlStore:
+    """Return the store for `existing_store`, without opening it. Raises `StoreFailure`."""
+    store: PostgresStore | SqliteStore
+    if (url := postgres_url(setting)) is not None:
+        store = PostgresStore(url, read_only=read_only)
+        store.lock_timeout = _COMMAND_LOCK_TIMEOUT
+    elif setting is None:
+        _check_default_path()
+        store = _DefaultStore(STORE.default_path, read_only=read_only)
+    else:
+        store = SqliteStore(_sqlite_path(setting), read_only=read_only)
+    store.may_create = store.may_migrate = False
+    store.timeout = _COMMAND_TIMEOUT
+    return store
+
+
+def migration_needed(store: SqlStore) -> StoreFailure:
+    """Return the error of a command that needs the current schema."""
+    return StoreFailure(
+        f"{store.name} was written by an older version of Mesh. Run the program with this version "
+        "first, which migrates it"
+    )
+
+
+class _DefaultStore(SqliteStore):
+    """The SQLite store of a command, if `MESH_STORE` is not set."""
+
+    def create_file(self) -> bool:
+        _create_directory(self.path)
+        return super().create_file()
 
 
 class _LocalStore(SqliteProcessStore):
@@ -160,12 +184,16 @@ class _LocalStore(SqliteProcessStore):
                 await _check_seed(self._seed)
         return await super().open()
 
-    def _create_file(self) -> None:
+    def create_file(self) -> bool:
         # A missing directory in `MESH_STORE` is an error, because it may be an unmounted volume.
         if self._setting is None:
-            with suppress(FileExistsError):
-                os.mkdir(os.path.dirname(self.path), 0o700)
-        super()._create_file()
+            _create_directory(self.path)
+        return super().create_file()
+
+
+def _create_directory(path: str) -> None:
+    with suppress(FileExistsError):
+        os.mkdir(os.path.dirname(path), 0o700)
 
 
 def _sqlite_path(setting: str | None) -> str:

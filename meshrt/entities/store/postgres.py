@@ -80,7 +80,7 @@ EXCEPTION WHEN feature_not_supported OR syntax_error THEN NULL;
 END$$"""
 
 # The schema in which the search path finds the store, and the one in which it would be created.
-_FIND_SCHEMA: Final = """
+FIND_SCHEMA: Final = """
 SELECT nspname::text, current_schema()::text FROM pg_namespace
 WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_mesh_store'))"""
 
@@ -225,7 +225,7 @@ class PostgresStore(SqlStore):
         super().__init__("the PostgreSQL store")
         self.lock_timeout = SHORT_LOCK_TIMEOUT
         self._read_only = read_only
-        self._url = url
+        self.url = url
         self._connection: Connection | None = None
 
     async def _run(
@@ -246,7 +246,7 @@ class PostgresStore(SqlStore):
             except OSError as error:
                 raise StoreUnavailable(f"cannot load psycopg: {error.strerror}") from None
             self._connection = sys.modules[_DRIVER].Connection(
-                self._url, self.name, self._read_only, self.lock_timeout
+                self.url, self.name, self._read_only, self.lock_timeout
             )
         verified, self._verified = self._verified, False
         await self._connection.connect()
@@ -280,7 +280,10 @@ class PostgresStore(SqlStore):
         return await self._run(sql, parameters)
 
     async def _has_tables(self) -> bool:
-        rows = await self._query(_FIND_SCHEMA)
+        return self.finds_tables(await self._query(FIND_SCHEMA))
+
+    def finds_tables(self, rows: Sequence[Row]) -> bool:
+        """Return whether the result of `FIND_SCHEMA` shows a store. Raises `StoreFailure`."""
         # A schema that is created later must not stop a running node.
         if rows and rows[0][0] != rows[0][1] and not self._identifier:
             table_schema, first = rows[0]
@@ -291,18 +294,17 @@ class PostgresStore(SqlStore):
         return bool(rows)
 
     async def _create_tables(self) -> bool:
-        serial = "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
-        await self._change_schema(schema.creation("bytea", serial), 0.0)
+        await self._change_schema(creation(), 0.0)
         return True
 
     async def _migrate_tables(self) -> None:
         statements = schema.migration(self.version, "bytea", int(time.time() * 1000))
         # Two migrations would deadlock if each took a weaker lock on this table first.
         lock = "LOCK TABLE _mesh_store_members"
-        await self._change_schema(f"{lock}; {statements}", tables.MIGRATION_TIMEOUT)
+        await self._change_schema(f"{lock}; {statements}; {_STORAGE}", tables.MIGRATION_TIMEOUT)
 
     async def _change_schema(self, statements: str, allowance: float) -> None:
-        sql = f"SET LOCAL statement_timeout = 0; {statements}; {_STORAGE}"
+        sql = f"SET LOCAL statement_timeout = 0; {statements}"
         await self._run(sql, None, allowance, waits=True)
 
     async def join(self, member: Member) -> int | None:
@@ -362,6 +364,12 @@ class PostgresStore(SqlStore):
         self._verified = False
         if self._connection is not None:
             self._connection.close()
+
+
+def creation() -> str:
+    """Return the statements that create a store, separated by `;`."""
+    serial = "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
+    return f"{schema.creation('bytea', serial)}; {_STORAGE}"
 
 
 @lru_cache(maxsize=128)

@@ -75,12 +75,21 @@ class Connection:
 
     `name` is the store's name in messages. Unless `read_only` is true, a standby is rejected,
     because its reads may be stale. A statement waits for a lock for `lock_timeout` milliseconds.
+    `options` replace the defaults for the options of libpq that the URL does not have.
     """
 
-    def __init__(self, url: str, name: str, read_only: bool, lock_timeout: int) -> None:
+    def __init__(
+        self,
+        url: str,
+        name: str,
+        read_only: bool,
+        lock_timeout: int,
+        options: dict[str, str] | None = None,
+    ) -> None:
         self._url = url
         self._name = name
         self._defaults = _DEFAULTS | ({} if read_only else {"target_session_attrs": "read-write"})
+        self._defaults |= options or {}
         self._connection: pq.abc.PGconn | None = None
         self._lock_timeout = lock_timeout
         self._rotation = 0
@@ -126,6 +135,13 @@ class Connection:
             self.close()
             raise StoreFailure(f"cannot use {self._name}: the database's encoding must be UTF8")
 
+    async def detach(self) -> pq.abc.PGconn:
+        """Open a connection that the caller uses and closes. Raises `StoreError`."""
+        await self.connect()
+        connection, self._connection = self._connection, None
+        assert connection is not None
+        return connection
+
     def _on_notice(self, notice: pq.abc.PGresult) -> None:
         if notice.error_field(pq.DiagnosticField.SOURCE_FUNCTION) == _REPLICA_WAIT:
             self._is_unconfirmed = True
@@ -161,7 +177,7 @@ class Connection:
             raise StoreUnavailable(f"{self._name} is unavailable: its replica has not confirmed")
         return rows
 
-    def _preamble(self, lock_timeout: int) -> str:
+    def preamble(self, lock_timeout: int) -> str:
         """Return the statement that configures one transaction."""
         timeout = max(lock_timeout, self._lock_timeout)
         # After a read from a standby, a commit on the primary would overwrite newer states.
@@ -172,12 +188,12 @@ class Connection:
         connection, prepared = self._connection, self._prepared
         assert connection is not None
         if parameters is None:
-            connection.send_query(f"{self._preamble(lock_timeout)}; {sql}".encode())
+            connection.send_query(f"{self.preamble(lock_timeout)}; {sql}".encode())
             return await self._result(connection)
         types, values = [*zip(*map(_encode, parameters), strict=True)] or [(), ()]
         if prepared is None or lock_timeout:
             connection.enter_pipeline_mode()
-            connection.send_query_params(self._preamble(lock_timeout).encode(), None)
+            connection.send_query_params(self.preamble(lock_timeout).encode(), None)
             connection.send_query_params(sql.encode(), values, types, [1] * len(types), 1)
             connection.pipeline_sync()
             return await self._result(connection)
@@ -222,20 +238,22 @@ class Connection:
     def _error(self, result: pq.abc.PGresult) -> StoreError:
         state = (result.error_field(pq.DiagnosticField.SQLSTATE) or b"08").decode()
         message = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b"connection lost"
-        reason = message.decode("utf-8", "replace")
-        is_external = _is_lock_timeout(result) or state == _DISK_FULL
-        if state.startswith(_TRANSIENT):
-            return StoreUnavailable(
-                f"{self._name} is unavailable: {reason}", is_external=is_external
-            )
-        remedy = _REMEDIES.get(state, "Check the database server's log")
-        return StoreFailure(f"cannot use {self._name}: {reason}. {remedy}", is_external=is_external)
+        return statement_error(self._name, state, message.decode("utf-8", "replace"))
 
     def close(self) -> None:
         """Close the connection. A statement that the server has received may still take effect."""
         if self._connection is not None:
             self._connection.finish()
             self._connection = None
+
+
+def statement_error(name: str, state: str, reason: str) -> StoreError:
+    """Return the error of the store `name` for an SQLSTATE and the server's message."""
+    is_external = state in (_LOCK_NOT_AVAILABLE.decode(), _DISK_FULL)
+    if state.startswith(_TRANSIENT):
+        return StoreUnavailable(f"{name} is unavailable: {reason}", is_external=is_external)
+    remedy = _REMEDIES.get(state, "Check the database server's log")
+    return StoreFailure(f"cannot use {name}: {reason}. {remedy}", is_external=is_external)
 
 
 def _is_lock_timeout(result: pq.abc.PGresult) -> bool:

@@ -71,6 +71,9 @@ _REMEDIES: Final = {
 }
 _TRANSIENT: Final = (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_PROTOCOL, sqlite3.SQLITE_NOMEM)
 
+FIND_TABLES: Final = "SELECT 1 FROM sqlite_master WHERE name = '_mesh_store'"
+"""The query that has a row if the file has a store."""
+
 _DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE "
 _PURGE: Final = f"""
 DELETE FROM {{0}} WHERE rowid IN (SELECT rowid FROM {{0}} WHERE {{1}} LIMIT {tables.PURGE_LIMIT})"""
@@ -133,15 +136,16 @@ class SqliteStore(SqlStore):
         """Run a transaction, as `Database.run` describes. Raises `StoreError`."""
         verified, self._verified = self._verified, False
         translated = [
-            (_number_parameters(sql), executions) for sql, executions in steps if executions
+            (number_parameters(sql), executions) for sql, executions in steps if executions
         ]
         reply = await self._transact((writes, translated, max_bytes), allowance)
         if isinstance(reply, tuple):
-            raise self._error(*reply)
+            raise self.error(*reply)
         self._verified = verified
         return reply
 
-    def _error(self, code: int, reason: str) -> StoreError:
+    def error(self, code: int, reason: str) -> StoreError:
+        """Return the error for one of SQLite's primary result codes."""
         if code in _TRANSIENT:
             is_locked = code == sqlite3.SQLITE_BUSY
             return StoreUnavailable(f"{self.name} is unavailable: {reason}", is_external=is_locked)
@@ -172,24 +176,26 @@ class SqliteStore(SqlStore):
     async def open(self) -> str:
         if self.path != MEMORY and self.may_create:
             try:
-                self._create_file()
+                self.create_file()
             except OSError as error:
                 code = sqlite3.SQLITE_BUSY if is_exhausted(error) else sqlite3.SQLITE_CANTOPEN
-                raise self._error(code, str(error.strerror)) from None
+                raise self.error(code, str(error.strerror)) from None
         return await super().open()
 
-    def _create_file(self) -> None:
+    def create_file(self) -> bool:
+        """Create an empty file unless there is one, and return whether it did. Raises `OSError`."""
         # SQLite would make the file readable by all users. Its WAL files copy the permissions.
         with suppress(FileExistsError):
             os.close(os.open(self.path, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
+            return True
+        return False
 
     async def _has_tables(self) -> bool:
-        return bool(await self._query("SELECT 1 FROM sqlite_master WHERE name = '_mesh_store'"))
+        return bool(await self._query(FIND_TABLES))
 
     async def _create_tables(self) -> bool:
-        statements = schema.creation("blob", "integer PRIMARY KEY AUTOINCREMENT").split(";")
-        guard = "SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = '_mesh_store')"
-        return bool((await self._run(True, *((sql, [()]) for sql in (guard, *statements))))[0])
+        guard = f"SELECT 1 WHERE NOT EXISTS ({FIND_TABLES})"
+        return bool((await self._run(True, *((sql, [()]) for sql in (guard, *creation()))))[0])
 
     async def _migrate_tables(self) -> None:
         guard = f"SELECT 1 FROM _mesh_store WHERE schema_version = {self.version}"
@@ -389,8 +395,13 @@ class SqliteProcessStore(SqliteStore):
         await self._reap()
 
 
+def creation() -> list[str]:
+    """Return the statements that create a store."""
+    return schema.creation("blob", "integer PRIMARY KEY AUTOINCREMENT").split(";")
+
+
 @lru_cache(maxsize=256)
-def _number_parameters(sql: str) -> str:
+def number_parameters(sql: str) -> str:
     """Convert the parameters `$1`, `$2`, … to SQLite's numbered form."""
     return re.sub(r"\$(?=[0-9])", "?", sql)
 

@@ -71,10 +71,8 @@ class Database:
         while True:
             try:
                 return self._transact(writes, steps, max_bytes)
-            except OSError as error:
-                failure = sqlite3.SQLITE_CANTOPEN, str(error.strerror)
-            except (sqlite3.Error, OverflowError, UnicodeError) as error:
-                failure = getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 255, str(error)
+            except (OSError, sqlite3.Error, OverflowError, UnicodeError) as error:
+                failure = failure_of(error)
             if failure[0] == sqlite3.SQLITE_BUSY and time.monotonic() < due:
                 time.sleep(_LOCK_INTERVAL)
                 continue
@@ -100,23 +98,11 @@ class Database:
         return results
 
     def _connect(self) -> sqlite3.Connection:
-        uri = MEMORY
         if self._path != MEMORY:
             self._file = os.stat(self._path)
-            escaped = "".join(f"%{byte:02x}" for byte in os.fsencode(self._path))
-            uri = f"file:{escaped}?mode=rw"
-        connection = sqlite3.connect(uri, timeout=0, isolation_level=None, uri=True)
-        try:
-            connection.create_function("store_time", 0, self._clock)
-            # A reader does not use `mode=ro`, which would leave the WAL files behind.
-            access = "query_only = ON" if self._read_only else "journal_mode = WAL"
-            durability = "synchronous = FULL", "fullfsync = ON"
-            checks = "trusted_schema = OFF", "foreign_keys = ON"
-            for setting in (*checks, *durability, f"journal_size_limit = {_WAL_BYTES}", access):
-                connection.execute(f"PRAGMA {setting}")
-        except sqlite3.Error:
-            connection.close()
-            raise
+        access = "query_only = ON" if self._read_only else "journal_mode = WAL"
+        connection = connect(self._path, f"journal_size_limit = {_WAL_BYTES}", access)
+        connection.create_function("store_time", 0, self._clock)
         self._connection = connection
         return connection
 
@@ -125,6 +111,34 @@ class Database:
         if self._connection is not None:
             self._connection.close()
             self._connection = None
+
+
+def connect(path: str, *settings: str, timeout: float = 0) -> sqlite3.Connection:
+    """Open an existing file with further pragmas. Raises `sqlite3.Error`.
+
+    A statement waits for a lock for `timeout` seconds.
+    """
+    uri = MEMORY
+    if path != MEMORY:
+        escaped = "".join(f"%{byte:02x}" for byte in os.fsencode(path))
+        # A reader does not use `mode=ro`, which would leave the WAL files behind.
+        uri = f"file:{escaped}?mode=rw"
+    connection = sqlite3.connect(uri, timeout=timeout, isolation_level=None, uri=True)
+    try:
+        durability = "synchronous = FULL", "fullfsync = ON"
+        for setting in ("trusted_schema = OFF", "foreign_keys = ON", *durability, *settings):
+            connection.execute(f"PRAGMA {setting}")
+    except sqlite3.Error:
+        connection.close()
+        raise
+    return connection
+
+
+def failure_of(error: Exception) -> tuple[int, str]:
+    """Return SQLite's primary result code for an exception, and its message."""
+    if isinstance(error, OSError):
+        return sqlite3.SQLITE_CANTOPEN, str(error.strerror)
+    return getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 255, str(error)
 
 
 def _rows(

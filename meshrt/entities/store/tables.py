@@ -77,6 +77,9 @@ MESSAGE_COLUMNS: Final = ", ".join(Message._fields[:-1])
 CLEARED_TABLES: Final = ("journal", "trims", "runs")
 """The tables, without their prefix, in which a deleted entity loses all of its rows."""
 
+HEADER: Final = "SELECT schema_version, identifier FROM _mesh_store"
+"""The query for the columns that every version of the schema has."""
+
 LIFE: Final = "(SELECT min(life) FROM _mesh_store_members)"
 """The identifier of the cluster's life, which all members share."""
 
@@ -382,7 +385,10 @@ class SqlStore(Store, ABC):
         return identifier
 
     async def _header(self) -> _Header:
-        rows = await self._query("SELECT schema_version, identifier FROM _mesh_store")
+        return self.header_of(await self._query(HEADER))
+
+    def header_of(self, rows: Sequence[Row]) -> _Header:
+        """Check the result of `HEADER`. Raises `StoreFailure`, also for a newer schema."""
         if len(rows) != 1:
             raise self.corrupt("the table _mesh_store must have one row")
         (header,) = self.records(_Header, rows)
