@@ -18,7 +18,7 @@ from meshrt.system import settings
 COMMANDS = (
     *("run", "check", "build", "test", "fmt", "verify", "repl", "explain", "doc", "lsp"),
     *("dap", "init", "python", "stubs", "deps", "publish", "migrate", "cluster", "observe"),
-    *("entities", "workflows", "compat"),
+    *("entities", "workflows", "store", "compat"),
 )
 """The command names, in the order of `--help`. Each has a module that defines `HELP`,
 `DESCRIPTION`, `add_options(parser)` and `execute(options)`, which returns the exit status.

@@ -3,6 +3,7 @@
     rules          the state machines, without I/O
     store          SQLite and PostgreSQL
     admin          the operations of `meshc entities`
+    bulk           the operations of `meshc store`
     definition     entity types, and the client functions that generated code calls
     errors         the conversion of failed calls to `EntityError`
     runtime        starts and stops the program's driver

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
-from typing import Any, Final
+from typing import Any
 
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
@@ -17,8 +17,6 @@ from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.limits import Limiter, Waiter
 from meshrt.workflows.rules.record import State
 
-_STREAM: Final = "queue"
-
 
 class _Effects:
     """The `limits.Effects` of the running turn."""
@@ -31,7 +29,7 @@ class _Effects:
         client.cast(self._turn, waiter[1:], "grant", (self._address[1], waiter[0]))
 
     def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
-        self._turn.append(_STREAM, number, encode_term(waiters))
+        self._turn.append(limits.STREAM, number, encode_term(waiters))
 
     def request_page(self, number: int) -> None:
         # A stored message runs after the commit that has written the page.
@@ -54,7 +52,7 @@ def _refill(me: Process, state: State, arguments: tuple[int]) -> Generator[Any, 
     turn, (number,) = current_turn("Workflow"), arguments
 
     async def read(store: SqlStore) -> Any:
-        return await store.read_journal(limits.TYPE, turn.request.key, _STREAM, number, 1)
+        return await store.read_journal(limits.TYPE, turn.request.key, limits.STREAM, number, 1)
 
     try:
         rows = yield from current_driver().query(me, read, client.TIMEOUT)
@@ -63,7 +61,7 @@ def _refill(me: Process, state: State, arguments: tuple[int]) -> Generator[Any, 
         waiters = decode_term(queries.data_of(rows[0]))
     except (StoreError, UnreadableState) as error:
         raise Refusal(f"a page of the queue cannot be read: {error}") from None
-    turn.trim(_STREAM, number + 1)
+    turn.trim(limits.STREAM, number + 1)
     return _handler(Limiter.refill)(me, state, (waiters,))
 
 

@@ -27,7 +27,6 @@ from meshrt.workflows.rules import lifecycle, limits
 from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle, Progress
 from meshrt.workflows.rules.record import (
     BLOCKED,
-    FINISHED,
     RUNNING,
     SETTLED,
     STATE_TYPE,
@@ -131,8 +130,7 @@ class _Turn:
         if record is None:
             return self._state
         if (record.state, record.member) != self._indexed:
-            parent = record.parent[2] if record.parent and record.state not in FINISHED else ""
-            self._turn.index(record.state, record.since, record.member, parent)
+            self._turn.index(*record.indexed)
             defer_effect(partial(self._on_committed, record))
             if record.state in SETTLED and (on_settled := WORKFLOWS[self.type].on_settled):
                 on_settled(record)

@@ -1,4 +1,4 @@
-"""The execution of an action on a store, for `meshc entities` and `meshc workflows`."""
+"""The execution of an action on a store, for `meshc entities`, `workflows` and `store`."""
 
 from __future__ import annotations
 
@@ -38,12 +38,20 @@ def run_action(
         async with aclosing(store):
             return await action(store, options)
 
-    try:
+    def run_and_print() -> int:
         report = trio.run(run)
+        try_write(json.dumps(report, indent=2) + "\n" if options.json else format(report))
+        return 1 if report.get("failed") or report.get("findings") else 0
+
+    return reporting_errors(command, run_and_print)
+
+
+def reporting_errors(command: str, action: Callable[[], int]) -> int:
+    """Return the exit status of an action of `meshc COMMAND`, and print its error if it fails."""
+    try:
+        return action()
     except (StoreError, Rejected) as error:
         return failure(command, str(error))
     except Interrupted as interruption:
         failure(command, str(interruption))
         return interruption.status
-    try_write(json.dumps(report, indent=2) + "\n" if options.json else format(report))
-    return 1 if report.get("failed") or report.get("findings") else 0

@@ -6,7 +6,7 @@ import argparse
 import signal
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Final
 
@@ -101,16 +101,51 @@ def changing(meter: Meter) -> Iterator[Progress]:
         if received:
             raise Interrupted("", received[0])
 
+    try:
+        with _handling_signals(receive):
+            yield progress
+    except Interrupted:
+        raise Interrupted(f"interrupted: {meter}", received[0]) from None
+    except StoreError as error:
+        raise Rejected(f"{error} ({meter} before this error)") from None
+
+
+@contextmanager
+def all_or_nothing(outcome: str) -> Iterator[Callable[[], None]]:
+    """Stop a blocking action at once on SIGINT, SIGTERM or SIGHUP, and raise `Interrupted`.
+
+    `outcome` describes the state after the action has cleaned up. The action calls the yielded
+    function before its last step, which then finishes in spite of one signal.
+    """
+    received: list[int] = []
+    is_finishing = False
+
+    def receive(number: int, _frame: object) -> None:
+        received.append(number)
+        signal.signal(number, signal.SIG_DFL)
+        if not is_finishing and len(received) == 1:
+            # psycopg cancels its statement after this exception, and Mesh code never catches it.
+            raise KeyboardInterrupt
+
+    def finish() -> None:
+        nonlocal is_finishing
+        is_finishing = True
+
+    try:
+        with _handling_signals(receive):
+            yield finish
+    except KeyboardInterrupt:
+        raise Interrupted(f"interrupted: {outcome}", [*received, signal.SIGINT][0]) from None
+
+
+@contextmanager
+def _handling_signals(receive: Callable[[int, object], None]) -> Iterator[None]:
     numbers = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
     # `nohup` makes the command ignore SIGHUP.
     handled = [number for number in numbers if signal.getsignal(number) != signal.SIG_IGN]
     previous = {number: signal.signal(number, receive) for number in handled}
     try:
-        yield progress
-    except Interrupted:
-        raise Interrupted(f"interrupted: {meter}", received[0]) from None
-    except StoreError as error:
-        raise Rejected(f"{error} ({meter} before this error)") from None
+        yield
     finally:
         for number, handler in previous.items():
             signal.signal(number, handler)

@@ -1,8 +1,8 @@
 """The build of a project that can replay runs, and that has no effects when it is loaded.
 
 It imports no Python package, and evaluates only the top-level `let`s that a workflow's body may
-read. The compiler has shown that those are deterministic, so they need none of the server's
-settings.
+read, and on request those for reading states. The compiler has shown that they are deterministic,
+so they need none of the server's settings.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from meshc.cli.entities.reports import Rejected
 from meshc.cli.report import Reporter
 from meshc.cli.workflows.json_values import Declarations
 from meshc.discovery import ProjectError, discover
+from meshc.types.determinism.state_readers import StateReaders, state_readers
 from meshc.types.determinism.top_level_values import lets_of_workflows
 from meshc.types.environment.declarations import AliasInfo
 from meshc.types.terms.print import show_stored
@@ -38,21 +39,27 @@ class Project(NamedTuple):
     Attributes:
         signals: The printed types of each signal whose name is a literal.
         signal_types: The printed types of all signals.
+        impure_upgrades: The `upgrade` functions that must not be run. See `StateReaders`.
     """
 
     types: Declarations
     signals: dict[str, set[str]]
     signal_types: set[str]
+    impure_upgrades: set[tuple[str, str]]
 
 
-async def load_project(store: SqlStore, path: str, *, json: bool) -> Project:
+async def load_project(
+    store: SqlStore, path: str, *, json: bool, reads_states: bool = False
+) -> Project:
     """Compile the program at `path`, which uses `store`, and load it into this OS process.
 
+    With `reads_states`, the views and the pure `upgrade` functions can run as well.
     Prints compile errors, as JSON if `json` is true. Raises `Rejected`.
     """
     try:
         analysis = analyse_program(discover(path), needs_main=False)
-        analysis.effects.replayed_lets = lets_of_workflows(analysis.modules)
+        readers = state_readers(analysis.modules) if reads_states else StateReaders(set(), set())
+        analysis.effects.replayed_lets = lets_of_workflows(analysis.modules) | readers.lets
         program = program_of(analysis)
     except CompilationFailed as failure:
         Reporter(json=json).diagnostics(failure.diagnostics)
@@ -69,7 +76,7 @@ async def load_project(store: SqlStore, path: str, *, json: bool) -> Project:
     allow_recursion(_DEPTH)
     install(program.codes)
     _initialize(list(program.codes))
-    return _describe(analysis.modules)
+    return _describe(analysis.modules, readers)
 
 
 def _initialize(names: list[str]) -> None:
@@ -85,7 +92,7 @@ def _initialize(names: list[str]) -> None:
         raise Rejected(f"the build panics at {file}:{line}: {message_of(failure)}") from None
 
 
-def _describe(modules: list[TypedModule]) -> Project:
+def _describe(modules: list[TypedModule], readers: StateReaders) -> Project:
     signals: dict[str, set[str]] = {}
     for module in modules:
         for signal in module.signals:
@@ -102,4 +109,4 @@ def _describe(modules: list[TypedModule]) -> Project:
         for info in module.interface.types.values()
         if not isinstance(info, AliasInfo)
     }
-    return Project(types, signals, signal_types)
+    return Project(types, signals, signal_types, readers.impure_upgrades)

@@ -7,7 +7,7 @@ recorded. All runs share its value, so that must not hold an iterator, which is 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from meshc.syntax import tree
 from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
@@ -34,7 +34,7 @@ def startup_effects(
 ) -> Iterator[tuple[Use, Effect]]:
     """Yield the violations in the `let` of `module` that binds `name`. Paths start in its value."""
     for use in _startup_code(world, modules, module, let):
-        operation = _recorded_operation(modules, use)
+        operation = recorded_operation(modules, use)
         if operation is not None:
             yield use, Effect(operation, "runs at every start of the program", _advice(name))
     yield from shared_iterators(world, modules, module, let, name, "runs")
@@ -59,18 +59,28 @@ def _advice(name: str) -> str:
 
 def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:
     """Return the top-level `let`s that the bodies of a checked program's workflows may read."""
-    *others, last = modules
-    by_name = {module.name: module for module in modules}
-    world = GlobalEnv(last.interface, {module.name: module.interface for module in others})
-    for impl in last.interface.impls:
-        world.traits.add_impl(impl)
-    search = PossibleCode(world, Modules(last, by_name))
+    world, all_modules = program_world(modules)
+    search = PossibleCode(world, all_modules)
     for module in modules:
         for function in module.functions:
             for definition in function.clauses if function.kind == "workflow" else ():
                 search.add(definition.clause, module)
-    refs = [use.ref for use in search if isinstance(use.ref, GlobalRef)]
-    return {let for ref in refs for let in initializers(by_name[ref.module], ref)}
+    return lets_read_by(all_modules, search)
+
+
+def program_world(modules: Sequence[TypedModule]) -> tuple[GlobalEnv, Modules]:
+    """Return the arguments of a `PossibleCode` that searches a whole checked program."""
+    *others, last = modules
+    world = GlobalEnv(last.interface, {module.name: module.interface for module in others})
+    for impl in last.interface.impls:
+        world.traits.add_impl(impl)
+    return world, Modules(last, {module.name: module for module in modules})
+
+
+def lets_read_by(modules: Modules, code: Iterable[Use]) -> set[tree.Let]:
+    """Return the top-level `let`s whose values `code` mentions."""
+    refs = [use.ref for use in code if isinstance(use.ref, GlobalRef)]
+    return {let for ref in refs for let in initializers(modules[ref.module], ref)}
 
 
 def _startup_code(
@@ -86,7 +96,7 @@ def _startup_code(
     return code
 
 
-def _recorded_operation(modules: Modules, use: Use) -> str | None:
+def recorded_operation(modules: Modules, use: Use) -> str | None:
     """Return the name of the step, entity handler or `Workflow` function that a use refers to."""
     ref = use.ref
     if isinstance(ref, FunctionRef) and is_checked(modules, ref.module):

@@ -5,6 +5,7 @@ messages    selection, retry and removal of stored messages
 states      counts, lists and upgrades of stored states
 deletion    deletion of entities, with or without a running owner
 package     the package name that the store records
+offline     execution of a program's code without a scheduler
 
 Every function that takes a store raises `StoreError`.
 """

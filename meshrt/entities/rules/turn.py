@@ -337,13 +337,13 @@ class Turn:
         """Decode the stored state and the arguments, and return whether the turn can run."""
         if state.stored is not None:
             state.decode()
-        problem = state.problem or (self._decode_arguments() if self.arguments is None else "")
+        problem = state.problem or (self.decode_arguments() if self.arguments is None else "")
         if problem:
             self.fail(problem, REFUSED)
         return not problem
 
     @preemptible_passthrough
-    def _decode_arguments(self) -> str:
+    def decode_arguments(self) -> str:
         """Set `arguments`, or return the reason why they cannot be used."""
         request = self.request
         try:

@@ -4,6 +4,7 @@ runs        counts, lists and selections of runs
 details     the journal, the signals and the children of one run
 requests    signals, cancellations and resumptions, which are stored casts
 replay      the check of all unfinished runs against a build
+integrity   the check of the records against their journals, for `meshc store verify`
 dashboard   the replies of a node to the dashboard
 
 Every function that takes a store raises `StoreError`.

@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 from meshrt.entities.admin import messages
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.entities.store.interface import Address, JournalRow, StoreUnavailable
+from meshrt.entities.store.interface import Address, JournalRow, Message, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin.runs import StoredRun, find_run
@@ -117,7 +117,7 @@ def error_of(entry: Entry) -> str:
     return "the reason cannot be read"
 
 
-def arguments_of(cast: messages.Pending) -> tuple[Any, ...] | None:
+def arguments_of(cast: messages.Pending | Message) -> tuple[Any, ...] | None:
     """Invert `client.message_to`, or return None if the arguments are damaged."""
     with suppress(UnreadableState):
         match decode_term(cast.arguments):

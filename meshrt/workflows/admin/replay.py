@@ -6,18 +6,15 @@ neither the scheduler nor the entity runtime, and so it cannot start anything or
 
 from __future__ import annotations
 
-import signal
 from collections import Counter
-from collections.abc import AsyncGenerator, Collection, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import AsyncGenerator, Collection, Mapping
 from typing import Final, NamedTuple
 
 from meshrt.entities.admin import messages
+from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.entities.admin.statements import BATCH
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.store.tables import SqlStore
-from meshrt.process.core.process import Process
-from meshrt.process.core.scheduler import scheduler
 from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import StoredRun
@@ -45,10 +42,6 @@ class Verdict(NamedTuple):
     workflow: str
     id: str
     problems: list[Problem]
-
-
-class _Timeout(BaseException):
-    """A replay has used up its CPU time. Mesh code never catches it."""
 
 
 class Checker:
@@ -146,9 +139,9 @@ class Checker:
             return [Problem(f"{subject} is damaged")]
         try:
             # The keys of a map run the build's `impl Hash`.
-            with _as_process(), _cpu_limit(self._timeout):
+            with as_process(), cpu_limit(self._timeout):
                 decode_term(unread.data)
-        except (UnreadableState, _Timeout) as error:
+        except (UnreadableState, CpuTimeout) as error:
             return [Problem(f"{subject} cannot be read: {error}")]
         return []
 
@@ -159,12 +152,12 @@ class Checker:
             return [Problem(f"the replay was skipped, because {_MAX_TIMEOUTS} others timed out")]
         execution = Execution(workflow, id, record, entries, None, skips_patches=True)
         try:
-            with _as_process() as me, _cpu_limit(self._timeout):
+            with as_process() as me, cpu_limit(self._timeout):
                 for _ in execution.run(me):
                     pass
         except Mismatch as mismatch:
             return [Problem(str(mismatch), *source_of(mismatch, workflow))]
-        except _Timeout as timeout:
+        except CpuTimeout as timeout:
             self._timeouts[workflow.name] += 1
             text = f"the body may loop forever: {timeout}"
             return [Problem(text, *source_of(timeout, workflow))]
@@ -178,29 +171,3 @@ def _is_declared(type: str) -> bool:
 
 def _unknown_workflow(type: str) -> Problem:
     return Problem(f"this build has no workflow {type.removeprefix(TYPE_PREFIX)}")
-
-
-@contextmanager
-def _as_process() -> Iterator[Process]:
-    """Yield a process that counts as running, although the scheduler does not know it."""
-    outer, scheduler.running = scheduler.running, (me := Process(1, None))
-    try:
-        yield me
-    finally:
-        scheduler.running = outer
-
-
-@contextmanager
-def _cpu_limit(seconds: float) -> Iterator[None]:
-    """Raise `_Timeout` in the running code after this CPU time, so that load does not matter."""
-
-    def expire(_number: int, _frame: object) -> None:
-        raise _Timeout(f"it took more than {seconds:g} s of CPU time")
-
-    previous = signal.signal(signal.SIGPROF, expire)
-    try:
-        signal.setitimer(signal.ITIMER_PROF, seconds)
-        yield
-    finally:
-        signal.setitimer(signal.ITIMER_PROF, 0)
-        signal.signal(signal.SIGPROF, previous)

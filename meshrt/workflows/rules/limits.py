@@ -16,6 +16,9 @@ TYPE: Final = "@step"
 
 PAGE_SIZE: Final = 64
 
+STREAM: Final = "queue"
+"""The stream of a limiter's journal that has the pages."""
+
 _WINDOW: Final = 1000
 
 # The milliseconds after which the holders are asked whether they still exist, if others wait.
@@ -30,6 +33,11 @@ Waiter = tuple[str, str, str]
 
 EMPTY: Final = (0, 0, (), (), (), (), (), 0, 0, False, 0, 0)
 """The state of a new limiter."""
+
+
+def stored_pages(state: tuple[Any, ...]) -> range:
+    """Return the numbers of the pages that a limiter has in `STREAM`."""
+    return range(state[7], state[8])
 
 
 class Effects(Protocol):

@@ -147,6 +147,12 @@ class Record:
         return state
 
     @property
+    def indexed(self) -> tuple[str, int, int, str]:
+        """The `state`, `since`, `member` and `parent` of the run's `RunRow`."""
+        parent = self.parent[2] if self.parent and self.state not in FINISHED else ""
+        return self.state, self.since, self.member, parent
+
+    @property
     def pending(self) -> Operation | None:
         """The operation that the run has reached, and that has no outcome yet."""
         return Operation(*self.operation) if self.operation else None

@@ -1,0 +1,20 @@
+"""`meshc store`: export, import and verify a store."""
+
+from __future__ import annotations
+
+import argparse
+from functools import partial
+
+from meshc.cli.entities.running import reporting_errors
+from meshc.cli.store.transfer import export_store, import_store
+
+
+def store(options: argparse.Namespace) -> int:
+    """Run the command and return the exit status."""
+    action = export_store if options.action == "export" else import_store
+    if options.action == "verify":
+        # Only this action needs the compiler, which takes long to import.
+        from meshc.cli.store.verification import verify_store
+
+        action = verify_store
+    return reporting_errors("store", partial(action, options))

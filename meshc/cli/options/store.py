@@ -1,0 +1,66 @@
+"""Command-line arguments of `meshc store`."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+
+from meshc.cli.parser import Parser, UsageError, whole_number
+
+HELP = "export, import and verify a store"
+DESCRIPTION = (
+    "Export, import and verify the store of a program's entities and workflows. "
+    "$MESH_STORE specifies the store, which defaults to .mesh/store.db in the current directory."
+)
+
+_ACTIONS = {
+    "export": "write a consistent snapshot of the store as JSON Lines",
+    "import": "fill a missing or empty store from an export, completely or not at all",
+    "verify": "read every row with a build, and report the damaged or unreadable ones",
+}
+
+
+def add_options(parser: Parser) -> None:
+    actions = parser.add_subparsers(
+        dest="action", metavar="ACTION", required=True, parser_class=Parser
+    )
+    export, import_, verify = (
+        actions.add_parser(name, help=text, description=f"{text[0].upper()}{text[1:]}.")
+        for name, text in _ACTIONS.items()
+    )
+    for action, stream in (export, "output"), (import_, "input"):
+        action.add_argument(
+            "file",
+            metavar="FILE",
+            nargs="?",
+            default="-",
+            help=f"the export, or - for standard {stream} (default: -)",
+        )
+    export.add_argument("--force", action="store_true", help="replace FILE if it exists")
+    verify.add_argument(
+        "project",
+        metavar="PROJECT",
+        nargs="?",
+        default=".",
+        help="the project directory or .mpl file (default: the current directory)",
+    )
+    verify.add_argument(
+        "--timeout-ms",
+        type=whole_number("a positive integer"),
+        default=5000,
+        metavar="N",
+        help="the CPU time that `upgrade` and `view` may take for one state (default: 5000)",
+    )
+    verify.add_argument("--json", action="store_true", help="print JSON")
+
+
+def execute(options: argparse.Namespace) -> int:
+    if options.action != "verify":
+        stream = sys.stdout if options.action == "export" else sys.stdin
+        if not options.file:
+            raise UsageError("FILE is empty")
+        if options.file == "-" and (stream is None or stream.isatty()):
+            raise UsageError("pass a FILE, or use the command in a pipe")
+    from meshc.cli.commands.store import store
+
+    return store(options)

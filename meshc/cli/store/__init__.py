@@ -1,0 +1,5 @@
+"""The actions of `meshc store`.
+
+transfer      `export` and `import`
+verification  `verify`
+"""

@@ -1,0 +1,121 @@
+"""The action `verify`. It prints each finding at once, because there may be one for every row."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from contextlib import aclosing
+from typing import Any
+
+import trio
+
+from meshc.cli.entities.reports import Report, counted, key_value
+from meshc.cli.entities.terminal import Meter, all_or_nothing
+from meshc.cli.node_client import try_write
+from meshc.cli.store.transfer import rows_text
+from meshc.cli.term_text import value_text
+from meshc.cli.workflows.project import Project, load_project
+from meshrt.entities.bulk.transfer import snapshot_of
+from meshrt.entities.bulk.verification import Finding, Verifier
+from meshrt.entities.runtime import TYPES
+from meshrt.entities.store.interface import INTERNAL_PREFIX
+from meshrt.entities.store.opening import existing_store
+from meshrt.entities.store.tables import SqlStore
+from meshrt.system import settings
+from meshrt.system.redaction import hide_passwords
+from meshrt.system.terminal import escape_controls
+from meshrt.workflows.admin.integrity import RunVerifier
+from meshrt.workflows.rules.record import TYPE_PREFIX, is_clustered_work
+
+
+class _ReaderGone(BaseException):
+    """The reader of the findings has closed the pipe, as `head` does."""
+
+
+def verify_store(options: argparse.Namespace) -> int:
+    """Check the store against a build, and return the exit status."""
+    store, project = trio.run(_load, options)
+    count = 0
+
+    def report(finding: Finding) -> None:
+        nonlocal count
+        fields = _fields(finding)
+        start = ",\n  " if count else '{"findings": [\n  '
+        count += 1
+        if not try_write(start + json.dumps(fields) if options.json else _finding_line(fields)):
+            raise _ReaderGone
+
+    with all_or_nothing("the check is incomplete"), snapshot_of(store) as snapshot:
+        timeout, meter = options.timeout_ms / 1000, Meter("verified {} rows")
+        verifier = RunVerifier(snapshot, TYPES, project.impure_upgrades, timeout, meter.update)
+        try:
+            verifier.run(report)
+        except _ReaderGone:
+            return 1
+    summary = _summary(verifier)
+    if options.json:
+        start = "\n], " if count else '{"findings": [], '
+        try_write(start + json.dumps(summary).removeprefix("{") + "\n")
+    else:
+        try_write(_summary_text(summary, count))
+    return 1 if count else 0
+
+
+async def _load(options: argparse.Namespace) -> tuple[SqlStore, Project]:
+    async with aclosing(await existing_store(settings.STORE.get(), read_only=True)) as store:
+        return store, await load_project(
+            store, options.project, json=options.json, reads_states=True
+        )
+
+
+def _fields(finding: Finding) -> Report:
+    address = finding.address
+    return {
+        "table": finding.table or None,
+        "type": address and address[0],
+        "key": address and key_value(address[1]),
+        "row": finding.row or None,
+        "reason": hide_passwords(finding.reason),
+    }
+
+
+def _finding_line(fields: Report) -> str:
+    key = None if fields["key"] is None else value_text(fields["key"])
+    row = fields["row"] and f"({fields['row']})"
+    place = " ".join(filter(None, [fields["table"] or "database", fields["type"], key, row]))
+    return escape_controls(f"{place}: {fields['reason']}") + "\n"
+
+
+def _summary(verifier: Verifier) -> dict[str, Any]:
+    unhosted = sorted(verifier.unhosted.items())
+    return {
+        "rows": verifier.counts,
+        "not_hosted": [{"type": name, "rows": n} for name, n in unhosted if _is_declared(name)],
+        "not_upgraded": [
+            {"type": name, "state_type": state_type, "rows": count}
+            for (name, state_type), count in sorted(verifier.not_upgraded.items())
+        ],
+    }
+
+
+def _is_declared(type: str) -> bool:
+    """Return whether a type is an entity or a workflow of a program, and not the runtime's."""
+    if type.startswith(TYPE_PREFIX):
+        return not is_clustered_work(type)
+    return not type.startswith(INTERNAL_PREFIX)
+
+
+def _summary_text(summary: Report, findings: int) -> str:
+    lines = [
+        f"note: this build does not host {row['type']}, so it has not decoded the values of "
+        f"{counted(row['rows'], 'row')}"
+        for row in summary["not_hosted"]
+    ]
+    lines += [
+        f"note: the `upgrade` of {row['type']} from {row['state_type']} is not deterministic, so "
+        f"it was not run for {counted(row['rows'], 'state')}"
+        for row in summary["not_upgraded"]
+    ]
+    outcome = counted(findings, "problem") if findings else "no problems"
+    lines.append(f"verified {rows_text(summary['rows'])}: {outcome}")
+    return "".join(f"{escape_controls(line)}\n" for line in lines)

@@ -1,0 +1,79 @@
+"""A long transaction on a store. Every method raises `StoreError`."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from meshrt.entities.bulk.contents import Table
+from meshrt.entities.store.tables import Row, SqlStore
+
+
+class Transaction(ABC):
+    """A connection to the database of `store`, for one transaction.
+
+    Call `begin_reading` or `begin_writing` first, and `close` in any case.
+    """
+
+    def __init__(self, store: SqlStore) -> None:
+        self.store = store
+
+    @abstractmethod
+    def begin_reading(self) -> None:
+        """Take a snapshot, which delays no commit."""
+
+    @abstractmethod
+    def begin_writing(self) -> None:
+        """Create the store if it is missing. Other programs see nothing of it before `commit`."""
+
+    @abstractmethod
+    def exclude_writers(self) -> None:
+        """Make every other program that writes to the store wait until the transaction is over."""
+
+    @abstractmethod
+    def query(self, sql: str, *parameters: Any) -> list[Row]:
+        """Return the rows of a statement with parameters `$1`, `$2`, …."""
+
+    @abstractmethod
+    def count(self, table: Table) -> int:
+        """Return the number of rows, without relying on an index."""
+
+    @abstractmethod
+    def rows(self, table: Table) -> Iterator[Row]:
+        """Yield the rows in the byte order of their keys, whatever the database's collation is.
+
+        Several of these iterators can be open, and a `StoreFailure` in one does not affect another.
+        """
+
+    @abstractmethod
+    def insert(self, table: Table, rows: Sequence[Row]) -> None:
+        """Insert rows that have no damaged value."""
+
+    def insert_damaged(self, table: Table, row: Row) -> bool:
+        """Insert a row with a damaged value, and return whether the database has kept it as is."""
+        return False
+
+    @abstractmethod
+    def last_message_id(self) -> int:
+        """Return the greatest id that a message has had, or 0."""
+
+    @abstractmethod
+    def skip_message_ids(self, last: int) -> None:
+        """Make the ids of new messages greater than `last`."""
+
+    def structural_damage(self) -> list[str]:
+        """Return the faults that the database finds in its own pages and indexes."""
+        return []
+
+    @abstractmethod
+    def prepare_commit(self, tables: Sequence[Table]) -> None:
+        """Do the work that remains after the last row was inserted into `tables`."""
+
+    @abstractmethod
+    def commit(self) -> None:
+        """Make the changes durable and visible."""
+
+    @abstractmethod
+    def close(self) -> None:
+        """Undo the changes unless they are committed, and close the connection. It never raises."""

@@ -1,0 +1,149 @@
+"""The check of the records of runs against their journals, signals and index rows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from itertools import groupby
+from operator import attrgetter
+
+from meshrt.entities.bulk.contents import JOURNAL, RUNS, STATES
+from meshrt.entities.bulk.verification import Finding, StoredEntity, Verifier, term_problem
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.store.interface import Address, JournalRow, Message
+from meshrt.workflows.admin.details import arguments_of
+from meshrt.workflows.rules import limits
+from meshrt.workflows.rules.journal import Entry
+from meshrt.workflows.rules.record import (
+    COMPLETED,
+    FINISHED,
+    PUBLIC_STATES,
+    TYPE_PREFIX,
+    Record,
+    split_signal_name,
+)
+
+
+class RunVerifier(Verifier):
+    """A `Verifier` that also knows the rows of runs and limiters.
+
+    It decodes the values that the build may still read, but replays no body.
+    """
+
+    def arguments_problem(self, message: Message) -> str:
+        if message.type.startswith(TYPE_PREFIX):
+            match message.handler, arguments_of(message):
+                case "start", (_, _, bytes(data), *_):
+                    return term_problem(data, "the arguments of the run")
+                case "signal", (_, bytes(data)):
+                    return term_problem(data, "the signal")
+        return ""
+
+    def check_journal(self, entity: StoredEntity) -> Iterator[Finding]:
+        type_ = entity.address[0]
+        if entity.state is None or not (type_ == limits.TYPE or type_.startswith(TYPE_PREFIX)):
+            yield from super().check_journal(entity)
+            return
+        try:
+            state = decode_term(entity.state)
+            if type_ == limits.TYPE:
+                if not isinstance(state, tuple) or len(state) != len(limits.EMPTY):
+                    raise UnreadableState("it is not the state of a limiter")
+                pages = limits.stored_pages(state)
+                yield from _check_positions(entity.address, limits.STREAM, pages, entity.journal)
+            elif state == ():
+                # A request for a missing run has stored a cast.
+                yield from super().check_journal(entity)
+            else:
+                yield from self._check_run(entity, Record.from_stored(state))
+        except UnreadableState as error:
+            yield Finding(STATES.name, entity.address, "", f"it cannot be read: {error}")
+
+    def _check_run(self, entity: StoredEntity, record: Record) -> Iterator[Finding]:
+        address, is_hosted = entity.address, entity.address[0] in self.types
+        if record.state not in PUBLIC_STATES:
+            raise UnreadableState("the run has an unknown status")
+        if entity.run is None:
+            yield Finding(RUNS.name, address, "", "the row is missing, so no node finds the run")
+        elif (indexed := entity.run[3:]) != record.indexed:
+            reason = f"it has {indexed}, but the record of the run has {record.indexed}"
+            yield Finding(RUNS.name, address, "", reason)
+        has_result = is_hosted and record.state == COMPLETED
+        if has_result and (reason := term_problem(record.result, "the result")):
+            yield Finding(STATES.name, address, "", reason)
+        yield from _check_streams(entity, record, is_hosted and record.state not in FINISHED)
+
+
+def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Iterator[Finding]:
+    """Check the journal and the signals of a run. `decodes` includes the program's values."""
+    address, positions = entity.address, range(record.base, record.position)
+    signals = {record.signal_stream(name): (name, count) for name, count in record.signals}
+    has_journal = False
+    for stream, rows in groupby(entity.journal, attrgetter("stream")):
+        if stream == record.uid:
+            has_journal = True
+            yield from _check_positions(address, stream, positions, rows, decodes=decodes)
+        elif stream in signals:
+            yield from _check_signals(address, stream, *signals.pop(stream), rows, decodes)
+        elif not (record.state in FINISHED and stream.startswith(record.signal_stream(""))):
+            # A large result takes the place of the counts of the unread signals.
+            yield _finding(address, stream, "the record of the run does not have this stream")
+    if not has_journal:
+        yield from _check_positions(address, record.uid, positions, ())
+    for stream, (name, count) in signals.items():
+        yield from _check_signals(address, stream, name, count, (), decodes)
+
+
+def _check_positions(
+    address: Address,
+    stream: str,
+    positions: range,
+    rows: Iterable[JournalRow],
+    *,
+    decodes: bool = False,
+) -> Iterator[Finding]:
+    """Check that a stream has exactly `positions`, and that those of a run are entries."""
+
+    def missing(stop: int) -> Finding:
+        reason = (
+            "it is missing" if stop == expected + 1 else f"the rows up to {stop - 1} are missing"
+        )
+        return _finding(address, stream, reason, expected)
+
+    expected = positions.start
+    for row in rows:
+        if row.stream != stream or row.position not in positions:
+            yield _finding(address, row.stream, "the state does not have this row", row.position)
+            continue
+        if row.position > expected:
+            yield missing(row.position)
+        expected = row.position + 1
+        if row.data and address[0] != limits.TYPE and (reason := _entry_problem(row, decodes)):
+            yield _finding(address, stream, reason, row.position)
+    if expected < positions.stop:
+        yield missing(positions.stop)
+
+
+def _entry_problem(row: JournalRow, decodes: bool) -> str:
+    try:
+        entry = Entry.decode(row.data)
+    except UnreadableState as error:
+        return str(error)
+    return term_problem(entry.data, f"the value of `{entry.operation}`") if decodes else ""
+
+
+def _check_signals(
+    address: Address, stream: str, name: str, count: int, rows: Iterable[JournalRow], decodes: bool
+) -> Iterator[Finding]:
+    subject, stored = f"signal `{split_signal_name(name)[0]}`", 0
+    for row in rows:
+        stored += 1
+        if decodes and row.data and (reason := term_problem(row.data, f"the unread {subject}")):
+            yield _finding(address, stream, reason, row.position)
+    if stored != count:
+        reason = f"it has {stored} values of the {subject}, but the record of the run has {count}"
+        yield _finding(address, stream, reason)
+
+
+def _finding(address: Address, stream: str, reason: str, position: int | None = None) -> Finding:
+    row = f"stream {stream}" + ("" if position is None else f", position {position}")
+    return Finding(JOURNAL.name, address, row, reason)

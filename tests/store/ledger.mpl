@@ -1,0 +1,91 @@
+# The program whose store `test_verification.py` damages.
+
+struct Balance do
+  cents :: Int
+end
+
+struct Funded do
+  owner :: String
+  cents :: Int
+  half :: Float
+  is_even :: Bool
+  price :: Decimal
+  since :: DateTime?
+  tag :: Bytes
+end deriving(Row)
+
+let factor = 100
+
+fn spin(n :: Int) -> Int = if n > 0 do
+  spin(n)
+else
+  n
+end
+
+@entity service Account do
+  fn init(key :: String) -> Balance = Balance { cents: 0 }
+
+  fn upgrade(dollars :: Int) -> Balance do
+    println("upgrading")
+    Balance { cents: if dollars == 13 do
+      spin(1)
+    else
+      factor * 10 / dollars
+    end }
+  end
+
+  fn upgrade(text :: String) -> Balance do
+    let _ = File.write("effect", text)
+    Balance { cents: 0 }
+  end
+
+  fn view(balance) -> Funded? do
+    if balance.cents > 0 do
+      Some(Funded {
+        owner: Entity.key(),
+        cents: balance.cents * factor,
+        half: Float.from(balance.cents) / 3.0,
+        is_even: balance.cents % 2 == 0,
+        price: Decimal.div(Decimal.from(balance.cents), Decimal.from(10), 2),
+        since: if balance.cents > 1 do
+          Result.ok(DateTime.from_unix_ms(balance.cents))
+        else
+          None
+        end,
+        tag: String.to_bytes("é")
+      })
+    else
+      None
+    end
+  end
+
+  call Deposit(cents :: Int) :: Int do |balance|
+    Account.expire(Entity.key(), cents, after: 86400000, timer: "expiry")
+    (Balance { cents: balance.cents + cents }, cents)
+  end
+
+  cast Expire(cents :: Int) do |balance|
+    Balance { cents: balance.cents - cents }
+  end
+end
+
+@step fn double(n :: Int) -> Int = 2 * n
+
+fn note() -> Signal<Int> = Signal.of("note")
+
+@workflow fn audit(n :: Int) -> Int do
+  let result = double(double(double(n)))
+  if n > 0 do
+    Workflow.sleep(86400000)
+  end
+  result
+end
+
+fn main() do
+  for n in 0..20 do
+    Account.deposit("a${n}", n, id: "first")
+  end
+  for n in 0..10 do
+    Workflow.signal(Workflow.start("r${n}", audit, n), note(), n)
+  end
+end

@@ -1,0 +1,53 @@
+"""A store for tests, which is given by its value of `MESH_STORE`."""
+
+from __future__ import annotations
+
+import json
+import os
+import sqlite3
+import subprocess
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+from tests.support import forking
+
+
+class Store:
+    """The store `setting`."""
+
+    def __init__(self, setting: str | Path) -> None:
+        self.is_sqlite = isinstance(setting, Path)
+        self.path = Path(setting)
+        self.setting = f"sqlite:{setting}" if self.is_sqlite else str(setting)
+        self.environment = os.environ | {"MESH_STORE": self.setting}
+
+    def sql(self, statement: str) -> list[tuple[Any, ...]]:
+        """Run a statement, and return its rows. `~` abbreviates the prefix of the tables."""
+        statement = statement.replace("~", "_mesh_store_")
+        if self.is_sqlite:
+            with closing(sqlite3.connect(self.path)) as database, database:
+                return database.execute(statement).fetchall()
+        import psycopg
+
+        with psycopg.connect(self.setting) as connection:
+            cursor = connection.execute(statement.encode())
+            return cursor.fetchall() if cursor.description else []
+
+    def exists(self) -> bool:
+        """Return whether there is a file or a table."""
+        if self.is_sqlite:
+            return any(self.path.parent.glob(f"{self.path.name}*"))
+        return bool(self.sql("SELECT 1 FROM pg_class WHERE relname LIKE '_mesh_store%'"))
+
+    def meshc(self, *arguments: object) -> subprocess.CompletedProcess[str]:
+        """Run a command in another OS process, as one that loads a program needs."""
+        return forking.meshc(list(map(str, arguments)), Path.cwd(), self.environment)
+
+    def verify(self, project: Path, *options: object) -> dict[str, Any]:
+        """Return the report of `meshc store verify`."""
+        result = self.meshc("store", "verify", project, "--json", *options)
+        assert result.stdout, result.stderr
+        report: dict[str, Any] = json.loads(result.stdout)
+        assert result.returncode == bool(report["findings"])
+        return report
