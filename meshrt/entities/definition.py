@@ -17,11 +17,12 @@ import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
+from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.placement import shard_of
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.rules.serialization import UnreadableState, decode_term, unknown_fields_of
 from meshrt.entities.rules.source_names import SOURCE_NAMES, handler_title
 from meshrt.entities.rules.turn import (
     RUNNING,
@@ -46,6 +47,7 @@ from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
 from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.entities.rules.view import View
@@ -86,7 +88,11 @@ class EntityType(Behaviour):
         view: View | None = None,
         source_name: str = "",
     ) -> None:
-        super().__init__(name, init, key_type, state_type, upgrades or {}, view)
+        reporting = {
+            old_type: _report_discarded_fields(source_name or name, upgrade)
+            for old_type, upgrade in (upgrades or {}).items()
+        }
+        super().__init__(name, init, key_type, state_type, reporting, view)
         SOURCE_NAMES[name, ""] = source_name or name
         register(self)
 
@@ -242,6 +248,32 @@ class EntityType(Behaviour):
             raise self._call_error(
                 "keys", protocol.REFUSED, "the store has a corrupt key"
             ) from None
+
+
+def _report_discarded_fields(entity_type: str, upgrade: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap `upgrade`, so that it logs a warning the first time that it discards an unknown field.
+
+    Only earlier builds store the old state type, so this build has removed such a field. A refusal
+    would keep the entity from ever being upgraded.
+    """
+    reported: set[tuple[str, str]] = set()
+
+    @preemptible_in_callback
+    def run(me: Process, old: Any) -> Any:
+        new = upgrade(me, old)
+        if fields := unknown_fields_of(old) - reported:
+            fields -= unknown_fields_of(new)
+            reported.update(fields)
+            for struct, key in sorted(fields):
+                text = (
+                    f"entities: `upgrade` of {entity_type} discards the stored field "
+                    f"{key.partition('#')[0]!r} of {struct}, which this build does not declare. "
+                    "To keep its values, declare the field and use it in `upgrade`"
+                )
+                log.write("warning", text, logger="mesh.entities")
+        return new
+
+    return run
 
 
 def _lookup_type(name: str) -> Behaviour:

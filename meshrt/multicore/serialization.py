@@ -22,6 +22,7 @@ from meshrt.multicore.portable_functions import is_portable
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 from meshrt.process.core.spawning import ActorStarter
 from meshrt.process.core.suspending import Suspending
+from meshrt.values.adt import Struct
 from meshrt.values.collections.range import Range
 from meshrt.values.containers import COMPOSITE, CONTAINERS, container_of
 from meshrt.values.decimal import Decimal, decimal_of
@@ -86,7 +87,7 @@ def _reducer(value: Any) -> Callable[[Any], Any]:
     # Use `type`, because the Strings of `sql_strings` report `str` as their `__class__`.
     cls = type(value)
     if container_of(cls) is COMPOSITE:
-        reduce = _REDUCERS[cls] = _composite(cls)
+        reduce = _REDUCERS[value.__class__] = _composite(value.__class__)
         return reduce
     if issubclass(cls, type) or cls is BuiltinFunctionType:
         return _as_usual
@@ -98,6 +99,8 @@ def _reducer(value: Any) -> Callable[[Any], Any]:
 def _composite(cls: Any) -> Callable[[Any], Any]:
     # The unpickler calls the class itself, which is faster than `COMPOSITE.rebuild`.
     parts_of = cls.mesh_parts
+    if issubclass(cls, Struct):
+        return lambda value: (value.mesh_constructor, tuple(parts_of(value)))
     return lambda value: (cls, tuple(parts_of(value)))
 
 

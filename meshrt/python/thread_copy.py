@@ -48,7 +48,8 @@ def _copy(value: Any, copies: dict[int, Any], holders: set[int]) -> Any:
         for part in container.parts(value)
     ]
     can_share = not container.item_size and all(map(is_, parts, container.parts(value)))
-    copy = copies[id(value)] = value if can_share else container.rebuild(cls, parts)
+    constructor = getattr(value, "mesh_constructor", cls)
+    copy = copies[id(value)] = value if can_share else container.rebuild(constructor, parts)
     return copy
 
 

@@ -184,10 +184,14 @@ class Struct(_Composite):
     `mesh_optional` maps those fields and the `Option` fields to the digests of their types. They
     are not part of the shape. `mesh_stored_fields` holds the stored name of each field, and
     `mesh_keys` its wire name.
+
+    `mesh_constructor` creates an updated copy of a value from all its fields. It is the class,
+    unless the value has unknown fields (`meshrt.values.unknown_fields`).
     """
 
     __slots__ = ()
 
+    mesh_constructor: ClassVar[Any]
     mesh_fields: ClassVar[tuple[str, ...]]
     mesh_stored_fields: ClassVar[tuple[str, ...]]
     mesh_keys: ClassVar[tuple[str, ...]]
@@ -195,6 +199,10 @@ class Struct(_Composite):
     mesh_optional: ClassVar[dict[str, str]] = {}
 
     def __init_subclass__(cls) -> None:
+        if "__class__" in cls.__dict__:
+            # The subclass for values with unknown fields declares no type.
+            return
+        cls.mesh_constructor = cls
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
         cls.__match_args__ = slots  # type: ignore[misc]
         cls.mesh_parts = staticmethod(_parts_getter(slots))
@@ -273,9 +281,10 @@ def _hash_of_payload(self: Any) -> int:
 
 def update(value: T, /, **changes: Any) -> T:
     """Return a copy of the struct `value` with `changes`, whose keys are slot names."""
-    cls = value.__class__
-    slots: tuple[str, ...] = cls.__match_args__
-    return cls(*[changes[slot] if slot in changes else getattr(value, slot) for slot in slots])
+    slots: tuple[str, ...] = value.__match_args__
+    parts = [changes[slot] if slot in changes else getattr(value, slot) for slot in slots]
+    copy: T = value.mesh_constructor(*parts)
+    return copy
 
 
 def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]) -> None:

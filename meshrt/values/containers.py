@@ -30,6 +30,7 @@ class Container:
         parts: Returns the parts of a value in order. A collection yields them lazily, so a caller
             that stops early does not pay for the rest. The keys and values of a map alternate.
         rebuild: Creates a value from its class and a list of parts, which it takes ownership of.
+            To keep the unknown fields of a struct, pass its `mesh_constructor` as the class.
         brackets: The text before and after the parts. It is empty for structs and variants, whose
             brackets include their names: see `brackets_of`.
         item_size: The number of parts in one item of a collection, or 0 for other containers. All

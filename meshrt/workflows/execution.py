@@ -15,6 +15,7 @@ from meshrt.entities.definition import RECORDED_CALLERS
 from meshrt.entities.rules.request_digest import content_digest
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import serialize
+from meshrt.node.wire.terms import without_unknown_fields
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -224,7 +225,7 @@ class Execution:
     def step(self, me: Process, step: Step, arguments: tuple[Any, ...]) -> Later:
         """Return the result of a step. Raises `StepFailed`."""
         data = serialize(arguments, "the arguments of the step", _ANY_SIZE)
-        operation = Operation(journal.STEP, step.name, step.types, content_digest(data))
+        operation = Operation(journal.STEP, step.name, step.types, _digest(data))
         entry, value = yield from self._perform(me, operation, Attempt.step, step, arguments)
         if entry.outcome == journal.FAILED:
             raise StepFailed(entry, value)
@@ -233,7 +234,7 @@ class Execution:
     def call_entity(self, me: Process, fields: tuple[Any, ...]) -> Later:
         """Return the reply to a request with these `Call.fields`. Raises `EntityCallFailed`."""
         type_, key, handler, signature, data, _, _ = fields
-        digest = content_digest(data, key)
+        digest = _digest(data, key)
         return self._request(
             me, Operation(journal.CALL, f"{type_}.{handler}", signature, digest), fields
         )
@@ -302,10 +303,19 @@ class Execution:
         return self._patches[name]
 
 
+def _digest(arguments: bytes, head: object = None) -> bytes:
+    """Return the digest of an operation's arguments, as far as this build knows their fields.
+
+    A build that declares an optional field may update it, while this one passes on the old value.
+    Each must be able to replay the journal of the other.
+    """
+    return content_digest(without_unknown_fields(arguments), head)
+
+
 def _operation(kind: str, address: Address, types: str = "", data: bytes = b"\xc0") -> Operation:
     """Return an operation on another run, whose name has the workflow and the id."""
     name = f"{address[0].removeprefix(TYPE_PREFIX)} {address[1]}"
-    return Operation(kind, name, types, content_digest(data))
+    return Operation(kind, name, types, _digest(data))
 
 
 def _decode(data: bytes, description: str) -> Any:

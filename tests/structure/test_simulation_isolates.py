@@ -37,6 +37,7 @@ STATE = {
     "meshrt.values.slots.CLASS_HOOKS": "callbacks for each new class",
     "meshrt.values.structural.CUSTOM_EQUALITY": "keyed by class",
     "meshrt.values.structural.OWN_EQUALITY": "keyed by class",
+    "meshrt.values.unknown_fields.EXTENDED_CLASSES": "keyed by class",
 }
 """The mutable globals of shared modules, each with the reason why machines can share it."""
 

@@ -1,41 +1,33 @@
 """Serialization of the states, arguments and replies that entities store.
 
-The format is the term encoding of the cluster protocol (`meshrt.node.wire.terms`). Arguments and
-replies are decoded like messages. A state is written back after each change, so skipping a field
-would delete it. The unknown fields of the outermost struct are therefore kept, and an unknown field
-anywhere else makes the state unreadable.
+The format is the term encoding of the cluster protocol (`meshrt.node.wire.terms`), without pids.
 """
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from typing import Any
 
 import msgpack
 
 from meshrt.node.wire.messages import PidTriple, ProtocolError
-from meshrt.node.wire.terms import STRUCT, TermCodec, UnknownType, is_unknown_field
+from meshrt.node.wire.terms import (
+    PID,
+    STRUCT,
+    TermCodec,
+    UnknownType,
+    Unsendable,
+    unknown_fields_in,
+)
 from meshrt.values import TYPES, Struct
 from meshrt.values.preemption_marks import preemptible_passthrough
+from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
 _MAX_REASON_LENGTH = 400
+_PID_TAG = msgpack.packb(PID)
 
 
 class UnreadableState(Exception):
     """Stored data is corrupt, or this build cannot represent it. The message states the reason."""
-
-
-class UnknownFields(NamedTuple):
-    """The fields that another build has stored in a struct of type `mesh_type`.
-
-    `entries` maps the wire name of each field to its encoded key and value.
-    """
-
-    mesh_type: str
-    entries: dict[str, bytes]
-
-    def __str__(self) -> str:
-        names = ", ".join(f"`{key.partition('#')[0]}`" for key in self.entries)
-        return _printable(f"fields of {self.mesh_type} that this build does not know: {names}")
 
 
 class _StoredTermCodec(TermCodec):
@@ -48,15 +40,25 @@ class _StoredTermCodec(TermCodec):
     def on_unknown_type(self, name: str) -> None:
         raise UnknownType(name)
 
+    def unknown_entries(self, data: bytes) -> dict[str, Any]:
+        """Leave out the fields with pids, which a value can have if it came in a message."""
+        entries = super().unknown_entries(data)
+        if _PID_TAG not in data:
+            return entries
+        return {key: term for key, term in entries.items() if not _contains_pid(term)}
 
-class _StateCodec(_StoredTermCodec):
-    """A codec that never skips a field."""
 
-    def skip_field(self, cls: type[Struct], field: str) -> None:
-        raise UnknownType(f"{cls.mesh_type} with the additional field `{field}`")
-
-    def without_unknown_fields(self, data: bytes) -> None:
-        return None
+def _contains_pid(term: object) -> bool:
+    """Return whether an undecoded term contains a pid."""
+    pending = [term]
+    for part in pending:
+        if isinstance(part, dict):
+            if PID in part:
+                return True
+            pending += part.values()
+        elif isinstance(part, list):
+            pending += part
+    return False
 
 
 def _reject_pid(triple: PidTriple) -> object:
@@ -64,60 +66,32 @@ def _reject_pid(triple: PidTriple) -> object:
 
 
 _TERMS = _StoredTermCodec(lambda value: None, _reject_pid)
-_STATES = _StateCodec(lambda value: None, _reject_pid)
 
 
-def encode_state(state: object, unknown_fields: UnknownFields | None) -> bytes:
-    """Serialize a state, and append the `unknown_fields` from `decode_state` unchanged.
-
-    Raises:
-        Unsendable: The state contains a value that cannot be serialized.
-        UnreadableState: The state's type cannot hold `unknown_fields`, for example after an
-            upgrade to another type.
-    """
+def encode_state(state: object) -> bytes:
+    """Serialize a state. Raises `Unsendable`."""
     # The extra level makes a state that is nested too deeply for `decode` fail here.
-    data = _STATES.pack([state])[1:]
-    if unknown_fields is None:
-        return data
-    mesh_type, entries = unknown_fields
-    if not (
-        isinstance(state, Struct)
-        and state.mesh_type == mesh_type
-        and all(is_unknown_field(type(state), key) for key in entries)
-    ):
-        raise UnreadableState(f"the new state would lose {unknown_fields}")
-    entry_count = len(state.mesh_fields) + 1
-    return _map_header(entry_count + len(entries)) + b"".join(
-        [data[len(_map_header(entry_count)) :], *entries.values()]
-    )
+    return _TERMS.pack([state])[1:]
 
 
 @preemptible_passthrough
-def decode_state(data: bytes) -> tuple[Any, UnknownFields | None]:
-    """Return a stored state, and its unknown fields or None. Raises `UnreadableState`."""
+def decode_state(data: bytes) -> Any:
+    """Deserialize a state. Raises `UnreadableState`, which names the field of a struct."""
     try:
-        return decode_term(data, _STATES), None
+        return decode_term(data)
     except UnreadableState:
         outermost = _split_struct(data)
         if outermost is None:
             raise
-    cls, entries = outermost
-    unknown = {key: entry for key, entry in entries.items() if is_unknown_field(cls, key)}
-    declared_entries = {key: entry for key, entry in entries.items() if key not in unknown}
-    try:
-        state = decode_term(
-            _map_header(len(declared_entries)) + b"".join(declared_entries.values()), _STATES
-        )
-    except UnreadableState:
+        cls, entries = outermost
         for field, key in zip(cls.mesh_fields, cls.mesh_keys, strict=True):
             try:
-                if key in declared_entries:
+                if key in entries:
                     # An entry is a key and a value, which this header turns into a pair.
-                    decode_term(b"\x92" + declared_entries[key], _STATES)
+                    decode_term(b"\x92" + entries[key])
             except UnreadableState as error:
                 raise UnreadableState(f"{error}, in field `{field}` of {cls.mesh_type}") from None
         raise
-    return state, UnknownFields(cls.mesh_type, unknown) if unknown else None
 
 
 def encode_term(value: object) -> bytes:
@@ -126,14 +100,22 @@ def encode_term(value: object) -> bytes:
 
 
 @preemptible_passthrough
-def decode_term(data: bytes, codec: TermCodec = _TERMS) -> Any:
+def decode_term(data: bytes) -> Any:
     """Deserialize the result of `encode_term`. Raises `UnreadableState`."""
     try:
-        return codec.decode(data)
+        return _TERMS.decode(data)
     except UnknownType as error:
         raise UnreadableState(_printable(f"this build does not know {error.name}")) from None
     except ProtocolError as error:
         raise UnreadableState(_printable(f"the stored data is corrupt ({error})")) from None
+
+
+def unknown_fields_of(value: object) -> set[tuple[str, str]]:
+    """Return the struct and the key of each unknown field that `value` would be stored with."""
+    try:
+        return unknown_fields_in(encode_state(value)) if EXTENDED_CLASSES else set()
+    except Unsendable:
+        return set()
 
 
 def _split_struct(data: bytes) -> tuple[type[Struct], dict[Any, bytes]] | None:
@@ -158,11 +140,6 @@ def _split_struct(data: bytes) -> tuple[type[Struct], dict[Any, bytes]] | None:
     except (ValueError, TypeError, msgpack.UnpackException):
         return None
     return (cls, entries) if len(entries) == count and unpacker.tell() == len(data) else None
-
-
-def _map_header(count: int) -> bytes:
-    header: bytes = msgpack.Packer().pack_map_header(count)
-    return header
 
 
 def _printable(text: str) -> str:

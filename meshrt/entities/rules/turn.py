@@ -23,7 +23,6 @@ from meshrt.entities.rules.protocol import (
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.row_changes import RowChanges, check_indexed_text
 from meshrt.entities.rules.serialization import (
-    UnknownFields,
     UnreadableState,
     decode_state,
     decode_term,
@@ -32,7 +31,7 @@ from meshrt.entities.rules.serialization import (
 )
 from meshrt.entities.rules.source_names import handler_title, type_title
 from meshrt.entities.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
-from meshrt.node.wire.terms import Unsendable
+from meshrt.node.wire.terms import Unsendable, without_unknown_fields
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
@@ -122,7 +121,6 @@ class State:
 
     Attributes:
         exists: Whether the state belongs in the store. The result of `init` does not.
-        unknown_fields: The fields that a newer build stored, which are written back.
         upgrade: The function that must first convert `value`, or None.
         stored: The serialized state until `decode` has set `value`, and None afterwards.
         problem: The reason why the stored state cannot be read, or "".
@@ -136,22 +134,14 @@ class State:
         "is_view_evaluated",
         "problem",
         "stored",
-        "unknown_fields",
         "upgrade",
         "value",
         "view_row",
     )
 
-    def __init__(
-        self,
-        value: Any,
-        exists: bool,
-        unknown_fields: UnknownFields | None = None,
-        upgrade: Callable[..., Any] | None = None,
-    ) -> None:
+    def __init__(self, value: Any, exists: bool, upgrade: Callable[..., Any] | None = None) -> None:
         self.value = value
         self.exists = exists
-        self.unknown_fields = unknown_fields
         self.upgrade = upgrade
         self.stored: bytes | None = None
         self.problem = ""
@@ -173,9 +163,7 @@ class State:
         """Deserialize `stored`, or set `problem`. A process can be preempted meanwhile."""
         assert self.stored is not None
         try:
-            self.value, self.unknown_fields = decode_state(self.stored)
-            if self.upgrade is not None and self.unknown_fields is not None:
-                raise UnreadableState("`upgrade` would lose fields that this build does not know")
+            self.value = decode_state(self.stored)
         except UnreadableState as error:
             self.problem = unreadable(error)
         self.stored = None
@@ -185,11 +173,9 @@ class State:
         if not self.exists:
             return None
         try:
-            data = encode_state(self.value, self.unknown_fields)
+            data = encode_state(self.value)
         except Unsendable as error:
             raise Panic(f"the state cannot be stored: it contains {error.kind}") from None
-        except UnreadableState as error:
-            raise Panic(f"the state cannot be stored: {error}") from None
         if len(data) > MAX_STATE:
             raise Panic(f"the state has {len(data)} bytes, but the limit is {MAX_STATE}")
         return data
@@ -456,17 +442,21 @@ class Turn:
         elif self.deletes:
             state, self.timers, self.changes_row = ABSENT, None, True
         elif result is not state.value or (not state.exists and self._needs_entity()):
-            state, self.changes_row = State(result, True, state.unknown_fields), True
+            state, self.changes_row = State(result, True), True
         self.after = state
 
     def _changes(self, state: State, result: Any) -> bool:
         if self.deletes or self.casts or self.timers or self.effects or self.rows:
             return True
+        if result is state.value:
+            return False
         try:
-            # A handler that only reads may still take its state apart and build it again.
-            return result is not state.value and encode_term(result) != encode_term(state.value)
+            new, old = encode_term(result), encode_term(state.value)
         except Unsendable:
             return True
+        # A handler that only reads may still take its state apart and build it again. That drops
+        # unknown fields, but only from the result, which is discarded.
+        return new != old and without_unknown_fields(new) != without_unknown_fields(old)
 
     def _needs_entity(self) -> bool:
         """Return whether the turn stores something for which the entity must exist."""

@@ -24,8 +24,13 @@ builds with different field types therefore reject each other's values, which th
 handle.
 
 A field with a default or of type `Option` is *optional*. The digest excludes it, and its key has a
-suffix of its own instead: `"language#Qm3x_a"`. The decoder fills in missing optional fields and
-skips unknown ones. It rejects a known field with another suffix, because its type has changed.
+suffix of its own instead: `"language#Qm3x_a"`. The decoder fills in missing optional fields. It
+rejects a known field with another suffix, because its type has changed.
+
+An optional field that this build does not declare is *unknown*. The decoded value keeps it as
+bytes (`meshrt.values.unknown_fields`), and the encoder writes it again. msgpack decodes a field
+before its struct, so the decoder gives up when it meets such a field, sets all of them aside in a
+second pass, and decodes the rest in a third.
 
 Maps are used because msgpack processes them in one pass. The packer calls a hook only for unknown
 objects and continues with its result, and the unpacker calls a hook only for maps. Extension types
@@ -48,7 +53,7 @@ import ast
 import itertools
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from types import CodeType, FunctionType
 from typing import Any, Final
 
@@ -80,6 +85,7 @@ from meshrt.values.structs import (  # noqa: F401 - registers the types for deco
     typed_names,
     workflows,
 )
+from meshrt.values.unknown_fields import EXTENDED_CLASSES, ExtendedConstructor
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 
@@ -97,8 +103,7 @@ RETIRED_FIELDS: Final[set[tuple[str, str]]] = set()
 """The optional fields that earlier builds have stored and this build has removed.
 
 Each is the stored name of a struct and the key of a field: `("Main.Cart", "note#Qm3x_a")`. Such a
-key is an unknown field even if the struct now has a field of that name with another type, and the
-`upgrade` of an entity may discard it.
+key is an unknown field even if the struct now has a field of that name with another type.
 """
 
 _unpack: Callable[..., Any] = msgpack.unpackb
@@ -132,6 +137,20 @@ class UnknownType(Exception):
     def __init__(self, name: str) -> None:
         super().__init__(f"unknown type {name}")
         self.name = name
+
+
+class _NeedsSeparation(ProtocolError):
+    """A term may have unknown fields, which must be set aside before it is decoded."""
+
+
+class _UnknownFields(bytes):
+    """The unknown fields of a struct as a msgpack map. No term from a peer decodes to this."""
+
+
+class _ExtendedStruct(dict[Any, Any]):
+    """The undecoded entries of a struct. Those with the `unknown_keys` are unknown fields."""
+
+    unknown_keys: list[str]
 
 
 class TermCodec:
@@ -176,7 +195,7 @@ class TermCodec:
             SET: self._set,
             QUEUE: lambda pairs: Queue(List.adopt(_join_pieces(pairs, MAX_ITEMS))),
             RANGE: _range,
-            ATOM: self._atom,
+            ATOM: self._known_atom,
             PID: self._pid,
             DECIMAL: _decimal,
             SQL: _sql_string,
@@ -225,7 +244,10 @@ class TermCodec:
 
     def _find_encoder(self, value: Any) -> Callable[[Any], Any]:
         if isinstance(value, Struct):
-            return _struct_encoder(value.__class__)
+            encode = _struct_encoder(value.__class__)
+            if type(value) is value.__class__:
+                return encode
+            return lambda value: encode(value) | self.unknown_entries(value.mesh_constructor.data)
         if isinstance(value, Variant):
             return _variant_encoder(value.__class__)
         if isinstance(value, SqlString):
@@ -238,6 +260,11 @@ class TermCodec:
         if self._to_triple(value) is None:
             raise Unsendable(kind_of(value))
         return self._encode_pid
+
+    def unknown_entries(self, data: bytes) -> dict[str, Any]:
+        """Return the entries to write for the unknown fields in an `ExtendedConstructor`."""
+        entries: dict[str, Any] = _unpack(data, strict_map_key=False)
+        return entries
 
     def _encode_pid(self, value: Any) -> dict[int, Any]:
         triple = self._to_triple(value)
@@ -260,7 +287,7 @@ class TermCodec:
     def unpack(self, data: bytes) -> Any:
         """Deserialize `data`, which must encode a tuple. Raises `ProtocolError`.
 
-        Sets `unknown` if the tuple contains an unknown type outside the skipped fields.
+        Sets `unknown` if the tuple contains an unknown type outside the unknown fields.
         """
         # 0xCF starts an unsigned 64-bit integer, but can also occur inside other values.
         strict = b"\xcf" in data and _LARGE_INT.search(data) is not None
@@ -277,47 +304,34 @@ class TermCodec:
                 max_map_len=MAX_ARRAY,
                 max_ext_len=0,
             )
+        except Exception:
+            # The cause may be inside an unknown field.
+            pass
+        else:
+            if self.unknown is None:
+                return value
+        self.unknown = None
+        return self._unpack_separated(data, strict)
+
+    @preemptible_passthrough
+    def _unpack_separated(self, data: bytes, strict: bool) -> Any:
+        """Deserialize `data` without interpreting its unknown fields."""
+        try:
+            return _unpack(
+                _replace_unknown_fields(data, _as_extension),
+                use_list=False,
+                strict_map_key=False,
+                object_pairs_hook=self._decode_separated_map,
+                list_hook=_checked_items if strict else None,
+                # The first step has rejected all other extensions.
+                ext_hook=lambda code, fields: _UnknownFields(fields),
+            )
         except (ProtocolError, UnknownType):
-            # msgpack decodes a value before its struct, so the cause may be in a skipped field.
-            pruned = self.without_unknown_fields(data)
-            if pruned is None:
-                raise
+            raise
         except Exception as error:
             # Besides msgpack's errors, user code such as an `impl Eq` can fail on values that were
             # never type-checked.
             raise ProtocolError(f"malformed data: {error or type(error).__name__}") from None
-        else:
-            if self.unknown is None or (pruned := self.without_unknown_fields(data)) is None:
-                return value
-        self.unknown = None
-        return self.unpack(pruned)
-
-    def without_unknown_fields(self, data: bytes) -> bytes | None:
-        """Remove the fields that decoding skips. Return None if `data` has none or is malformed."""
-        removed = 0
-
-        def prune(pairs: list[tuple[Any, Any]]) -> dict[Any, Any]:
-            nonlocal removed
-            cls = TYPES.get(pairs[0][1]) if pairs and pairs[0][0] == STRUCT else None
-            if isinstance(cls, type):
-                declared_pairs = [pair for pair in pairs if not is_unknown_field(cls, pair[0])]
-                removed += len(pairs) - len(declared_pairs)
-                pairs = declared_pairs
-            return dict(pairs)
-
-        try:
-            tree = _unpack(
-                data,
-                strict_map_key=False,
-                object_pairs_hook=prune,
-                ext_hook=_reject_extension,
-                max_array_len=MAX_ARRAY,
-                max_map_len=MAX_ARRAY,
-                max_ext_len=0,
-            )
-            return msgpack.packb(tree) if removed else None
-        except (ProtocolError, ValueError, TypeError):
-            return None
 
     def split(self, data: bytes) -> list[bytes]:
         """Split an encoded array, which `unpack` has accepted, into its encoded items."""
@@ -346,6 +360,12 @@ class TermCodec:
             _checked_items(pair)
         return self._decode_map(pairs)
 
+    @preemptible
+    def _decode_separated_map(self, pairs: list[tuple[Any, Any]]) -> Any:
+        if pairs and pairs[0][0] == ATOM:
+            return self._atom(pairs)
+        return self._decode_checked_map(pairs)
+
     def _struct(self, pairs: list[tuple[Any, Any]]) -> Any:
         names, values = zip(*pairs)  # noqa: B905 - a keyword costs as much as the rest
         name = values[0]
@@ -356,6 +376,11 @@ class TermCodec:
             return self._miss_struct(name)
         if names[1:] == cls.mesh_keys:
             return cls(*values[1:])
+        constructor: Callable[..., Any] = cls
+        if values[-1].__class__ is _UnknownFields:
+            constructor, pairs = ExtendedConstructor(cls, bytes(values[-1])), pairs[:-1]
+        elif _unknown_keys(cls, names):
+            raise _NeedsSeparation("struct whose type was redefined during decoding")
         received_fields = {key: value for key, value in pairs[1:] if key.__class__ is str}
         if len(received_fields) != len(pairs) - 1:
             return self._miss_struct(name)
@@ -369,18 +394,12 @@ class TermCodec:
                 return self._miss_struct(name)
         for key in received_fields:
             field = key.partition("#")[0]
-            if is_unknown_field(cls, key):
-                self.skip_field(cls, field)
-            elif any(other.startswith(f"{field}#") for other in cls.mesh_keys):
+            if any(other.startswith(f"{field}#") for other in cls.mesh_keys):
                 return self.on_unknown_type(
                     f"{cls.mesh_type} with a different type for field `{field}`"
                 )
-            else:
-                return self._miss_struct(name)
-        return cls(*parts)
-
-    def skip_field(self, cls: type[Struct], field: str) -> None:
-        """Handle an optional field that `cls` does not have. In a message, it is ignored."""
+            return self._miss_struct(name)
+        return constructor(*parts)
 
     def _variant(self, pairs: list[tuple[Any, Any]]) -> Any:
         if len(pairs) < 2:
@@ -412,7 +431,7 @@ class TermCodec:
         """Build a hashed collection, and treat a failure as an unknown type.
 
         A user-defined `impl Hash` can fail on a value from a program that defines the type
-        differently. Keys that differ only in a skipped field would be merged, which loses entries.
+        differently. Keys that differ only in an unknown field would be merged, which loses entries.
         """
         try:
             collection = make(items)
@@ -422,6 +441,15 @@ class TermCodec:
         if len(collection) != len(items) and self.unknown is None:
             return self.on_unknown_type("collection whose keys are equal in this build")
         return collection
+
+    def _known_atom(self, pairs: list[tuple[Any, Any]]) -> Any:
+        """Decode an atom, but do not create one, because it may be inside an unknown field."""
+        name = pairs[0][1]
+        if name in self._atoms and len(pairs) == 1:
+            return self._atoms[name]
+        if Atom.find(name) is None:
+            raise _NeedsSeparation("new atom")
+        return self._atom(pairs)
 
     def _atom(self, pairs: list[tuple[Any, Any]]) -> Any:
         name = pairs[0][1]
@@ -460,11 +488,91 @@ class TermCodec:
         self.unknown = name
 
 
-def is_unknown_field(cls: type[Struct], key: object) -> bool:
-    """Return whether `key` is the wire name of an optional field that `cls` does not have."""
-    return (
-        isinstance(key, str) and "#" in key and key.partition("#")[0] not in cls.mesh_stored_fields
+def without_unknown_fields(data: bytes) -> bytes:
+    """Return a term that this OS process has encoded, without its unknown fields at any depth."""
+    return _replace_unknown_fields(data, lambda name, fields: {}) if EXTENDED_CLASSES else data
+
+
+def unknown_fields_in(data: bytes) -> set[tuple[str, str]]:
+    """Return the unknown fields of a well-formed term, in the form of `RETIRED_FIELDS`."""
+    unknown_fields: set[tuple[str, str]] = set()
+
+    def collect(name: str, fields: dict[str, Any]) -> dict[Any, Any]:
+        unknown_fields.update((name, key) for key in fields)
+        return {}
+
+    _replace_unknown_fields(data, collect)
+    return unknown_fields
+
+
+def _unknown_keys(cls: type[Struct], keys: Collection[Any]) -> list[str]:
+    """Return those of a struct's `keys` that belong to unknown fields."""
+    others = [
+        key for key in keys if key.__class__ is str and "#" in key and key not in cls.mesh_keys
+    ]
+    if not others:
+        return others
+    declared = {key.partition("#")[0]: key for key in cls.mesh_keys}
+    present = {key for key in cls.mesh_keys if key in keys}
+    return [
+        key
+        for key in others
+        # A key with the name of a declared field could be that field with another type.
+        if (namesake := declared.get(key.partition("#")[0])) is None
+        or namesake in present
+        or (cls.mesh_type, key) in RETIRED_FIELDS
+    ]
+
+
+@preemptible_passthrough
+def _replace_unknown_fields(
+    data: bytes, replace: Callable[[str, dict[str, Any]], dict[Any, Any]]
+) -> bytes:
+    """Replace the unknown fields of each struct with other entries, in linear time.
+
+    `replace` gets the stored name of the struct and the undecoded fields. It is not called for
+    structs inside those fields. Raises `ProtocolError` or one of msgpack's errors.
+    """
+
+    @preemptible
+    def split(struct: _ExtendedStruct) -> dict[Any, Any]:
+        entries = dict(struct)
+        fields = {key: entries.pop(key) for key in struct.unknown_keys}
+        return entries | replace(entries[STRUCT].partition("#")[0], fields)
+
+    tree = _unpack(
+        data,
+        strict_map_key=False,
+        object_pairs_hook=_undecoded_map,
+        ext_hook=_reject_extension,
+        max_array_len=MAX_ARRAY,
+        max_map_len=MAX_ARRAY,
+        max_ext_len=0,
     )
+    # The packer works from the outside in, and passes each instance of a subclass to the hook.
+    replaced: bytes = msgpack.Packer(default=split, strict_types=True).pack(tree)
+    return replaced
+
+
+@preemptible
+def _undecoded_map(pairs: list[tuple[Any, Any]]) -> dict[Any, Any]:
+    entries = dict(pairs)
+    if len(entries) != len(pairs):
+        raise ProtocolError("map with a repeated key")
+    name = pairs[0][1] if pairs and pairs[0][0] == STRUCT else None
+    cls = TYPES.get(name) if name.__class__ is str else None
+    if not isinstance(cls, type) or not (keys := _unknown_keys(cls, entries)):
+        return entries
+    # The encoder adds the optional fields that are missing, and the result must be readable.
+    if len(keys) + len(cls.mesh_keys) >= MAX_ARRAY:
+        raise ProtocolError("struct with too many fields")
+    struct = _ExtendedStruct(entries)
+    struct.unknown_keys = keys
+    return struct
+
+
+def _as_extension(name: str, fields: dict[str, Any]) -> dict[Any, Any]:
+    return {"#": msgpack.ExtType(0, msgpack.packb(fields))}
 
 
 def triple_of(fields: Any) -> PidTriple:

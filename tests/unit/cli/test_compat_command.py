@@ -179,7 +179,7 @@ def test_change_gets_its_class(program: str, expected: str, edits: tuple[str, ..
 @pytest.mark.parametrize("name", ["OUTER_FIELDS", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"])
 def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: two_builds.Build) -> None:
     def can_read(writer: str, reader: str) -> bool:
-        data = encode_state(build(writer), None)
+        data = encode_state(build(writer))
         build(reader)
         try:
             decode_state(data)

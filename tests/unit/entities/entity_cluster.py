@@ -339,7 +339,7 @@ class Cluster:
     def stored(self, target: tuple[str, str]) -> Any:
         """Return the committed state of an entity, or None."""
         rows = complete(self.store.load([(target[0], encode_key(target[1]))], [])).states
-        return decode_state(rows[0].state)[0] if rows and rows[0].state is not None else None
+        return decode_state(rows[0].state) if rows and rows[0].state is not None else None
 
     def select(self, sql: str) -> list[Any]:
         """Run a statement as an operator would."""

@@ -36,7 +36,7 @@ def receive(data: bytes) -> Any:
 
 @pytest.mark.parametrize("decode", [receive, decode_term])
 @pytest.mark.parametrize("new", [OUTER_FIELDS, INNER_FIELD], ids=["outer", "inner"])
-def test_message_skips_unknown_fields_and_fills_in_missing_ones(
+def test_message_ignores_unknown_fields_and_fills_in_missing_ones(
     build: Build, new: str, decode: Callable[[bytes], Any]
 ) -> None:
     from_new = encode_term(build(new))
@@ -46,13 +46,13 @@ def test_message_skips_unknown_fields_and_fills_in_missing_ones(
     assert build(new) == decode(from_old)
 
 
-def test_skipped_field_may_contain_an_unknown_type_tag(build: Build) -> None:
+def test_unknown_field_may_contain_an_unknown_type_tag(build: Build) -> None:
     value = build(OLD)
     raw = msgpack.unpackb(encode_term(value), strict_map_key=False)
     assert receive(msgpack.packb({**raw, "later#abcdef": {-99: 1}})) == value
 
 
-def test_skipped_field_does_not_hide_an_unknown_type_elsewhere(build: Build) -> None:
+def test_unknown_field_does_not_hide_an_unknown_type_elsewhere(build: Build) -> None:
     value = build(OUTER_FIELDS)
     data = encode_term((value.coupons, value))
     build(OLD)
@@ -74,65 +74,30 @@ def test_retyped_field_is_rejected_in_a_message(build: Build) -> None:
 
 
 def test_changing_a_default_does_not_change_stored_values(build: Build) -> None:
-    data = encode_state(build(INNER_FIELD), None)
+    data = encode_state(build(INNER_FIELD))
     build(INNER_FIELD.replace("= 1", "= 2"))
-    assert decode_state(data)[0].items[0].count == 1
-
-
-def test_unknown_outermost_fields_are_written_back(build: Build) -> None:
-    many = "".join(f"  n{n} :: Int = {n}\n" for n in range(20))
-    new = OUTER_FIELDS.replace("  plan ::", many + "  plan ::")
-    data = encode_state(build(new.replace("off: 5", "off: 9")), None)
-    old = build(OLD)
-    state, unknown = decode_state(data)
-    assert state == old
-    written = encode_state(build(OLD.replace("tea", "milk")), unknown)
-    expected = build(new.replace("off: 5", "off: 9").replace("tea", "milk"))
-    assert decode_state(written) == (expected, None)
-
-
-def test_unknown_fields_are_kept_byte_for_byte(build: Build) -> None:
-    data = encode_state(build(OLD), None)
-    # msgpack would encode this 1 in a single byte.
-    stored = bytes([data[0] + 1]) + data[1:] + msgpack.packb("n#abcdef") + b"\xcd\x00\x01"
-    assert encode_state(*decode_state(stored)) == stored
-
-
-def test_unknown_fields_are_not_dropped_for_a_state_of_another_type(build: Build) -> None:
-    data = encode_state(build(OUTER_FIELDS), None)
-    build(OLD)
-    state, unknown = decode_state(data)
-    with pytest.raises(UnreadableState, match=r"would lose fields of Skew\.Cart .*`coupons`"):
-        encode_state(state.items[0], unknown)
+    assert decode_state(data).items[0].count == 1
 
 
 @pytest.mark.parametrize(
     ("new", "reason"),
     [
-        (INNER_FIELD, "Skew.Item with the additional field `count`, in field `items` of Skew.Cart"),
         (NEW_VARIANT, "Skew.Plan.Paid, in field `plan` of Skew.Cart"),
         (RETYPED, "Skew.Cart with a different type for field `plan`"),
         (REQUIRED_FIELD, "Skew.Cart with different fields"),
     ],
-    ids=["inner field", "variant", "retyped", "shape"],
+    ids=["variant", "retyped", "shape"],
 )
 def test_unreadable_state_says_what_and_where(build: Build, new: str, reason: str) -> None:
-    data = encode_state(build(new), None)
+    data = encode_state(build(new))
     build(OLD)
     with pytest.raises(UnreadableState) as raised:
         decode_state(data)
     assert str(raised.value) == f"this build does not know {reason}"
 
 
-def test_struct_inside_a_collection_is_not_the_outermost(build: Build) -> None:
-    data = encode_state((build(OUTER_FIELDS),), None)
-    build(OLD)
-    with pytest.raises(UnreadableState):
-        decode_state(data)
-
-
 def test_corrupt_state_raises_only_unreadable_state(build: Build) -> None:
-    data = encode_state(build(OUTER_FIELDS), None)
+    data = encode_state(build(OUTER_FIELDS))
     build(OLD)
     twice = msgpack.packb("n#abcdef") + b"\x01"
     duplicate = bytes([data[0] + 2]) + data[1:] + twice * 2
@@ -152,13 +117,13 @@ def test_deepest_state_that_can_be_stored_can_be_loaded() -> None:
     data = b""
     with pytest.raises(Unsendable, match="nested too deeply"):
         while True:
-            data = encode_state(state, None)
+            data = encode_state(state)
             state = [state]
     decode_state(data)
 
 
 @pytest.mark.parametrize("value", ["Set.from_list([a, b])", "%{a => 1, b => 2}"])
-def test_keys_that_differ_only_in_a_skipped_field_are_not_merged(build: Build, value: str) -> None:
+def test_keys_that_differ_only_in_an_unknown_field_are_not_merged(build: Build, value: str) -> None:
     data = encode_term(
         build(f"""
 struct Seat do row :: Int = 0 end

@@ -1,0 +1,51 @@
+"""Struct values with unknown fields: optional fields that another build has declared.
+
+Such a value is an instance of a subclass of its struct's class, so other values need no room for
+them. The subclass reports the declared class as its `__class__`, and inherits everything else. Only
+`type(value)` and `mesh_constructor` differ, so equality, hashing, printing and patterns ignore the
+fields. An update calls `value.mesh_constructor` instead of the class, which passes them on.
+"""
+
+from __future__ import annotations
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Final
+
+    from meshrt.values.adt import Struct
+
+__mesh_preemptible__ = True
+
+EXTENDED_CLASSES: Final[dict[type[Struct], Any]] = {}
+"""The subclass of each struct that has had a value with unknown fields."""
+
+
+class ExtendedConstructor:
+    """A constructor for values of the struct `cls` that have the same unknown fields.
+
+    `data` is a msgpack map from the keys of those fields to their terms.
+    """
+
+    __slots__ = ("cls", "data")
+
+    def __init__(self, cls: type[Struct], data: bytes) -> None:
+        self.cls = cls
+        self.data = data
+
+    def __call__(self, *parts: Any) -> Any:
+        value = (EXTENDED_CLASSES.get(self.cls) or _extend(self.cls))(*parts)
+        value.mesh_constructor = self
+        return value
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return ExtendedConstructor, (self.cls, self.data)
+
+
+def _extend(cls: type[Struct]) -> Any:
+    members = {
+        "__slots__": ("mesh_constructor",),
+        "__class__": cls,
+        "__module__": cls.__module__,
+        "__reduce__": lambda value: (value.mesh_constructor, tuple(cls.mesh_parts(value))),
+    }
+    return EXTENDED_CLASSES.setdefault(cls, type(cls.__name__, (cls,), members))

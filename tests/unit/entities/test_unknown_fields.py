@@ -1,0 +1,219 @@
+"""The fields of another build stay with the struct value that was decoded."""
+
+from __future__ import annotations
+
+import copy
+import pickle
+from collections.abc import Callable
+from typing import Any
+
+import msgpack
+import pytest
+
+from meshrt import log
+from meshrt.entities import definition
+from meshrt.entities.rules.protocol import OK, REFUSED, Request
+from meshrt.entities.rules.request_digest import content_digest, is_same_content
+from meshrt.entities.rules.serialization import (
+    UnreadableState,
+    decode_state,
+    encode_state,
+    unknown_fields_of,
+)
+from meshrt.entities.rules.turn import Behaviour, Handler, State, Turn
+from meshrt.multicore import serialization as multicore
+from meshrt.node.wire import terms
+from meshrt.node.wire.messages import ProtocolError
+from meshrt.node.wire.terms import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
+from meshrt.python.classes import MeshType
+from meshrt.python.thread_copy import copy_for_thread
+from meshrt.values import Atom, equal, hash_value, inspect, order, update
+from meshrt.workflows import execution
+from tests.unit.entities.two_builds import INNER_FIELD, OLD, OUTER_FIELDS, RETYPED, Build
+from tests.unit.entities.two_builds import build as build
+
+BOTH = OUTER_FIELDS.replace("name :: String", "name :: String\n count :: Int = 1")
+KEY = "later#abcdef"
+
+
+def codec() -> TermCodec:
+    return TermCodec(lambda value: None, lambda triple: triple)
+
+
+def raw(data: bytes) -> Any:
+    return msgpack.unpackb(data, strict_map_key=False)
+
+
+def with_entries(value: Any, entries: dict[Any, Any]) -> bytes:
+    data: bytes = msgpack.packb(raw(encode_state(value)) | entries)
+    return data
+
+
+def test_fields_are_written_back_at_any_depth(build: Build) -> None:
+    data = encode_state((build(BOTH),))
+    build(OLD)
+    assert raw(encode_state(decode_state(data))) == raw(data)
+    assert raw(codec().pack(codec().decode(data))) == raw(data)
+
+
+def test_value_behaves_like_one_without_the_fields(build: Build) -> None:
+    data = encode_state(build(BOTH))
+    plain = build(OLD)
+    cart = decode_state(data)
+    for first, second in [(cart, plain), (cart.items[0], plain.items[0])]:
+        assert unknown_fields_of(first) and not unknown_fields_of(second)
+        assert first == second and second == first and equal(first, second)
+        assert (hash(first), hash_value(first)) == (hash(second), hash_value(second))
+        assert inspect(first) == inspect(second)
+    assert order(cart.items[0], plain.items[0]) == 0
+
+
+def test_fields_are_not_interpreted(build: Build) -> None:
+    value = build(OLD)
+    item = raw(encode_state(value.items[0]))
+    # Decoding would add the default of `plan`, create an atom, and reject the last three.
+    cart = {key: term for key, term in raw(encode_state(value)).items() if "#" not in str(key)}
+    parts = [cart, item | {KEY: 1}, {ATOM: "only_in_an_unknown_field"}]
+    for term in (parts, [*parts, {-99: 1}, {-1: "Other#abcdef"}, {-2: "Option", 0: "Maybe"}]):
+        data = with_entries(value, {KEY: term})
+        assert raw(codec().pack(codec().decode(data))) == raw(data)
+    assert Atom.find("only_in_an_unknown_field") is None
+
+
+def test_pid_is_forwarded_but_not_stored(build: Build) -> None:
+    value = build(OLD)
+    data = with_entries(value, {"owner#abcdef": [{-3: [{PID: ["a@b:1", 1, 2]}]}], KEY: PID})
+    received = codec().decode(data)
+    assert raw(codec().pack(received)) == raw(data)
+    assert encode_state(received) == with_entries(value, {KEY: PID})
+
+
+def test_peer_cannot_forge_separated_fields(build: Build) -> None:
+    value = build(OLD)
+    with pytest.raises(ProtocolError):
+        codec().decode(with_entries(value, {"#": msgpack.ExtType(0, b"\xc1")}))
+    data = with_entries(value, {"#": b"\xc1"})
+    assert codec().pack(codec().decode(data)) == data
+
+
+def test_struct_that_would_outgrow_a_map_is_rejected(build: Build) -> None:
+    cart = {key: term for key, term in raw(encode_state(build(OLD))).items() if "#" not in str(key)}
+    cart |= {f"n{n}#abcdef": 0 for n in range(MAX_ARRAY - 3)}
+    decode_state(encode_state(decode_state(msgpack.packb(cart))))
+    with pytest.raises(UnreadableState, match="too many fields"):
+        decode_state(msgpack.packb(cart | {KEY: 0}))
+
+
+def test_nested_fields_are_set_aside_once(build: Build, monkeypatch: pytest.MonkeyPatch) -> None:
+    item = raw(encode_state(build(OLD).items[0]))
+    term: Any = 0
+    for _ in range(400):
+        term = item | {KEY: term}
+    data, sizes, packb = msgpack.packb(term), [], msgpack.packb
+    monkeypatch.setattr(msgpack, "packb", lambda fields: sizes.append(1) or packb(fields))
+    assert encode_state(decode_state(data)) == data
+    assert len(sizes) == 1
+
+
+def test_deepest_state_with_unknown_fields_can_be_loaded(build: Build) -> None:
+    state = decode_state(with_entries(build(OLD).items[0], {KEY: [[1]]}))
+    with pytest.raises(Unsendable, match="nested too deeply"):
+        while True:
+            data = encode_state(state)
+            state = [state]
+    assert encode_state(decode_state(data)) == data
+
+
+def test_retired_field_coexists_with_a_new_field_of_its_name(
+    build: Build, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    earlier = build(RETYPED.replace("= 0", "= 7"))
+    data = encode_state(earlier)
+    later = build(OLD)
+    with pytest.raises(UnknownType, match="different type for field `plan`"):
+        codec().decode(data)
+    with monkeypatch.context() as patch:
+        patch.setattr(terms, "RETIRED_FIELDS", {("Skew.Cart", earlier.mesh_keys[1])})
+        both = encode_state(decode_state(data))
+    assert decode_state(both) == later
+    build(RETYPED)
+    assert decode_state(both).plan == 7
+    assert raw(encode_state(decode_state(both))) == raw(both)
+
+
+def replace_in_python(cart: Any) -> Any:
+    members = {
+        "__new__": lambda _, items, plan: cart.__class__(items, plan),
+        "__match_args__": cart.__match_args__,
+        "mesh_parts": staticmethod(cart.mesh_parts),
+    }
+    return MeshType("Cart", (), members).replace(cart, plan=cart.plan)
+
+
+@pytest.mark.parametrize(
+    "duplicate",
+    [
+        copy.copy,
+        copy_for_thread,
+        replace_in_python,
+        lambda cart: update(cart, plan=cart.plan),
+    ],
+)
+def test_copy_keeps_the_fields(build: Build, duplicate: Callable[[Any], Any]) -> None:
+    data = encode_state(build(BOTH))
+    build(OLD)
+    cart = decode_state(data)
+    assert duplicate(cart) is not cart
+    assert raw(encode_state(duplicate(cart))) == raw(data)
+
+
+@pytest.mark.parametrize("dump", [pickle.dumps, multicore.encode])
+def test_pickle_keeps_the_fields(
+    build: Build, dump: Callable[[Any], bytes], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    data = encode_state(build(INNER_FIELD).items[0])
+    plain = build(OLD).items[0]
+    monkeypatch.setattr(f"{type(plain).__module__}.Item", type(plain), raising=False)
+    copies = pickle.loads(dump((decode_state(data), plain)))
+    assert [*map(encode_state, copies)] == [data, encode_state(plain)]
+
+
+def test_replay_ignores_a_field_that_only_the_other_build_updates(build: Build) -> None:
+    loaded = encode_state(build(INNER_FIELD))
+    updated = encode_state(build(INNER_FIELD.replace("= 1", "= 2")))
+    recorded = execution._digest(updated)
+    assert not is_same_content(recorded, execution._digest(loaded))
+    build(OLD)
+    passed_on = encode_state(decode_state(loaded))
+    assert is_same_content(recorded, execution._digest(passed_on))
+    # The owner of an entity sees the bytes, so a repeated `id:` matches through the old build too.
+    assert content_digest(passed_on) == content_digest(loaded)
+
+
+@pytest.mark.parametrize(("name", "status"), [("tea", OK), ("milk", REFUSED)])
+def test_read_only_turn_may_rebuild_the_state(build: Build, name: str, status: int) -> None:
+    data = encode_state(build(BOTH))
+    rebuilt = build(OLD.replace("tea", name))
+    request = Request("Shop", b"", "get", "", b"\x90")._replace(is_read_only=True)
+    turn = Turn(Behaviour("Shop", print, None, "", {}), request, 0.0, arguments=())
+    turn.handler = Handler(lambda me, state: (rebuilt, None), "", True, True, False)
+    turn.before = State(decode_state(data), True)
+    turn.run_inline()
+    assert (turn.status, turn.after) == (status, turn.before)
+
+
+def test_upgrade_reports_each_discarded_field_once(
+    build: Build, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    data = encode_state(build(BOTH))
+    build(OLD)
+    lines: list[str] = []
+    monkeypatch.setattr(log, "write", lambda level, text, logger: lines.append(text))
+    monkeypatch.setattr(definition, "register", lambda entity_type: None)
+    upgrades = {"Cart": lambda me, cart: cart.items}
+    shop = definition.EntityType("Shop", print, key_type=None, state_type="", upgrades=upgrades)
+    for _ in range(2):
+        items = shop.upgrades["Cart"](None, decode_state(data))
+    assert [key.partition("#")[0] for _, key in unknown_fields_of(items)] == ["count"]
+    (line,) = lines
+    assert "`upgrade` of Shop discards the stored field 'coupons' of Skew.Cart" in line
