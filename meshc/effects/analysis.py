@@ -49,6 +49,8 @@ class Effects:
         portable: The units that can run in another OS process. Empty if the program has no jobs.
         value_arities: The arities of the function values that may suspend.
         uses_processes: Whether the program needs the scheduler, and therefore Trio.
+        decodes_terms: Whether the program can get values from another build, through a node or a
+            store. Only then can a struct have unknown fields.
         uses_store: Whether the program defines an entity or a workflow.
         uses_system_messages: Whether a process of the program can be sent a system message.
         uses_typed_monitors: Whether such a message can represent a message of the program's own.
@@ -68,6 +70,7 @@ class Effects:
     portable: set[Unit] = field(default_factory=set)
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
+    decodes_terms: bool = False
     uses_store: bool = False
     uses_system_messages: bool = False
     uses_typed_monitors: bool = False
@@ -107,6 +110,7 @@ def analyse(modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = N
     program = _collect(modules, facts)
     effects = Effects(
         uses_processes=program.uses_processes,
+        decodes_terms=program.uses_processes,
         uses_store=program.uses_store,
         uses_system_messages=not program.library_names.isdisjoint(_SUBSCRIBING),
         uses_typed_monitors=not program.library_names.isdisjoint(TYPED_MONITORS),

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import ast
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from meshc.lower.core import ModuleContext
-from meshc.lower.pyast.facts import Owner
+from meshc.lower.pyast.facts import CONSTRUCTOR, Field, Owner
 from meshc.lower.pyast.global_names import Key
 from meshc.lower.pyast.names import slot_name
 from meshc.lower.pyast.option_result import ERR, OK, SOME
@@ -37,6 +38,27 @@ def constructors(module: ModuleContext) -> dict[str, Constructor]:
                 labels = {slot: f"{name}.{slot}" if is_ else None for slot, is_ in slots.items()}
                 by_name[name] = Constructor(owner, labels)
     return by_name
+
+
+def updated_struct(node: ast.AST) -> Field | None:
+    """Return the callee of `base.mesh_constructor(…)`, or None if `node` is not such an update."""
+    match node:
+        case ast.Call(Field() as callee) if callee.attr == CONSTRUCTOR:
+            return callee
+    return None
+
+
+def constructed_class(node: ast.AST, classes: Mapping[str, Constructor]) -> str | None:
+    """Return the name in `classes` of the class that a call instantiates, or None.
+
+    The call is a struct literal, an update or a variant.
+    """
+    if (callee := updated_struct(node)) is not None:
+        return next((name for name, cls in classes.items() if cls.owner == callee.owner), None)
+    match node:
+        case ast.Call(ast.Name(name)) if name in classes:
+            return name
+    return None
 
 
 def _declared_constructors(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]]:

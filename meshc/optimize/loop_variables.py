@@ -19,10 +19,11 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping
 
-from meshc.lower.constructors import Constructor, constructors
+from meshc.lower.constructors import Constructor, constructed_class, constructors
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.loops.parallel_assignment import assign_in_parallel
 from meshc.lower.pyast.facts import (
+    CONSTRUCTOR,
     Field,
     KeyedOperation,
     KeyIn,
@@ -120,11 +121,11 @@ def _choose(
     for statement in split_exit(body)[0]:
         for node in walk(statement):
             match node:
-                case ast.Assign([target], ast.Call(callee)) if is_name(target, name):
+                case ast.Assign([target], ast.Call(callee) as call) if is_name(target, name):
+                    if (cls := constructed_class(call, classes)) is not None:
+                        is_struct = isinstance(classes[cls].owner, StructRef)
+                        return _Fields(f, name, cls, classes[cls]) if is_struct else None
                     match callee:
-                        case ast.Name(cls) if cls in classes:
-                            is_struct = isinstance(classes[cls].owner, StructRef)
-                            return _Fields(f, name, cls, classes[cls]) if is_struct else None
                         case KeyedOperation(_, operation) if operation in _TABLES:
                             return _Dict(f, name, _TABLES[operation])
                         case Operation(_, operation) if operation in _CLOSING:
@@ -214,31 +215,40 @@ class _Representation:
 
 
 class _Fields(_Representation):
-    """A struct as one variable for each field."""
+    """A struct as one variable for each field.
+
+    If the struct may have unknown fields, another variable holds the constructor that keeps them.
+    """
 
     def __init__(self, f: Lowerer, name: str, cls: str, constructor: Constructor) -> None:
         super().__init__(f, name)
         self._cls = cls
-        self._owner = constructor.owner
+        self._constructor = constructor
         self._variables = {slot: f.temporary(f"{name}_{slot}") for slot in constructor.labels}
+        self._fields = [*self._variables.values()]
+        if f.module.effects.decodes_terms:
+            self._variables[CONSTRUCTOR] = f.temporary(f"{name}_constructor")
 
     def open(self) -> Statements:
         struct = self.py.name(self.name)
         return [
-            self.py.assign(variable, self.py.field(struct, slot, self._owner))
+            self.py.assign(variable, self.py.field(struct, slot, self._constructor.owner))
             for slot, variable in self._variables.items()
         ]
 
     def close(self) -> ast.expr:
-        return self.py.call(self._cls, [*map(self.py.name, self._variables.values())])
+        constructor = self._variables.get(CONSTRUCTOR, self._cls)
+        return self.py.call(constructor, [*map(self.py.name, self._fields)])
 
     def form(self) -> tuple[str, ...]:
-        return "fields", self._cls, *self._variables.values()
+        return "fields", self._cls, *self._fields
 
     def update(self, value: ast.expr) -> Statements:
-        if not (isinstance(value, ast.Call) and is_name(value.func, self._cls)):
+        classes = {self._cls: self._constructor}
+        if not (isinstance(value, ast.Call) and constructed_class(value, classes)):
             raise _Escapes
-        values = [*map(self.translate_uses, value.args)]
+        parts = [*value.args, value.func] if CONSTRUCTOR in self._variables else value.args
+        values = [*map(self.translate_uses, parts)]
         return assign_in_parallel(self.f, [*self._variables.values()], values)
 
     def read(self, node: ast.AST) -> ast.expr | None:
@@ -250,7 +260,7 @@ class _Fields(_Representation):
         return None
 
     def new_variables(self) -> list[str]:
-        return [*self._variables.values()]
+        return self._fields
 
 
 class _AddedItems(_Representation):

@@ -9,6 +9,7 @@ from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function, reference, struct_class
 from meshc.lower.dictionaries.zero_values import map_get
 from meshc.lower.foreign.conversions import class_of
+from meshc.lower.pyast.facts import CONSTRUCTOR
 from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo
@@ -148,7 +149,7 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
     values = f.values([init.value for init in node.fields], out)
     field_names = [init.name for init in node.fields]
     defaults = {name: _default(f, ref, name) for name in ref.fields if name not in field_names}
-    return _construct(f, ref, field_names, values, defaults, out)
+    return f.py.call(struct_class(f, ref), _arguments(f, ref, field_names, values, defaults, out))
 
 
 def _default(f: Lowerer, ref: StructRef, name: str) -> ast.expr:
@@ -176,18 +177,23 @@ def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.e
         return f.py.call(update, [base], named)
     base = f.spill(base, out, "base")
     base_fields = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
-    return _construct(f, ref, field_names, values, base_fields, out)
+    arguments = _arguments(f, ref, field_names, values, base_fields, out)
+    # The class is imported in both cases, because the optimizer knows only imported classes.
+    cls = struct_class(f, ref)
+    if f.module.effects.decodes_terms:
+        return f.py.call(f.py.field(base, CONSTRUCTOR, ref), arguments)
+    return f.py.call(cls, arguments)
 
 
-def _construct(
+def _arguments(
     f: Lowerer,
     ref: StructRef,
     field_names: list[str],
     values: list[ast.expr],
     other_fields: dict[str, ast.expr],
     out: Statements,
-) -> ast.expr:
-    """Return a call to a struct's constructor.
+) -> list[ast.expr]:
+    """Return the arguments for a struct's constructor.
 
     `values` belong to the fields named in `field_names` and are evaluated in that order. The
     remaining fields come from `other_fields`.
@@ -196,7 +202,7 @@ def _construct(
     if places != sorted(places):
         f.save(values, out)
     field_values = {**other_fields, **dict(zip(field_names, values, strict=True))}
-    return f.py.call(struct_class(f, ref), [field_values[name] for name in ref.fields])
+    return [field_values[name] for name in ref.fields]
 
 
 def _struct_of(f: Lowerer, node: tree.Expr) -> StructRef | None:

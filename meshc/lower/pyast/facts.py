@@ -35,6 +35,13 @@ def field_of(owner: Owner | None) -> type[Field]:
     return type("Field", (Field,), {"owner": owner})
 
 
+CONSTRUCTOR = "mesh_constructor"
+"""The `Field` of a struct that an update calls to keep unknown fields (`meshrt.values.adt.Struct`).
+
+It never changes, not even in an in-place update.
+"""
+
+
 class Method(_Fact, ast.Attribute):
     """A method of a Python object, such as a string. It never calls user code."""
 

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable, Sequence
 from itertools import count, permutations
 
-from meshc.lower.constructors import Constructor
+from meshc.lower.constructors import Constructor, constructed_class, updated_struct
 from meshc.lower.core import Statements
 from meshc.lower.pyast.facts import Component, Entry, Field, KeyedOperation, Operation, Storage
 from meshc.lower.pyast.option_result import succeeds, variant_test
@@ -26,6 +26,7 @@ from meshc.optimize.ownership.known_calls import (
     variables,
 )
 from meshc.optimize.ownership.ops import (
+    UNKNOWN_FIELDS,
     VALUES,
     Branch,
     Call,
@@ -398,8 +399,8 @@ class _Builder:
                     if overlap(first, other):
                         self._move(None, first)
                 return self._result(Call(None, name, paths))
-            case ast.Name(name) if name in calls.classes:
-                return self._construct(node, calls.classes[name])
+            case ast.Name() | Field() if cls := constructed_class(node, calls.classes):
+                return self._construct(node, calls.classes[cls])
             case ast.Name(name) if name in calls.readers:
                 self._borrow(self._with_arguments(args[0], args[1:]))
                 return None
@@ -478,9 +479,15 @@ class _Builder:
     def _construct(self, node: ast.Call, constructor: Constructor) -> Path:
         values = zip(constructor.labels.values(), self._values(node.args), strict=True)
         parts = {label: value for label, value in values if label is not None}
+        callee = updated_struct(node)
+        if callee is not None:
+            # The rewritten code reads the constructor after the updates in the arguments.
+            self._borrow(self._path(callee.value))
+            parts[UNKNOWN_FIELDS] = None
+        # Only the base of an update has the unknown fields that the result needs.
         read = [
             field.value.id
-            for field in certain_fields(node)
+            for field in (certain_fields(node) if callee is None else [callee])
             if field.owner == constructor.owner and isinstance(field.value, ast.Name)
         ]
         donors = [name for name in read if name in self._tracked and constructor.owner.module]

@@ -20,6 +20,9 @@ VALUES = "*"
 SHELL = ""
 """The path label for the untracked parts of a value, such as its class, keys and scalars."""
 
+UNKNOWN_FIELDS = "#"
+"""The path label for the unknown fields of a struct. It counts as shared if there may be any."""
+
 EXCEPT = "-"
 """The path label, after `VALUES`, that excludes the value for the key that follows."""
 
@@ -60,7 +63,7 @@ class Construct(Step):
     """
 
     parts: dict[str, str | None]
-    site: ast.AST | None = None
+    site: ast.Call | None = None
     donor: str | None = None
 
 

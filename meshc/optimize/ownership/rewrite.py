@@ -8,6 +8,9 @@ The resulting assignments are hoisted before the enclosing statement. A conditio
 update must remain an expression, so a table is updated by a method call and a struct is
 reallocated.
 
+A struct literal can reuse a dead value too. It must not inherit unknown fields, so unless that
+value comes from a literal itself, the code checks for them and then works on a copy.
+
 Native keys are looked up directly in a table's dict, which saves a call. An old version of a table
 has no dict, so a table that may be an old version is read as `(memo.entries or memo).get(n, 0)`.
 """
@@ -17,7 +20,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping, Sequence
 
-from meshc.lower.constructors import Constructor, constructors
+from meshc.lower.constructors import Constructor, constructed_class, constructors, updated_struct
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.builder import STORE
 from meshc.lower.pyast.facts import Field, KeyedEntry, KeyedOperation, KeyIn, KeyNotIn, Operation
@@ -38,6 +41,7 @@ from meshc.optimize.dict_updates import dict_update
 from meshc.optimize.ownership.cfg_builder import flow_of
 from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
 from meshc.optimize.ownership.sharing import Sites, owned_sites
+from meshc.types.environment.refs import StructRef
 from meshrt.values.slots import alias_of
 
 
@@ -182,9 +186,11 @@ class _Rewriter:
         match node:
             case ast.Tuple(items):
                 result = replace(node, elts=self._operands(items, out))
-            case ast.Call(ast.Name(name), args) if node in self._sites:
-                result = self._reuse_donor(self._sites[node], self._classes[name], args, out)
-            case ast.Call(ast.Name(), args, []):
+            case ast.Call() if node in self._sites and (
+                cls := constructed_class(node, self._classes)
+            ):
+                result = self._reuse_donor(self._sites[node], cls, node, out)
+            case ast.Call(callee, args, []) if isinstance(callee, ast.Name) or updated_struct(node):
                 result = replace(node, args=self._operands(args, out))
             case ast.Call(KeyedOperation(table), args) if change in TABLE_CHANGES:
                 result = self._f.spill(self._hoisting(table, out), out, "table")
@@ -221,13 +227,15 @@ class _Rewriter:
             values.append(value)
         return values
 
-    def _reuse_donor(
-        self, donor: str, constructor: Constructor, args: Sequence[ast.expr], out: Statements
-    ) -> ast.expr:
+    def _reuse_donor(self, donor: str, cls: str, call: ast.Call, out: Statements) -> ast.expr:
         """Reuse the object in `donor` for a new value by overwriting the slots that differ."""
         py = self._f.py
         target = py.name(donor)
-        values = zip(constructor.labels, self._operands(args, out, donor=donor), strict=True)
+        constructor = self._classes[cls]
+        values = zip(constructor.labels, self._operands(call.args, out, donor=donor), strict=True)
+        is_literal = isinstance(constructor.owner, StructRef) and updated_struct(call) is None
+        if is_literal and self._f.module.effects.decodes_terms and call.func not in self._sites:
+            out.append(self._drop_unknown_fields(donor, cls))
         changes = [
             (slot, value)
             for slot, value in values
@@ -245,6 +253,17 @@ class _Rewriter:
             together = py.tuple_([value for _, value in changes])
             out.append(ast.Assign([ast.Tuple(slots, STORE, **py.place)], together, **py.place))
         return target
+
+    def _drop_unknown_fields(self, variable: str, cls: str) -> ast.stmt:
+        """Return a statement that assigns `variable` a copy of itself without unknown fields."""
+        py, constructor = self._f.py, self._classes[cls]
+        # The variable may no longer be the object in the field that it was read from.
+        self._copies = {name: field for name, field in self._copies.items() if name != variable}
+        fields = [
+            py.field(py.name(variable), slot, constructor.owner) for slot in constructor.labels
+        ]
+        is_extended = py.compare(py.call("type", [py.name(variable)]), "is not", py.name(cls))
+        return py.if_(is_extended, [py.assign(variable, py.call(cls, fields))], [])
 
 
 _CALLING = (ast.Call, ast.Compare, ast.ListComp, ast.Subscript, ast.UnaryOp)

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from meshc.lower.pyast.option_result import ERR
 from meshc.optimize.ownership.liveness import Liveness, is_entry_live, is_live
 from meshc.optimize.ownership.ops import (
+    UNKNOWN_FIELDS,
     VALUES,
     Branch,
     Call,
@@ -43,7 +44,10 @@ State = dict[str, Sharing]
 """The sharing of each variable. Fully shared variables are omitted."""
 
 Sites = dict[ast.AST, str]
-"""The nodes that update or read a uniquely owned value, each with the variable that owns it."""
+"""The nodes that update or read a uniquely owned value, each with the variable that owns it.
+
+The callee of a constructor call is a site too if its donor cannot have unknown fields.
+"""
 
 
 def owned_sites(flows: Mapping[str, Flow], entries: Iterable[str]) -> dict[str, Sites]:
@@ -140,6 +144,8 @@ class _Analysis:
                 if step.donor is not None and step.site is not None:
                     donor = (step.donor,)
                     is_free = not is_live(donor, live)
+                    unknown_fields = _sharing_at(state, (step.donor, UNKNOWN_FIELDS))
+                    self._decide(step.site.func, donor, unknown_fields)
                     self._decide(step.site, donor, _move_out(state, donor) if is_free else _SHARED)
                 return _constructor_sharing(state, step.parts)
             case MapGet():

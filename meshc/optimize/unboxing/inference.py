@@ -8,7 +8,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Hashable, Iterable, Sequence
 
-from meshc.lower.constructors import constructors
+from meshc.lower.constructors import constructed_class, constructors
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.pyast.facts import Changing, Field, Inspecting, Method, Operation, Storage
 from meshc.lower.pyast.option_result import ERR, variant_test
@@ -392,12 +392,12 @@ class _Inference:
         function = node.func
         if isinstance(function, ast.Attribute) and not isinstance(function, Field):
             return self.method(node, function)
-        if isinstance(function, ast.Name) and not self.is_variable(function.id):
-            constructor = self._classes.get(function.id)
-            if constructor is not None:
+        if not (isinstance(function, ast.Name) and self.is_variable(function.id)):
+            if (cls := constructed_class(node, self._classes)) is not None:
+                constructor = self._classes[cls]
                 labels = [(constructor.owner, slot) for slot in constructor.labels]
                 return shape_with_parts(dict(zip(labels, map(self.value, node.args), strict=True)))
-            if function.id not in self.tracked:
+            if isinstance(function, ast.Name) and function.id not in self.tracked:
                 return self.function(node, function.id)
         called = self.value(function)
         for at, operand in enumerate(node.args):
@@ -417,7 +417,7 @@ class _Inference:
     def function(self, node: ast.Call, name: str) -> Shape | None:
         """Infer a call to a global that is neither a private function nor a constructor."""
         match name, node.args:
-            case (("len" | "no_item"), [container, *index]):
+            case (("len" | "no_item" | "type"), [container, *index]):
                 self.value(container)
                 escape(*map(self.value, index))
                 return None

@@ -364,6 +364,8 @@ class Session:
         analysis = analyse_program(inputs, needs_main=False, shared=self._shared)
         # A later input can make a process that runs this code monitor another.
         analysis.effects.uses_system_messages = analysis.effects.uses_typed_monitors = True
+        # It can also pass this code a value from another node.
+        analysis.effects.decodes_terms = True
         return analysis
 
     def _used_modules(self, module: ProjectModule) -> list[InputFile]:

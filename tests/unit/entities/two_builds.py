@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 import pytest
@@ -15,7 +15,7 @@ from meshc.syntax import parse
 from meshc.types import infer
 from meshrt.values import TYPES
 
-Build = Callable[[str], Any]
+Build = Callable[..., Any]
 
 OLD = """
 struct Item do name :: String end
@@ -40,21 +40,26 @@ REQUIRED_FIELD = OLD.replace("  plan ::", "  id :: Int\n  plan ::").replace(
 
 @pytest.fixture
 def build() -> Iterator[Build]:
-    """Provide a function that replaces the types of the previous build, and returns `value()`."""
+    """Provide a function that replaces the types of the previous build, and returns `value()`.
+
+    Its second argument names the optimization passes to disable.
+    """
     before = dict(TYPES)
 
     def restore() -> None:
         for name in [name for name in TYPES if name.startswith("Skew.") and name not in before]:
             del TYPES[name]
 
-    def load(text: str) -> Any:
+    def load(text: str, disabled: Collection[str] = ()) -> Any:
         restore()
         source = Source("skew.mpl", text.replace("fn value", "pub fn value"))
         module, problems = parse(source)
         typed, findings = infer(ModuleScope("Skew", source, module, entry=True), {})
         assert problems == findings == []
         names: dict[str, Any] = {}
-        exec(compile(generate(typed, analyse([typed])), "skew.mpl", "exec"), names)
+        effects = analyse([typed])
+        effects.decodes_terms = True
+        exec(compile(generate(typed, effects, disabled), "skew.mpl", "exec"), names)
         return names["value"]()
 
     yield load
