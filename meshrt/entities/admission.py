@@ -56,7 +56,7 @@ class Admission:
         self, host: Host, steps: Sequence[Step] = (), revision: Callable[[], int] = int
     ) -> None:
         self._host = host
-        self._steps = steps
+        self._steps = list(steps)
         self._revision = revision
         # The member id and the revision of the last complete admission, and of the running one.
         self._admitted_id = self._admitted_revision = -1
@@ -66,6 +66,14 @@ class Admission:
         self._round: Round | None = None
         self._round_at = -inf
         host.client.may_send = self.is_complete
+
+    def add(self, step: Step) -> None:
+        """Append a step, before the first admission."""
+        self._steps.append(step)
+
+    def repeat(self) -> None:
+        """Admit the member again. It keeps its shards, but commits no turn meanwhile."""
+        self._admitted_id, self._running = -1, (-1, -1)
 
     def is_complete(self) -> bool:
         """Return whether the member is admitted with all definitions that are loaded now."""

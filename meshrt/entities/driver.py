@@ -29,6 +29,7 @@ from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
 from meshrt.entities.store.interface import Store, StoreError, StoreUnavailable
 from meshrt.entities.store.tables import SqlStore
+from meshrt.entities.views.hosting import ViewHosting
 from meshrt.entities.writer import Clock, Writer
 from meshrt.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
@@ -87,6 +88,7 @@ class Driver:
 
     Attributes:
         clock: The source of time, which a test controls.
+        views: The admission and the upkeep of the views.
         censuses: The counts of rows that a reader of the metrics refreshes.
         started_at: The monotonic time at which the driver was created.
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
@@ -118,6 +120,7 @@ class Driver:
         self.writer = Writer(
             self.host, store, clock, lambda: secrets.randbits(63) or 1, self.admission
         )
+        self.views = ViewHosting(self.host, self.writer, store, clock)
         self.censuses: list[Census] = [MessageCensus(self.host.membership, self.writer, clock)]
         self.started_at = time.monotonic()
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
@@ -460,7 +463,7 @@ class Driver:
         if host.client.calls:
             return True
         is_candidate = bool(host.membership.me.id) and not self.admission.is_complete()
-        has_work = is_candidate or host.inbox.has_casts
+        has_work = is_candidate or host.inbox.has_casts or self.views.delays_exit
         return has_work and not (self.writer.error or host.membership.me.leaving)
 
     async def drain(self) -> None:

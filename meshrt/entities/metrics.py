@@ -22,6 +22,7 @@ _OPERATIONS: Final = (
     "load",
     "fetch",
     "query",
+    "fill",
 )
 
 

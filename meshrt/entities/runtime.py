@@ -200,6 +200,7 @@ def _samples() -> Iterator[Sample | None]:
         yield from store_samples(silence, writer.clock_offset)
         for census in driver.censuses:
             yield from census.samples()
+        yield from driver.views.samples()
         yield from host_samples(driver.host)
 
 

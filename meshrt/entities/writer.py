@@ -160,6 +160,15 @@ class Writer:
             _Operation("query", lambda: 0.0 if self.queries else inf, self._query),
         ]
 
+    def add_operation(
+        self, name: str, due: Callable[[], float], run: Callable[[], Awaitable[None]]
+    ) -> None:
+        """Let `run()` take turns with a member's other operations, from the time `due()` on.
+
+        It may raise `StoreError`, which is counted under `name`.
+        """
+        self._working.append(_Operation(name, due, run))
+
     def _operations(self) -> list[_Operation]:
         if not self._host.store_id:
             return self._opening

@@ -12,6 +12,7 @@ _READING: Final = {
     "list": inspection.list_entities,
     "show": inspection.show,
     "failed": inspection.list_failed,
+    "views": inspection.list_views,
 }
 _WRITING: Final = {
     "upgrade": inspection.upgrade,

@@ -1,4 +1,4 @@
-"""The actions that remove nothing: `list`, `show`, `failed` and `upgrade`."""
+"""The actions that remove nothing: `list`, `show`, `failed`, `views` and `upgrade`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from meshc.cli.entities.reports import (
     message_row,
 )
 from meshc.cli.term_text import term_text, value_text
-from meshrt.entities.admin import messages, states
+from meshrt.entities.admin import messages, states, views
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.store.interface import INTERNAL_PREFIX, Key, encode_key
 from meshrt.entities.store.tables import SqlStore
@@ -89,6 +89,29 @@ async def list_failed(store: SqlStore, options: argparse.Namespace) -> Report:
     return limited_table("messages", rows, options.limit) | (
         {} if ids else await no_match(store, options)
     )
+
+
+async def list_views(store: SqlStore, options: argparse.Namespace) -> Report:
+    """List the views, and the entities that keep them from becoming complete."""
+    statuses = await views.view_status(store, options.limit + 1)
+    rows = [
+        {
+            "name": view.name,
+            "type": view.type,
+            "complete": view.is_complete,
+            "filled": view.filled,
+            "total": view.total,
+            "waiting_for": ", ".join(node or "(no node)" for node in view.waiting_for) or None,
+            "problem": view.problem or None,
+        }
+        for view in statuses
+    ]
+    failures = [
+        {"view": view.name, "type": view.type, "key": key_value(key), "error": hide_passwords(text)}
+        for view in statuses
+        for key, text in view.failing
+    ]
+    return {"views": rows} | (limited_table("failed", failures, options.limit) if failures else {})
 
 
 async def no_match(store: SqlStore, options: argparse.Namespace) -> Report:

@@ -16,6 +16,7 @@ _ACTIONS = {
     "list": "count the entities of each type, or list the keys of one type",
     "show": "show the state and the pending messages of an entity",
     "failed": "list the stored messages whose handlers have failed",
+    "views": "show whether each view is complete, and the progress of its fill",
     "retry": "deliver failed messages again now",
     "discard": "remove stored messages without delivering them",
     "delete": "remove the states and the named timers of entities",
@@ -34,7 +35,7 @@ def add_options(parser: Parser) -> None:
         action = actions.add_parser(name, help=text, description=f"{text.capitalize()}.")
         if name == "set-package":
             action.add_argument("name", metavar="NAME", help="the package name in mesh.toml")
-        else:
+        elif name != "views":
             _add_selection(action, name)
         if name in ("upgrade", "delete"):
             action.add_argument(

@@ -38,6 +38,7 @@ from meshrt.entities.rules.placement import is_pinned, shard_of
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.settings import Settings
+from meshrt.entities.store import view_catalogue, view_tables
 from meshrt.entities.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
 from meshrt.entities.store.tables import (
     CASTS_OF,
@@ -338,6 +339,9 @@ class Deletion:
         keys = [key for key in keys if key not in skipped]
         statements = [self._removal("messages", "timer IS NOT NULL", keys)]
         statements += [self._removal(table, "true", keys) for table in CLEARED_TABLES]
+        for view in await view_catalogue.read(self._store):
+            if view.type == self._type and view.has_table:
+                statements += view_tables.removal(view.id, view.key_type, keys)
         if rest := [key for key in keys if key not in tombstones]:
             statements.append(self._removal("states", "true", rest))
         if tombstones:

@@ -7,6 +7,7 @@ activation      the record of an entity in memory
 cache           passivation, and the queue of the rows to load
 turn            one run of a handler, and its effects
 view            the row that an entity derives from its state
+rewrites        the turns that fill a view, and their pace
 long_polls      the requests that are parked until a guard is true
 row_changes     a turn's changes to the journal, the run row and retained requests
 batch           the contents of a commit

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from operator import attrgetter
-from typing import Final
+from typing import Any, Final
 
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.checksums import with_checksum
@@ -22,6 +22,7 @@ from meshrt.entities.store.interface import (
     Retry,
     RunRow,
     StateRow,
+    ViewChanges,
 )
 
 # The delay before a failed message is delivered again, in milliseconds. It doubles each time.
@@ -38,6 +39,7 @@ class Batch:
         turns: The turns that are answered after the commit, with their entities.
         attempts: The suspects whose attempts the commit records, with their entities.
         failed: The stored messages whose turns have failed, each with its retry.
+        view_rows: The `ViewChanges.rows` of each entity type that has a view.
 
     The other attributes are the fields of `Commit`.
     """
@@ -47,6 +49,7 @@ class Batch:
         self.turns: list[tuple[Activation, list[Turn]]] = []
         self.attempts: list[tuple[Activation, Message]] = []
         self.failed: list[tuple[Message, Retry]] = []
+        self.view_rows: dict[str, list[tuple[bytes, tuple[Any, ...] | None]]] = {}
         self.states: list[StateRow] = []
         self.requests: list[RequestRow] = []
         self.messages: list[Message] = []
@@ -63,6 +66,7 @@ class Batch:
         self.release: list[str] = []
         self.purge: int | None = None
         self.wants_ids = False
+        self.views: list[ViewChanges] = []
 
     def add(self, entity: Activation, row: StateRow | None, suspect: Message | None) -> None:
         """Move the finished turns of `entity` into the batch.
@@ -76,6 +80,8 @@ class Batch:
         self.turns.append((entity, turns))
         if row is not None:
             self.states.append(row)
+            if entity.behaviour.view is not None and entity.state is not None:
+                self.view_rows.setdefault(row.type, []).append((row.key, entity.state.view_row))
         timers: dict[bytes, Cast | None] = {}
         failed: list[tuple[Message, Turn]] = []
         deletes = has_rows = has_ids = False

@@ -23,7 +23,14 @@ from meshrt.entities.rules.protocol import Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.source_names import handler_name
 from meshrt.entities.rules.turn import Behaviour, Turn
-from meshrt.entities.store.interface import NEVER, READ_BYTES, Message, StoreError, View
+from meshrt.entities.store.interface import (
+    NEVER,
+    READ_BYTES,
+    Message,
+    StoreError,
+    View,
+    ViewChanges,
+)
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 
 # A rebalancing member closes at most this many shards in each interval of this many seconds.
@@ -45,6 +52,8 @@ class Host:
         on_view: Functions that are called after each view.
         on_fenced: Functions that are called when the member has lost its row.
         on_failure: Functions that are called with the reason whenever all open calls fail.
+        views: For each admitted type that has a view, its changes without any rows.
+        on_rewritten: The function that takes the outcome of each turn of a view's fill.
         store_conflict: The reason why this node must not use its store, or "".
     """
 
@@ -62,6 +71,8 @@ class Host:
         self.on_view: list[Callable[[], None]] = []
         self.on_fenced: list[Callable[[], None]] = []
         self.on_failure: list[Callable[[str], None]] = []
+        self.views: dict[str, ViewChanges] = {}
+        self.on_rewritten: Callable[[Turn], None] = lambda _turn: None
         # The identifiers of the connected nodes' stores.
         self._peer_stores: dict[str, str] = {}
         self.store_conflict = ""
@@ -126,6 +137,8 @@ class Host:
             self.inbox.on_message_done(turn.message, turn.status)
         elif turn.origin is not None:
             self._reply(turn.origin, request, turn.status, data)
+        elif not request.number:
+            self.on_rewritten(turn)
         else:
             sent = None if turn.has_value else data
             self.client.on_reply(request.number, request.attempt, turn.status, sent, turn.value)
@@ -325,6 +338,8 @@ class Host:
             owner.collect(batch, now)
             if has_claims and self._claims_failed_at == inf:
                 self._collect_claims(batch)
+        for name, rows in batch.view_rows.items():
+            batch.views.append(ViewChanges(*self.views[name][:3], rows))
         if owner.departing or membership.me.pins:
             membership.me = membership.me._replace(pins=owner.pins())
         if 0 < len(batch.messages) <= FETCH_LIMIT:

@@ -6,12 +6,12 @@ A turn fails if either database could not store its row exactly, so both stores 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from meshrt.calendar.civil import DAY, days_from_civil, to_microseconds
 from meshrt.entities.rules.protocol import MAX_STATE
 from meshrt.entities.rules.row_changes import MAX_INDEXED_TEXT, text_size
-from meshrt.entities.store.interface import Key
+from meshrt.entities.store.interface import Column, Key, ViewDefinition
 from meshrt.values import NONE, Some
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -24,36 +24,10 @@ _MICROSECONDS: Final = range(
     days_from_civil(1, 1, 1) * DAY * 1000, days_from_civil(10_000, 1, 1) * DAY * 1000
 )
 
-# The limits of PostgreSQL's `numeric`.
-_MAX_INTEGER_DIGITS: Final = 131_072
-_MAX_DECIMAL_PLACES: Final = 16_383
-
-
-class Column(NamedTuple):
-    """A column. `type` is Int, Float, Bool, String, Decimal, DateTime or Bytes."""
-
-    name: str
-    type: str
-    is_nullable: bool
-
-
-class ViewDefinition(NamedTuple):
-    """The relation of a view.
-
-    Attributes:
-        name: The relation's name.
-        key_type: The type of the column `key`: String or Int. It is None for an entity without a
-            key, whose relation has no such column and at most one row.
-        columns: The other columns.
-        indexes: The names of the columns of each index.
-        digest: Identifies the columns, the indexes and the code that computes the rows.
-    """
-
-    name: str
-    key_type: str | None
-    columns: tuple[Column, ...]
-    indexes: tuple[tuple[str, ...], ...]
-    digest: str
+# SQLite stores a Decimal as an integer or a float. These limits keep the conversion reversible.
+_INTEGERS: Final = range(-(2**63), 2**63)
+_MAX_SIGNIFICANT_DIGITS: Final = 15
+_MAX_DIGITS: Final = 300
 
 
 class View:
@@ -154,11 +128,17 @@ def _check_float(value: float, description: str) -> int:
 
 
 def _check_decimal(text: str, description: str) -> int:
-    integer_part, _, fraction = text.removeprefix("-").partition(".")
-    if len(integer_part) > _MAX_INTEGER_DIGITS or len(fraction) > _MAX_DECIMAL_PLACES:
+    if len(text) <= _MAX_SIGNIFICANT_DIGITS:
+        return len(text)
+    integer_part, _, fraction = text.partition(".")
+    digits = integer_part.removeprefix("-") + fraction
+    if len(digits) > _MAX_DIGITS:
+        raise Panic(f"the {description} has {len(digits)} digits, but the limit is {_MAX_DIGITS}")
+    is_integer = not fraction.strip("0") and int(integer_part) in _INTEGERS
+    if not is_integer and len(digits.strip("0")) > _MAX_SIGNIFICANT_DIGITS:
         raise Panic(
-            f"the {description} has too many digits: the limits are {_MAX_INTEGER_DIGITS} before "
-            f"the decimal point and {_MAX_DECIMAL_PLACES} after it"
+            f"the {description} is {text}, but a Decimal column holds {_MAX_SIGNIFICANT_DIGITS} "
+            "significant digits. Round it, or convert it to a String"
         )
     return len(text)
 

@@ -15,7 +15,7 @@ a failover to a synchronous replica. A plain read can show a write that is not d
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final, NamedTuple, Protocol
+from typing import Any, Final, NamedTuple, Protocol
 
 Key = str | int | None
 """The key of an entity, or None if its type has a single instance."""
@@ -252,6 +252,47 @@ class RunRow(NamedTuple):
     parent: str
 
 
+class Column(NamedTuple):
+    """A column of a view. `type` is Int, Float, Bool, String, Decimal, DateTime or Bytes."""
+
+    name: str
+    type: str
+    is_nullable: bool
+
+
+class ViewDefinition(NamedTuple):
+    """The relation of a view.
+
+    Attributes:
+        name: The relation's name.
+        key_type: The type of the column `key`: String or Int. It is None for an entity without a
+            key, whose relation has no such column and at most one row.
+        columns: The other columns.
+        indexes: The names of the columns of each index.
+        digest: Identifies the columns, the indexes and the code that computes the rows.
+    """
+
+    name: str
+    key_type: str | None
+    columns: tuple[Column, ...]
+    indexes: tuple[tuple[str, ...], ...]
+    digest: str
+
+
+class ViewChanges(NamedTuple):
+    """The rows of a view for all states of the entity type `type` in a commit.
+
+    Attributes:
+        id: Identifies the view's table. The store marks the states with it, and all others with 0.
+        rows: Each state's key, with the result of `View.row`. None deletes the row.
+    """
+
+    id: int
+    type: str
+    definition: ViewDefinition
+    rows: Sequence[tuple[bytes, tuple[Any, ...] | None]]
+
+
 class Commit(NamedTuple):
     """One transaction of a member.
 
@@ -285,6 +326,7 @@ class Commit(NamedTuple):
             tombstones in this member's shards that were written at a lower age or in an earlier
             life of the cluster. The store may leave some for the next purge.
         wants_ids: Whether the receipt has the ids of `messages`.
+        views: The changes to the view of each type in `states` that has one.
     """
 
     member: Member
@@ -304,6 +346,7 @@ class Commit(NamedTuple):
     release: Sequence[str] = ()
     purge: int | None = None
     wants_ids: bool = False
+    views: Sequence[ViewChanges] = ()
 
 
 class Receipt(NamedTuple):

@@ -216,6 +216,7 @@ class PostgresStore(SqlStore):
         lock_timeout: The milliseconds for which a commit, an eviction or a read waits for a lock.
     """
 
+    DIALECT = "postgres"
     NOW = _NOW
     CONTAINS = "position({part}::bytea IN {data}) > 0"
     SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="", same_due="due BETWEEN $2 AND $2")
@@ -266,7 +267,12 @@ class PostgresStore(SqlStore):
             parts.append(f"part_{index} AS ({part})")
         return bool(await self.write(f"WITH {', '.join(parts)} SELECT FROM fence", *parameters))
 
-    async def _select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
+    async def run_script(self, sql: str) -> None:
+        """Run statements without parameters in one transaction. Raises `StoreError`."""
+        await self._verify()
+        await self._run(sql, None)
+
+    async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         if not member:
             return await self.select(sql, *parameters)
         # The update runs after the query, so a paused client that does not read holds no lock.
@@ -400,17 +406,33 @@ def _new_ids(commit: Commit) -> str:
 
 
 @cache
-def _write_states(states: str) -> str:
+def _write_states(states: str, mark: str = "0") -> str:
     # Most commits have only this part, so its text is worth keeping.
     rows = f"""
-        SELECT new.*, life, $6, (state IS NULL)::int
+        SELECT new.*, life, $6, (state IS NULL)::int, {mark}
         FROM fence, {states} AS new ({tables.STATE_COLUMNS})"""
     return tables.WRITE_STATES.format(rows=rows)
 
 
+def _states_with_views(commit: Commit, parameters: _Parameters) -> dict[str, str]:
+    from meshrt.entities.store.view_tables import POSTGRES
+
+    parts, marks = {}, ""
+    # Each order of the views would be a statement to prepare.
+    for view in sorted(commit.views):
+        marks += f" WHEN {parameters.add(view.type)} THEN {view.id}"
+        upsert, deletion, arrays = POSTGRES.parts(view, len(parameters) + 1, _PASSED)
+        parts[f"rows_{view.id}"], parts[f"no_rows_{view.id}"] = upsert, deletion
+        parameters += arrays
+    states = parameters.table(_STATE, commit.states)
+    return parts | {"states": _write_states(states, f"CASE type{marks} ELSE 0 END")}
+
+
 def _insertions(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     parts = {}
-    if commit.states:
+    if commit.views:
+        parts = _states_with_views(commit, parameters)
+    elif commit.states:
         parts["states"] = _write_states(parameters.table(_STATE, commit.states))
     if commit.requests:
         requests = parameters.table(_REQUEST, commit.requests)

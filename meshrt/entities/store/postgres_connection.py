@@ -59,6 +59,7 @@ _TRANSIENT: Final = ("08", "40", "55", "57", "53300", "25006")
 _REMEDIES: Final = {
     _DISK_FULL: "Free some disk space on the database server",
     "42501": "Grant the user of MESH_STORE the right to create and use tables",
+    "2BP01": "Drop those objects, which `DROP VIEW` lists in psql, and create them again later",
     "3F000": "Create the schema that is first in the search path",
 }
 

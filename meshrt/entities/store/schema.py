@@ -2,6 +2,11 @@
 
 The names of all tables and indexes start with `_mesh_store`, so the store can share a database
 with an application. Booleans are stored as 0 and 1, and lists as JSON.
+
+Everything about views is derived from the states, and a copy of the data leaves it out: the column
+`view_id`, whose default marks a state as not filled, and all tables whose names start with
+`_mesh_store_view`. A program that writes states outside of a commit must make all views incomplete
+(`view_catalogue.withdraw`) before any reader can see those states.
 """
 
 from __future__ import annotations
@@ -31,7 +36,8 @@ CREATE TABLE _mesh_store_claims (
 CREATE TABLE _mesh_store_states (
     type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL, state_type text NOT NULL,
     state {bytes}, replies {bytes} NOT NULL, checksum bigint NOT NULL, life bigint NOT NULL,
-    age bigint NOT NULL, deleted bigint NOT NULL DEFAULT 0, PRIMARY KEY (type, key));
+    age bigint NOT NULL, deleted bigint NOT NULL DEFAULT 0,
+    view_id bigint NOT NULL DEFAULT 0, PRIMARY KEY (type, key));
 CREATE TABLE _mesh_store_messages (
     id {serial}, type text NOT NULL, key {bytes} NOT NULL, shard text NOT NULL,
     due bigint NOT NULL, timer {bytes}, handler text NOT NULL, signature text NOT NULL,
@@ -71,7 +77,17 @@ CREATE INDEX _mesh_store_runs_by_parent ON _mesh_store_runs (parent, type, key)
 _EVOLUTION_TABLES: Final = """\
 CREATE TABLE _mesh_store_schemas (
     digest text PRIMARY KEY, schema text NOT NULL, used bigint NOT NULL, absent text NOT NULL,
-    checksum bigint NOT NULL)"""
+    checksum bigint NOT NULL);
+CREATE TABLE _mesh_store_views (
+    id bigint PRIMARY KEY, type text NOT NULL, name text NOT NULL, key_type text, version text,
+    complete bigint NOT NULL, generation bigint NOT NULL, used bigint NOT NULL,
+    problem text NOT NULL, UNIQUE (type, version));
+CREATE TABLE _mesh_store_view_hosts (
+    member bigint REFERENCES _mesh_store_members ON DELETE CASCADE, type text NOT NULL,
+    view_id bigint NOT NULL, name text NOT NULL, PRIMARY KEY (member, type));
+CREATE TABLE _mesh_store_view_failures (
+    view_id bigint NOT NULL, key {bytes} NOT NULL, error text NOT NULL,
+    PRIMARY KEY (view_id, key))"""
 
 # Deleting the members fences any program of an old version. Each step must also add a column to
 # their table, which keeps such a program from joining again.
@@ -98,7 +114,8 @@ ALTER TABLE _mesh_store_messages ADD trace text NOT NULL DEFAULT ''"""
 
 _FROM_VERSION_3: Final = """\
 ALTER TABLE _mesh_store_members ADD schema_digest text CHECK (schema_digest IS NOT NULL);
-ALTER TABLE _mesh_store ADD schemas_version bigint NOT NULL DEFAULT 0"""
+ALTER TABLE _mesh_store ADD schemas_version bigint NOT NULL DEFAULT 0;
+ALTER TABLE _mesh_store_states ADD view_id bigint NOT NULL DEFAULT 0"""
 
 
 def creation(bytes_type: str, serial_type: str) -> str:
@@ -107,7 +124,8 @@ def creation(bytes_type: str, serial_type: str) -> str:
     tables = _TABLES.format(
         bytes=bytes_type, serial=serial_type, version=SCHEMA_VERSION, identifier=identifier
     )
-    return f"{tables}; {_INDEXES}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}; {_EVOLUTION_TABLES}"
+    later_tables = f"{_WORKFLOW_TABLES}; {_EVOLUTION_TABLES}".format(bytes=bytes_type)
+    return f"{tables}; {_INDEXES}; {later_tables}"
 
 
 def migration(version: int, bytes_type: str, now: int) -> str:
@@ -118,6 +136,6 @@ def migration(version: int, bytes_type: str, now: int) -> str:
     steps = [
         f"{_FROM_VERSION_1.format(now=now)}; {_INDEXES}",
         f"{_FROM_VERSION_2}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}",
-        f"{_FROM_VERSION_3}; {_EVOLUTION_TABLES}",
+        f"{_FROM_VERSION_3}; {_EVOLUTION_TABLES.format(bytes=bytes_type)}",
     ]
     return _MIGRATION.format(steps="; ".join(steps[version - 1 :]), version=SCHEMA_VERSION)

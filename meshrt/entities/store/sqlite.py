@@ -78,9 +78,9 @@ _DELETE_MESSAGES: Final = "DELETE FROM _mesh_store_messages WHERE "
 _PURGE: Final = f"""
 DELETE FROM {{0}} WHERE rowid IN (SELECT rowid FROM {{0}} WHERE {{1}} LIMIT {tables.PURGE_LIMIT})"""
 _NOW: Final = "store_time()"
-_WRITE_STATES: Final = tables.WRITE_STATES.format(
-    rows=f"VALUES ($1, $2, $3, $4, $5, $6, $7, {tables.LIFE}, $8, $5 IS NULL)"
-)
+_STATE_VALUES: Final = f"$1, $2, $3, $4, $5, $6, $7, {tables.LIFE}, $8, $5 IS NULL"
+_WRITE_STATES: Final = tables.WRITE_STATES.format(rows=f"VALUES ({_STATE_VALUES}, 0)")
+_WRITE_MARKED_STATES: Final = tables.WRITE_STATES.format(rows=f"VALUES ({_STATE_VALUES}, $9)")
 _WRITE_REQUESTS: Final = tables.WRITE_REQUESTS.format(
     rows=f"VALUES (?, ?, ?, ?, ?, ?, {tables.EXPIRY.format(expiry='?', now=_NOW)})"
 )
@@ -113,6 +113,7 @@ class SqliteStore(SqlStore):
     `path` is the path of a file, or `:memory:`. `clock` replaces the system's time.
     """
 
+    DIALECT = "sqlite"
     NOW = _NOW
     CONTAINS = "instr({data}, {part}) > 0"
     # Without `unlikely`, the choice between `due = $2` and `due > 0` depends on the width of a row.
@@ -255,8 +256,11 @@ class SqliteStore(SqlStore):
                 _insert(tables.WRITE_JOURNAL, _plain(commit.journal)),
                 _insert(tables.WRITE_RUNS, _plain(commit.runs)),
             ]
+        if commit.views:
+            steps += _states_with_views(commit)
+        else:
+            steps.append((_WRITE_STATES, [(*row, age) for row in commit.states]))
         steps += [
-            (_WRITE_STATES, [(*row, age) for row in commit.states]),
             (_WRITE_REQUESTS, _plain(commit.requests)),
             _insert(tables.WRITE_MESSAGES, [message[:-1] for message in commit.messages]),
             (_NEW_IDS, [(len(commit.messages),)] if commit.wants_ids else []),
@@ -398,6 +402,17 @@ class SqliteProcessStore(SqliteStore):
 def creation() -> list[str]:
     """Return the statements that create a store."""
     return schema.creation("blob", "integer PRIMARY KEY AUTOINCREMENT").split(";")
+
+
+def _states_with_views(commit: Commit) -> list[Step]:
+    from meshrt.entities.store.view_tables import SQLITE
+
+    age, marks = commit.member.age, {view.type: view.id for view in commit.views}
+    rows = [(*row, age, marks.get(row.type, 0)) for row in commit.states]
+    steps: list[Step] = [(_WRITE_MARKED_STATES, rows)]
+    for view in commit.views:
+        steps += SQLITE.steps(view)
+    return steps
 
 
 @lru_cache(maxsize=256)

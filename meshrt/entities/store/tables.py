@@ -101,11 +101,11 @@ WHERE id = $1 AND {guard} RETURNING seq"""
 EVICT: Final = "DELETE FROM _mesh_store_members WHERE id = $1 AND seq = $2 AND {guard} RETURNING 1"
 CHANGE_CLAIMS: Final = "UPDATE _mesh_store SET claims_version = claims_version + 1"
 WRITE_STATES: Final = f"""
-INSERT INTO _mesh_store_states ({STATE_COLUMNS}, life, age, deleted) {{rows}}
+INSERT INTO _mesh_store_states ({STATE_COLUMNS}, life, age, deleted, view_id) {{rows}}
 ON CONFLICT (type, key) DO UPDATE SET
     shard = excluded.shard, state_type = excluded.state_type, state = excluded.state,
     replies = excluded.replies, checksum = excluded.checksum, life = excluded.life,
-    age = excluded.age, deleted = excluded.deleted"""
+    age = excluded.age, deleted = excluded.deleted, view_id = excluded.view_id"""
 WRITE_REQUESTS: Final = f"""
 INSERT INTO _mesh_store_requests ({REQUEST_COLUMNS}) {{rows}}
 ON CONFLICT (type, key, id) DO UPDATE SET
@@ -265,6 +265,9 @@ class SqlStore(Store, ABC):
         on_migration: A function that is called before `open` migrates the store.
     """
 
+    DIALECT: str
+    """The kind of database: "sqlite" or "postgres"."""
+
     NOW: str
     """The SQL expression for the store's clock."""
 
@@ -339,8 +342,11 @@ class SqlStore(Store, ABC):
         """Return the rows of a query whose columns are named like the fields of `kind`."""
         return self.records(kind, await self.select(sql, *parameters))
 
-    async def _select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
-        """Run a query, and wait until everything that it has seen is durable."""
+    async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
+        """Run a SELECT without WITH, and wait until everything that it has seen is durable.
+
+        `member` is the id of a present or former member. With 0, this is a plain `select`.
+        """
         return await self.select(sql, *parameters)
 
     async def _within_deadline(self, sql: str, operation: Awaitable[T], allowance: float) -> T:
@@ -468,7 +474,7 @@ class SqlStore(Store, ABC):
 
     async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
         sql = MEMBERS.format(now=self.NOW)
-        rows = await self._select_durably(member if is_durable else 0, sql)
+        rows = await self.select_durably(member if is_durable else 0, sql)
         if not rows or rows[0][0] is None:
             raise self.corrupt("the table _mesh_store must have one row")
         # The claims may be newer than `current`, which only makes the caller read them again.
@@ -476,7 +482,7 @@ class SqlStore(Store, ABC):
         if current != version:
             rows = await self.select("SELECT * FROM _mesh_store_claims ORDER BY name")
             claims = [Claim(*row[:3], bool(row.released)) for row in self.records(_ClaimRow, rows)]
-            rows = await self._select_durably(member, sql)
+            rows = await self.select_durably(member, sql)
         members = self.records(_MemberRow, [row[2:] for row in rows if row[2] is not None])
         return View([self._member(row) for row in members], current, claims, rows[0][1])
 
@@ -493,7 +499,7 @@ class SqlStore(Store, ABC):
         await self._verify()
         if commit.retries:
             # A panic's message may contain characters that a text column rejects.
-            retries = [retry._replace(error=_storable(retry.error)) for retry in commit.retries]
+            retries = [retry._replace(error=storable(retry.error)) for retry in commit.retries]
             commit = commit._replace(retries=retries)
         if commit.wants_ids and not commit.messages:
             commit = commit._replace(wants_ids=False)
@@ -534,7 +540,7 @@ class SqlStore(Store, ABC):
             SELECT key FROM _mesh_store_states
             WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
             ORDER BY key LIMIT $3"""
-        rows = await self._select_durably(member, sql, type, after or b"", limit)
+        rows = await self.select_durably(member, sql, type, after or b"", limit)
         return [row.key for row in self.records(_Key, rows)]
 
     # Messages.
@@ -601,6 +607,8 @@ def allowance(commit: Commit) -> float:
     if commit.journal or commit.runs or commit.released_requests:
         size += sum([len(row.data) + _ROW_BYTES for row in commit.journal])
         size += (len(commit.runs) + len(commit.released_requests)) * _ROW_BYTES
+    for view in commit.views:
+        size += len(view.rows) * _ROW_BYTES
     return size / (1 << 20)
 
 
@@ -629,5 +637,6 @@ def field_types(kind: type) -> tuple[Any, ...]:
     return tuple(get_type_hints(kind).values())
 
 
-def _storable(text: str) -> str:
+def storable(text: str) -> str:
+    """Escape the characters that a text column rejects."""
     return text.replace("\0", "\\0").encode("utf-8", "backslashreplace").decode()

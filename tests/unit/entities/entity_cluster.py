@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Coroutine, Generator, Sequence
+from inspect import iscoroutinefunction
 from random import Random
 from types import coroutine
 from typing import Any
@@ -22,6 +23,7 @@ from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, Handler, Turn
 from meshrt.entities.store.interface import Message, StoreError, StoreUnavailable, encode_key
 from meshrt.entities.store.opening import memory_store
+from meshrt.entities.views.hosting import ViewHosting
 from meshrt.entities.writer import Writer
 from meshrt.values.panic import Panic
 
@@ -102,7 +104,10 @@ class StoreConnection:
         """Remove all faults."""
         self.error, self.fault, self.loses_answer = None, lambda *_: None, lambda *_: False
 
-    def __getattr__(self, name: str) -> Callable[..., Any]:
+    def __getattr__(self, name: str) -> Any:
+        if not iscoroutinefunction(attribute := getattr(self._cluster.store, name)):
+            return attribute
+
         async def operation(*arguments: Any) -> Any:
             self.operations.append(name)
             await _pause()
@@ -143,6 +148,7 @@ class Node:
         self.writer = Writer(
             self.host, self.store, self, lambda: cluster.random.getrandbits(62), admission
         )
+        self.views = ViewHosting(self.host, self.writer, self.store, self)
         self.links: dict[str, deque[object]] = {}
         self.is_paused = False
         self.skew = 0

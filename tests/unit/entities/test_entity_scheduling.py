@@ -275,6 +275,7 @@ def test_message_that_must_run_again_is_not_overtaken(cluster: Cluster, node: No
     disable_polls(node)
     node.holds = lambda turn: turn.key == "a"
     cast_all(node, (BOX, "add", 1), (BOX, "add", 2))
+    cluster.until(lambda: node.host.owner.running)
     (turn,) = node.host.owner.running
     turn.fail("", protocol.REDIRECTED)
     node.host.owner.finish(turn, cluster.now)

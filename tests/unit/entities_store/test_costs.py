@@ -102,7 +102,7 @@ async def add_backlog(store: SqlStore, kind: str, first: int, last: int) -> None
         f"messages (type, key, shard, due, timer, {columns})": (
             f"'Cart', {key}, '{shard}', {due}, {timer}, '', '', $3, 0, 0"
         ),
-        "states": f"'Cart', {as_bytes}, '{shard}', '', $3, $3, 0, 1, 0, 0",
+        "states": f"'Cart', {as_bytes}, '{shard}', '', $3, $3, 0, 1, 0, 0, 0",
         "requests": f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0",
     }.items():
         await store.write(

@@ -208,6 +208,7 @@ def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
     trio.run(old.connect().open)
     migrated = old.schema()
     names = (
+        *("_views", "_view_hosts", "_view_failures"),
         "_claims",
         "_members",
         "_states",

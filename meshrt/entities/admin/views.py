@@ -1,0 +1,71 @@
+"""The status of the views in a store."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from meshrt.entities.store import view_catalogue
+from meshrt.entities.store.schema import SCHEMA_VERSION
+from meshrt.entities.store.tables import SqlStore
+from meshrt.entities.store.view_catalogue import Count, Entry, Failure
+
+
+class ViewStatus(NamedTuple):
+    """The progress of the view `name` of the entity type `type`.
+
+    Attributes:
+        is_complete: Whether queries of the relation succeed.
+        filled: The number of states whose rows are current.
+        total: The number of states.
+        waiting_for: The nodes whose builds do not have this version of the view. A program that is
+            not a node appears as "".
+        failing: The first entities whose rows cannot be written.
+        problem: The reason why the relation cannot be created, or "".
+    """
+
+    name: str
+    type: str
+    is_complete: bool
+    filled: int
+    total: int
+    waiting_for: list[str]
+    failing: list[Failure]
+    problem: str
+
+
+async def view_status(store: SqlStore, limit: int = 10, name: str = "") -> list[ViewStatus]:
+    """Return the status of each view, or of those called `name`, with at most `limit` failures.
+
+    Versions that have been replaced are left out. This reads the keys of the views' entity types.
+    """
+    if store.version < SCHEMA_VERSION:
+        return []
+    views = [view for view in await view_catalogue.read(store) if view.version is not None]
+    hosts = await view_catalogue.read_hosts(store)
+    hosted = {host.view_id for host in hosts}
+    views.sort(key=lambda view: (view.id in hosted, view.is_complete))
+    statuses = []
+    for position, view in enumerate(views):
+        is_replaced = view.id not in hosted and _is_replaced(view, views[position + 1 :])
+        if is_replaced or name not in ("", view.name):
+            continue
+        count = Count()
+        while count.start is not None:
+            count = await view_catalogue.count_page(store, view, count)
+        statuses.append(
+            ViewStatus(
+                view.name,
+                view.type,
+                bool(view.is_complete) and view.relation == view.id,
+                count.total - count.stale,
+                count.total,
+                list(dict.fromkeys(host.node for host in hosts if host.opposes(view))),
+                await view_catalogue.read_failures(store, view, limit),
+                view.problem,
+            )
+        )
+    return sorted(statuses)
+
+
+def _is_replaced(view: Entry, later: list[Entry]) -> bool:
+    return any(other.type == view.type or other.name == view.name for other in later)

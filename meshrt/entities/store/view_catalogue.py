@@ -1,0 +1,274 @@
+"""The catalogue of views, with their creation, publication and removal.
+
+Each change is a compare-and-swap on the view's *generation*. docs/internals/views.md explains why a
+complete view then equals the states. Every function that takes a store raises `StoreError`.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import secrets
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple
+
+from meshrt.entities.store.interface import ViewDefinition
+from meshrt.entities.store.tables import SqlStore, storable
+from meshrt.entities.store.view_tables import PREFIX, dialect_of, quote, table_name
+
+PAGE: Final = 2000
+"""The number of rows that one statement reads or deletes."""
+
+FOREIGN: Final = 0
+"""The `Entry.relation` for an object that does not belong to the store."""
+
+_READ: Final = """
+SELECT id, type, name, key_type, version, complete, generation, {now} - used, problem,
+    {has_table}, {relation}
+FROM _mesh_store_views AS entry ORDER BY used, id"""
+
+_HOSTS: Final = """
+SELECT member, node, type, view_id, name FROM _mesh_store_view_hosts, _mesh_store_members
+WHERE id = member ORDER BY node, type"""
+
+_HAS_HOST: Final = (
+    "EXISTS (SELECT 1 FROM _mesh_store_view_hosts WHERE view_id = _mesh_store_views.id)"
+)
+
+_STATES: Final = """
+SELECT key, key AS address, deleted = 0 AND view_id <> $2 AS is_stale, deleted
+FROM _mesh_store_states WHERE type = $1 AND key >= $3 ORDER BY key"""
+
+# `LIMIT` forces one index lookup for each row.
+_ROWS: Final = """
+SELECT key, address, coalesce((
+    SELECT deleted FROM _mesh_store_states WHERE type = $1 AND key = stored.address LIMIT 1
+), 1) = 1 AS is_stale FROM {table} AS stored {after} ORDER BY key"""
+
+_STALE: Final = """
+SELECT key, address, is_stale, number FROM (
+    SELECT *, row_number() OVER (ORDER BY key) AS number FROM ({rows} LIMIT {page}) AS page
+) AS numbered WHERE is_stale OR number = {page} ORDER BY number"""
+
+# PostgreSQL has no `max` of bytes.
+_COUNT: Final = f"""
+WITH page AS ({_STATES} LIMIT {{page}})
+SELECT count(*), count(*) FILTER (WHERE deleted = 0), count(*) FILTER (WHERE is_stale),
+    (SELECT key FROM page ORDER BY key DESC LIMIT 1) FROM page"""
+
+_FAILURES: Final = """
+SELECT key, error FROM _mesh_store_view_failures AS failure WHERE view_id = $2 AND (
+    SELECT deleted = 0 AND view_id <> $2 FROM _mesh_store_states
+    WHERE type = $1 AND key = failure.key LIMIT 1)
+ORDER BY key LIMIT $3"""
+
+
+class Entry(NamedTuple):
+    """A version of the view `name` of the entity type `type`.
+
+    Attributes:
+        id: A random number that names the table and marks the states. It is never used again.
+        key_type: As in `ViewDefinition`.
+        version: The result of `version_of`, or None once the view is *retired*. A retired view is
+            never published again.
+        generation: The number of times that the view has been published or withdrawn.
+        age: The milliseconds since the view was last known to be in use.
+        problem: The reason why its last publication has failed, or "".
+        has_table: Whether the table exists, which a user may have dropped.
+        relation: The id of the view that the relation `name` shows, `FOREIGN`, or None if the
+            database has no object of that name.
+    """
+
+    id: int
+    type: str
+    name: str
+    key_type: str | None
+    version: str | None
+    is_complete: int
+    generation: int
+    age: int
+    problem: str
+    has_table: int
+    relation: int | None
+
+
+class Writing(NamedTuple):
+    """A member that hosts `type`, and the view that it writes. Without one, these are 0 and ""."""
+
+    member: int
+    node: str
+    type: str
+    view_id: int
+    name: str
+
+    def opposes(self, view: Entry) -> bool:
+        """Return whether the member would make `view` stale, or needs its name for another one."""
+        return self.view_id != view.id and (self.type == view.type or self.name == view.name)
+
+
+class Cursor(NamedTuple):
+    """A position in the search for stale rows, which reads the states and then the view's table.
+
+    Attributes:
+        key: The first key of a state, or the last key of the table that has been read, or None.
+    """
+
+    is_in_table: bool = False
+    key: Any = b""
+
+
+class Count(NamedTuple):
+    """The states before the key `start`, which is None at the end, and those that are stale."""
+
+    total: int = 0
+    stale: int = 0
+    start: bytes | None = b""
+
+
+class Failure(NamedTuple):
+    """An entity whose row the fill cannot write."""
+
+    key: bytes
+    error: str
+
+
+def version_of(definition: ViewDefinition) -> str:
+    """Return the text that identifies a view's table and rows among those of its entity type."""
+    return hashlib.sha256(json.dumps(definition).encode()).hexdigest()[:32]
+
+
+async def read(store: SqlStore) -> list[Entry]:
+    """Return all views, the least recently used first."""
+    dialect = dialect_of(store)
+    sql = _READ.format(
+        now=store.NOW,
+        has_table=dialect.HAS_TABLE.format(table=f"'{PREFIX}' || entry.id"),
+        relation=dialect.RELATION.format(name="entry.name"),
+    )
+    return store.records(Entry, await store.select(sql))
+
+
+async def read_hosts(store: SqlStore, member: int = 0) -> list[Writing]:
+    """Return the records of all members. With the id of a `member`, the result is durable."""
+    return store.records(Writing, await store.select_durably(member, _HOSTS))
+
+
+async def is_foreign(store: SqlStore, name: str) -> bool:
+    """Return whether an object that does not belong to the store has the name of a relation."""
+    sql = f"SELECT {dialect_of(store).RELATION.format(name='$1')}"
+    return await store.select(sql, name) == [(FOREIGN,)]
+
+
+async def create(store: SqlStore, type: str, definition: ViewDefinition) -> None:
+    """Create an incomplete view, unless that version exists."""
+    dialect, id = dialect_of(store), secrets.randbits(47) + 1
+    texts = type, definition.name, definition.key_type, version_of(definition)
+    values = ", ".join("NULL" if text is None else dialect.literal(text) for text in texts)
+    insertion = f"""
+        INSERT INTO _mesh_store_views VALUES ({id}, {values}, 0, 0, {store.NOW}, '')
+        ON CONFLICT DO NOTHING"""
+    await dialect.change_if(store, insertion, dialect.creation(id, definition))
+
+
+def _swap(view: Entry, changes: str) -> str:
+    return f"""
+        UPDATE _mesh_store_views SET generation = generation + 1, {changes}
+        WHERE id = {view.id} AND generation = {view.generation}"""
+
+
+async def withdraw(store: SqlStore, view: Entry, *, retires: bool = False) -> bool:
+    """Make a view incomplete, and prevent any publication that is being prepared.
+
+    With `retires`, also retire it, unless a member writes its table. Returns false if nothing has
+    changed, as when `view` is outdated. This waits for no query.
+    """
+    used = f"CASE WHEN complete = 1 OR {_HAS_HOST} THEN {store.NOW} ELSE used END"
+    sql = _swap(view, f"complete = 0, used = {used}{', version = NULL' if retires else ''}")
+    if retires and view.has_table:
+        sql += f" AND NOT {_HAS_HOST}"
+    statements = dialect_of(store).withdrawal(view.name) if view.relation == view.id else []
+    return await store.write_if((f"{sql} RETURNING 1", ()), *[(ddl, ()) for ddl in statements])
+
+
+async def publish(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
+    """Make a view complete and give it the relation, unless `view` is outdated.
+
+    Either the view is complete, or the caller has made two checks since it read `view`: no member
+    opposes the view, and after that, it has no stale row. The relation must not be `FOREIGN`.
+    """
+    dialect = dialect_of(store)
+    statements = [f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}"]
+    if view.relation != view.id:
+        statements += dialect.publication(view.id, definition, view.relation is not None)
+    swap = _swap(view, f"complete = 1, used = {store.NOW}, problem = ''")
+    await dialect.change_if(store, swap, statements)
+
+
+async def record_problem(store: SqlStore, view: Entry, problem: str) -> None:
+    """Set `Entry.problem`."""
+    sql = "UPDATE _mesh_store_views SET problem = $1 WHERE id = $2 AND generation = $3 AND {guard}"
+    await store.write(f"{sql} RETURNING 1", storable(problem), view.id, view.generation)
+
+
+async def drop(store: SqlStore, view: Entry) -> None:
+    """Remove a retired view that no member writes, or the next page of its rows."""
+    dialect, table = dialect_of(store), table_name(view.id)
+    if dialect.DROPS_IN_PAGES and view.has_table:
+        page = f"SELECT key FROM {table} LIMIT {PAGE}"
+        sql = f"DELETE FROM {table} WHERE {{guard}} AND key IN ({page}) RETURNING 1"
+        if len(await store.write(sql)) == PAGE:
+            return
+    statements = [
+        *([f"DROP VIEW {quote(view.name)}"] if view.relation == view.id else []),
+        *dialect.destruction(view.id),
+        f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}",
+    ]
+    deletion = f"DELETE FROM _mesh_store_views WHERE id = {view.id} AND NOT {_HAS_HOST}"
+    await dialect.change_if(store, deletion, statements)
+
+
+async def find_stale(
+    store: SqlStore, view: Entry, cursor: Cursor, member: int
+) -> tuple[list[bytes], Cursor | None]:
+    """Return the keys of the stale rows in a page, and the next position or None at the end.
+
+    A state is stale if it has another mark, and a row of the table is stale if it has no state.
+    The result shows only durable writes. `member` is the caller's id.
+    """
+    if not cursor.is_in_table:
+        rows, parameters = _STATES, [view.type, view.id, cursor.key]
+    elif cursor.key is None:
+        rows, parameters = _ROWS.format(table=table_name(view.id), after=""), [view.type]
+    else:
+        rows = _ROWS.format(table=table_name(view.id), after="WHERE key > $2")
+        parameters = [view.type, cursor.key]
+    page = await store.select_durably(member, _STALE.format(rows=rows, page=PAGE), *parameters)
+    if not all(isinstance(row[1], bytes) for row in page):
+        raise store.corrupt("a key has a value of the wrong type")
+    keys = [address for _, address, is_stale, _ in page if is_stale]
+    if not page or page[-1][-1] < PAGE:
+        return keys, None if cursor.is_in_table else Cursor(True, None)
+    last = page[-1][0]
+    return keys, cursor._replace(key=last if cursor.is_in_table else last + b"\0")
+
+
+async def count_page(store: SqlStore, view: Entry, count: Count) -> Count:
+    """Add the next page of states to a count."""
+    sql = _COUNT.format(page=PAGE)
+    ((rows, total, stale, last),) = await store.select(sql, view.type, view.id, count.start)
+    return Count(count.total + total, count.stale + stale, last + b"\0" if rows == PAGE else None)
+
+
+async def record_failures(store: SqlStore, view: Entry, failures: Sequence[Failure]) -> None:
+    """Keep a few hundred failures for `read_failures`."""
+    rows = ", ".join(f"(${n}, ${n + 1})" for n in range(2, 2 * len(failures) + 2, 2))
+    sql = f"""
+        INSERT INTO _mesh_store_view_failures SELECT id, column1, column2
+        FROM _mesh_store_views, (VALUES {rows}) AS failures WHERE id = $1 AND {{guard}}
+        ON CONFLICT (view_id, key) DO UPDATE SET error = excluded.error RETURNING 1"""
+    await store.write(sql, view.id, *[v for key, error in failures for v in (key, storable(error))])
+
+
+async def read_failures(store: SqlStore, view: Entry, limit: int) -> list[Failure]:
+    """Return the first failures whose states are still stale."""
+    return store.records(Failure, await store.select(_FAILURES, view.type, view.id, limit))

@@ -1,0 +1,326 @@
+"""The keeper of a member's views: their creation, withdrawal, publication and removal.
+
+Every member that has a view does all of this, and the catalogue decides their races. Each call runs
+a few short statements between the writer's other operations.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import Final
+
+from meshrt.entities.admission import BuildRefused, Candidate
+from meshrt.entities.rules.failure_log import FailureLog
+from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.rewrites import Rewrites
+from meshrt.entities.rules.turn import Behaviour
+from meshrt.entities.store import view_catalogue as catalogue
+from meshrt.entities.store import view_hosts
+from meshrt.entities.store.interface import StoreError, StoreFailure, ViewChanges, ViewDefinition
+from meshrt.entities.store.tables import SqlStore
+from meshrt.entities.store.view_catalogue import FOREIGN, Entry, Failure, Writing
+from meshrt.entities.views.fill import Fill
+from meshrt.entities.writer import Clock, Writer
+from meshrt.observe import runtime_metrics as metrics
+
+RETENTION: Final = 3600 * 1000
+"""The milliseconds for which an unused view is kept for a rollback, unless another is complete."""
+
+# The seconds after an admission for which a fill keeps a program from exiting.
+_EXIT_DELAY: Final = 2.0
+
+# The longest delay of a change that has failed, in seconds.
+_MAX_BACKOFF: Final = 30.0
+
+# The seconds between two pages of a table that is dropped, in which other nodes can commit.
+_DROP_INTERVAL: Final = 0.02
+
+_TAKEN: Final = (
+    "the store's database already has a table or another object of that name. Rename that object, "
+    "or the view's struct"
+)
+_LOCKED: Final = "it waits for a query or an open transaction that has read the previous version"
+
+
+class Keeper:
+    """The views of `host`, and those that its build opposes. It adds an operation to `writer`."""
+
+    def __init__(self, host: Host, writer: Writer, store: SqlStore, clock: Clock) -> None:
+        self._host = host
+        self._admission = writer.admission
+        self._store = store
+        self._clock = clock
+        self._rewrites = Rewrites(host)
+        self._failure_log = FailureLog(host.log, command="meshc entities views")
+        self._writings: list[Writing] = []
+        # By id: the fills, the views that are complete, and those that the log calls incomplete.
+        self._fills: dict[int, Fill] = {}
+        self._complete: set[int] = set()
+        self._reported: set[int] = set()
+        # For each view whose last change has failed, the time of the next attempt and its delay.
+        self._backoffs: dict[int, tuple[float, float]] = {}
+        self._admitted_at = self._poll_at = self._rests_until = 0.0
+        host.on_fenced.append(self._forget_fills)
+        writer.add_operation("fill", self._due, self._work)
+
+    def _forget_fills(self) -> None:
+        self._fills, self._rewrites = {}, Rewrites(self._host)
+
+    # Admission.
+
+    async def admit(self, candidate: Candidate) -> float | None:
+        """Run a `Round` of the admission, which creates the views and withdraws opposed ones."""
+        host, store = self._host, self._store
+        if self._has_outdated_turns(candidate):
+            # Their rows fit no table any more. The member discards them when it joins again.
+            await store.evict(candidate.member, host.membership.me.seq)
+            return host.settings.heartbeat
+        views = await self._create(candidate)
+        if views is None:
+            return 0.0
+        types = [
+            (name, views[name].id, views[name].definition.name) if name in views else (name, 0, "")
+            for name in candidate.types
+        ]
+        if not await view_hosts.register(store, candidate.member, types):
+            return host.settings.heartbeat
+        # Any publication that this read does not show has yet to find the member's records.
+        entries = await catalogue.read(store)
+        self._writings = [Writing(candidate.member, candidate.node, *row) for row in types]
+        for entry in filter(self._opposes, entries):
+            if not await catalogue.withdraw(store, entry):
+                return 0.0
+        host.views = views
+        self._forget_fills()
+        self._admitted_at = self._clock.now()
+        # Two pages prove that a small or empty type is filled, before the first call.
+        if not await self._poll(entries):
+            return 0.0
+        for fill in list(self._fills.values()):
+            for _ in range(2):
+                await fill.scan(self._rewrites)
+        if any(fill.is_done for fill in self._fills.values()):
+            await self._poll(await catalogue.read(store))
+        # The member had no shards, so the pages have queued too few entities.
+        self._fills = {id: fill for id, fill in self._fills.items() if fill.is_done}
+        self._rewrites.waiting.clear()
+        self._poll_at = 0.0
+        return None
+
+    def _has_outdated_turns(self, candidate: Candidate) -> bool:
+        """Return whether a turn uses a view that reloaded code has replaced."""
+        return any(
+            entity.pending and _definition(entity.behaviour) != _definition(behaviour)
+            for entity in self._host.owner.entities.values()
+            if (behaviour := candidate.types.get(entity.address[0])) is not None
+        )
+
+    async def _create(self, candidate: Candidate) -> dict[str, ViewChanges] | None:
+        """Return the views of the candidate's types, or create the first missing one."""
+        store, views = self._store, {}
+        entries = {(entry.type, entry.version): entry for entry in await catalogue.read(store)}
+        for name, behaviour in candidate.types.items():
+            if (definition := _definition(behaviour)) is None:
+                continue
+            entry = entries.get((name, catalogue.version_of(definition)))
+            # A program that is already running must not stop for a table that was created since.
+            is_new = name not in self._host.views or self._host.views[name].definition != definition
+            if is_new and await catalogue.is_foreign(store, definition.name):
+                raise BuildRefused(f"cannot create the {_title(name, definition)}: {_TAKEN}")
+            if entry is None:
+                try:
+                    await catalogue.create(store, name, definition)
+                except StoreFailure as error:
+                    if error.is_external or not is_new:
+                        raise
+                    raise BuildRefused(
+                        f"cannot create the {_title(name, definition)}: {error}"
+                    ) from None
+                return None
+            if not entry.has_table:
+                await catalogue.withdraw(store, entry, retires=True)
+                return None
+            views[name] = ViewChanges(entry.id, name, definition, ())
+        return views
+
+    def _opposes(self, entry: Entry) -> bool:
+        return any(writing.opposes(entry) for writing in self._writings)
+
+    # The operation of the writer.
+
+    def _due(self) -> float:
+        if not self._admission.is_complete() or self._host.membership.me.leaving:
+            return inf
+        due = self._poll_at
+        if self._fills and self._can_fill():
+            for fill in self._fills.values():
+                due = min(due, fill.count_at, max(fill.scan_at, self._rests_until))
+        return due
+
+    def _can_fill(self) -> bool:
+        # The inbox waits for the top-level `let`s, which a view can read, and for the first shards.
+        return not self._rewrites.is_running and self._host.inbox.is_open
+
+    async def _work(self) -> None:
+        now, rewrites = self._clock.now(), self._rewrites
+        if now >= self._poll_at:
+            self._poll_at = now + self._host.settings.heartbeat
+            self._failure_log.flush(now)
+            if not await self._poll(await catalogue.read(self._store)):
+                self._admission.repeat()
+            return
+        self._rests_until = max(self._rests_until, now + rewrites.finish_batch(now))
+        if rewrites.failures:
+            await self._record_failures(now)
+        elif fill := next((f for f in self._fills.values() if now >= f.count_at), None):
+            if (count := await fill.count_page()) is not None and count.stale:
+                progress = f"{count.total - count.stale} of {count.total} entities are filled"
+                self._report(fill.view, progress)
+        elif now < self._rests_until:
+            return
+        elif rewrites.waiting:
+            rewrites.start_batch(now)
+        elif fill := next((f for f in self._fills.values() if now >= f.scan_at), None):
+            await fill.scan(rewrites)
+            if fill.is_done:
+                fill.scan_at, self._poll_at = inf, 0.0
+
+    async def _record_failures(self, now: float) -> None:
+        failures, self._rewrites.failures = self._rewrites.failures, []
+        for view in [fill.view for fill in self._fills.values()]:
+            rows = [Failure(key, error) for (name, key), error in failures if name == view.type]
+            for key, error in rows:
+                self._fills[view.id].on_failed(key)
+                text = f"the view {view.name} is incomplete until it is repaired or deleted"
+                self._failure_log.write((view.type, key), f"{text}: {error}", now)
+            if rows:
+                self._reported.add(view.id)
+                await catalogue.record_failures(self._store, view, rows)
+
+    async def _poll(self, entries: Sequence[Entry]) -> bool:
+        """Act on the catalogue. Return false if a view of this member is gone."""
+        host, now = self._host, self._clock.now()
+        by_id = {entry.id: entry for entry in entries if entry.version and entry.has_table}
+        if not all(view.id in by_id for view in host.views.values()):
+            return False
+        hosted = [by_id[view.id] for view in host.views.values()]
+        opposed = list(filter(self._opposes, entries))
+        self._complete = {v.id for v in hosted if v.is_complete and v.relation == v.id}
+        is_settled = len(self._complete) == len(hosted)
+        interval = host.settings.settling_time if is_settled else host.settings.heartbeat
+        self._poll_at = now + interval if hosted or opposed else inf
+        hosts = await catalogue.read_hosts(self._store) if opposed or not is_settled else []
+        for entry in hosted:
+            await self._advance(entry, hosts, now)
+        for entry in opposed:
+            if _is_obsolete(entry, entries, hosts) and self._may_change(entry, now):
+                await self._drop(entry)
+        return True
+
+    async def _advance(self, entry: Entry, hosts: Sequence[Writing], now: float) -> None:
+        """Take the next step towards the publication of one of this member's views."""
+        fill, member = self._fills.get(entry.id), self._host.membership.me.id
+        if fill is not None and fill.view.generation != entry.generation:
+            del self._fills[entry.id]
+            fill = None
+        if entry.id in self._complete:
+            self._backoffs.pop(entry.id, None)
+            if entry.id in self._reported:
+                self._reported.remove(entry.id)
+                self._host.log(f"the view {entry.name} is complete")
+        elif entry.is_complete or (fill is not None and fill.is_done):
+            if self._may_change(entry, now):
+                await self._publish(entry)
+        elif nodes := sorted({host.node for host in hosts if host.opposes(entry)}):
+            if now - self._admitted_at >= self._host.settings.settling_time:
+                self._report(entry, f"it waits for another build to stop on {', '.join(nodes)}")
+        elif fill is None:
+            # A failover could bring back an opposing member whose eviction is not durable.
+            hosts = await catalogue.read_hosts(self._store, member)
+            if not any(host.opposes(entry) for host in hosts):
+                pause = self._host.settings.heartbeat
+                self._fills[entry.id] = Fill(self._store, self._clock, entry, member, pause)
+
+    async def _publish(self, entry: Entry) -> None:
+        problem = _TAKEN
+        if entry.relation != FOREIGN:
+            try:
+                await catalogue.publish(self._store, entry, self._host.views[entry.type].definition)
+            except StoreError as error:
+                problem = _LOCKED if _is_lock_timeout(error) else str(error)
+            else:
+                self._poll_at = 0.0
+                return
+        # Members that start together compete for the first publication.
+        if self._back_off(entry) or problem != _LOCKED:
+            self._report(entry, problem)
+            if problem != entry.problem:
+                await catalogue.record_problem(self._store, entry, problem)
+
+    async def _drop(self, entry: Entry) -> None:
+        try:
+            if entry.version is None:
+                await catalogue.drop(self._store, entry)
+            else:
+                await catalogue.withdraw(self._store, entry, retires=True)
+        except StoreError as error:
+            self._back_off(entry)
+            if isinstance(error, StoreFailure):
+                self._host.log(f"cannot drop an old version of the view {entry.name}: {error}")
+        else:
+            self._poll_at = min(self._poll_at, self._clock.now() + _DROP_INTERVAL)
+
+    def _may_change(self, entry: Entry, now: float) -> bool:
+        return now >= self._backoffs.get(entry.id, (0.0, 0.0))[0]
+
+    def _back_off(self, entry: Entry) -> bool:
+        """Delay the next change of a view, and return whether the last one has failed too."""
+        _, previous = self._backoffs.get(entry.id, (0.0, 0.0))
+        delay = min(max(2 * previous, self._host.settings.heartbeat), _MAX_BACKOFF)
+        self._backoffs[entry.id] = self._clock.now() + delay, delay
+        return previous > 0
+
+    def _report(self, entry: Entry, text: str) -> None:
+        self._reported.add(entry.id)
+        self._host.log(f"the view {entry.name} is incomplete: {text}")
+
+    # Observation.
+
+    @property
+    def delays_exit(self) -> bool:
+        """Whether a fill is making progress, shortly after the admission."""
+        if self._clock.now() - self._admitted_at >= _EXIT_DELAY:
+            return False
+        fills = self._fills.values()
+        return not self._poll_at or any(not (fill.is_stalled or fill.is_done) for fill in fills)
+
+    def samples(self) -> Iterator[metrics.Sample]:
+        """Yield the metrics of the build's views."""
+        for view in self._host.views.values():
+            labels, fill = (view.definition.name,), self._fills.get(view.id)
+            yield metrics.ENTITY_VIEW_COMPLETE, labels, int(view.id in self._complete)
+            if view.id in self._complete:
+                yield metrics.ENTITY_VIEW_UNFILLED, labels, 0
+            elif fill is not None and fill.count is not None:
+                yield metrics.ENTITY_VIEW_UNFILLED, labels, fill.count.stale
+
+
+def _is_obsolete(entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing]) -> bool:
+    """Return whether an opposed view is of no use, not even to a rollback."""
+    if entry.is_complete or any(host.view_id == entry.id for host in hosts):
+        return False
+    is_replaced = any(other.is_complete and other.type == entry.type for other in entries)
+    return entry.version is None or is_replaced or entry.age >= RETENTION
+
+
+def _is_lock_timeout(error: StoreError) -> bool:
+    return error.is_external and not isinstance(error, StoreFailure)
+
+
+def _definition(behaviour: Behaviour) -> ViewDefinition | None:
+    return None if behaviour.view is None else behaviour.view.definition
+
+
+def _title(type: str, definition: ViewDefinition) -> str:
+    return f"view {definition.name} of {type.removeprefix('Main.')}"
