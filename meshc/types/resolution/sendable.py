@@ -141,11 +141,15 @@ def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.
     Function types and the message types of pids are ignored.
     """
     entered: set[tuple[str | None, str]] = set()
+    seen: dict[int, Type] = {}
     stack = [type_]
     while stack:
         part = prune(stack.pop())
         if isinstance(part, TFun) or (isinstance(part, TCon) and is_address(part)):
             continue
+        if id(part) in seen:
+            continue
+        seen[id(part)] = part
         stack.extend(children(part))
         if isinstance(part, TCon) and (part.module, part.name) not in entered:
             entered.add((part.module, part.name))
@@ -233,10 +237,15 @@ def find_unstorable(world: GlobalEnv, type_: Type) -> str | None:
     """
     outer_variables = set(free_variables([type_]))
     entered: set[tuple[str | None, str]] = set()
+    # An inferred type can share subterms, and be exponentially large as a tree.
+    seen: dict[int, Type] = {}
     stack = [(type_, "")]
     while stack:
         at, place = stack.pop()
         at = prune(at)
+        if id(at) in seen:
+            continue
+        seen[id(at)] = at
         if isinstance(at, TFun):
             return f"a function{place}"
         if isinstance(at, TVar) and at not in outer_variables:
