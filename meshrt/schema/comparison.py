@@ -20,8 +20,8 @@ from collections.abc import Callable
 from meshrt.schema.declarations import compare_declarations
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, SIGNAL, STATE, STEP, Evidence
-from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, Entity, Schema, Service
-from meshrt.schema.renames import Rename, short_name
+from meshrt.schema.model import ANY_TEXT, Addresses, Entity, Schema, Service
+from meshrt.schema.renames import Rename, as_annotation
 from meshrt.schema.report import Report, Use
 
 _NOT_STORED = Use()
@@ -166,10 +166,8 @@ class _Comparison:
                     advice = "the old build cannot read an upgraded state, even after a rollback"
                     report.add(new.state, "staged", f"{text}, with an upgrade", advice)
             elif stored is old.state:
-                advice = (
-                    f"keep the old type, and add `fn upgrade(old :: {_as_source(stored)})`, "
-                    "which returns the new state"
-                )
+                type_ = as_annotation(stored.signature, self._old)
+                advice = f"keep the old type, and convert it in `fn upgrade(old :: {type_})`"
                 report.add(new.state, "breaking", f"{text}, without an upgrade", advice, evidence)
             else:
                 text = f"upgrade of {subject} from {stored.signature} was removed"
@@ -309,11 +307,3 @@ class _Comparison:
 
 def _keep_for_runs(name: str) -> str:
     return f'keep it while unfinished runs need it. If it was renamed, write `@stored("{name}")`'
-
-
-def _as_source(state: Endpoint) -> str:
-    """Return the type of a state as an annotation in the module that defines the types."""
-    text = state.signature
-    for name in sorted(state.accepts.mentions, key=len, reverse=True):
-        text = text.replace(name, short_name(name))
-    return text

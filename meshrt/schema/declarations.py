@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from meshrt.schema.defaults import is_same_default, show_default
-from meshrt.schema.evidence import STRUCT, VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
+from meshrt.schema.evidence import VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Field, Struct, Sum
-from meshrt.schema.renames import Rename, is_declared_new
+from meshrt.schema.renames import Rename, as_annotation, is_declared_new, short_name
 from meshrt.schema.report import Report, Use
 
 _IN_KEY = "inside a map key or set member"
@@ -21,20 +21,15 @@ def compare_declarations(report: Report) -> None:
         elif isinstance(old, Sum) and isinstance(new, Sum):
             _compare_variants(report, before, old, new, use)
         else:
-            evidence: list[Evidence] = []
-            if isinstance(old, Struct):
-                evidence += use.evidence(STRUCT, old.wire_name)
-            else:
-                for variant in old.variants.values():
-                    evidence += use.evidence(VARIANT, before, variant.wire_name)
             kind = "struct" if isinstance(new, Struct) else "sum type"
             text = f"type {new.source_name} became a {kind}"
-            report.add(new, "breaking", text, _replacement(new, use), tuple(evidence))
+            report.add(new, "breaking", text, _replacement(new, use), use.any_value(old))
 
 
 def _replacement(declaration: Struct | Sum, use: Use) -> str:
     """Return the advice for a change that needs a second type."""
-    advice = f"keep {declaration.source_name} as it was, and declare the new form as another type"
+    name = short_name(declaration.source_name)
+    advice = f"keep `{name}` as it was, and declare the new form as another type"
     if use.entities:
         return f"{advice}. Convert stored states with `fn upgrade(old :: OldState)`"
     return f"{advice}. Use that in new handlers, functions, steps or workflows"
@@ -72,7 +67,7 @@ class _StructComparison:
         self._new = new
         self._use = use
         # A change of the required fields changes the wire name, so it affects every value.
-        self._any_value = use.evidence(STRUCT, old.wire_name)
+        self._any_value = use.any_value(old)
 
     def run(self) -> None:
         old, new, renames = self._old.fields, self._new.fields, self._report.renames
@@ -146,8 +141,9 @@ class _StructComparison:
             report.blame(renamed, self._with_key(old))
         else:
             advice = (
-                f"restore the type {old.type.text}, and add a field with another name. To abandon "
-                "the old values, deploy a build without the field first"
+                f"restore the type `{as_annotation(old.type.text, report.old)}`, and add a field "
+                "with another name. To abandon the old values, deploy a build without the field "
+                "first"
             )
             evidence = self._with_key(old)
             report.add(new, "breaking", text, advice, evidence, is_silent=True, is_suspicion=True)
@@ -188,7 +184,8 @@ class _StructComparison:
     def _added(self, field: Field) -> None:
         report, text = self._report, f"{self._subject(field)} was added"
         if field.default is None:
-            advice = f"give it a default: `{field.source_name} :: {field.type.text} = VALUE`"
+            type_ = as_annotation(field.type.text, report.new)
+            advice = f"give it a default: `{field.source_name} :: {type_} = VALUE`"
             report.add(field, "breaking", f"{text} without a default", advice, self._any_value)
         elif self._use.is_key:
             advice = "give it another value than its default only after all nodes run the new build"

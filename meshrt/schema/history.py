@@ -118,11 +118,12 @@ def _is_plausible(records: Sequence[Record], index: int, rename: Rename) -> bool
     schema = records[index].schema
     # If a later version of the same program has removed a member, a new member is unrelated to it.
     return records[index].is_live or not any(
-        rename.has_parent(later.schema)
-        and (schema.entities.keys() & later.schema.entities or _share_runs(schema, later.schema))
+        rename.has_parent(later.schema) and _share_rows(schema, later.schema)
         for later in records[index + 1 :]
     )
 
 
-def _share_runs(first: Schema, second: Schema) -> bool:
-    return not first.workflows.keys().isdisjoint(second.workflows)
+def _share_rows(first: Schema, second: Schema) -> bool:
+    return bool(
+        first.entities.keys() & second.entities or first.workflows.keys() & second.workflows
+    )

@@ -63,6 +63,14 @@ def short_name(name: str) -> str:
     return name.rpartition(".")[2]
 
 
+def as_annotation(text: str, schema: Schema) -> str:
+    """Return a printed type of `schema` with the names by which its source refers to types."""
+    return "".join(
+        short_name(declaration.source_name) if (declaration := schema.declaration(word)) else word
+        for word in _PUNCTUATION.split(text)
+    )
+
+
 def is_declared_new(definition: Definition) -> bool:
     """Return whether a definition has `@stored` with its own name, which rules out a rename."""
     return definition.explicit_name == definition.source_name != ""

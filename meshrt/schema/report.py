@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
 from meshrt.schema.difference import Difference, Severity
-from meshrt.schema.evidence import Evidence
+from meshrt.schema.evidence import STRUCT, VARIANT, Evidence
 from meshrt.schema.model import Definition, Endpoint, Schema, Struct, Sum, Type
 from meshrt.schema.renames import Rename, Renames, TypeRenames, rename_advice, short_name
 
@@ -37,6 +37,16 @@ class Use(NamedTuple):
             return ()
         owners = tuple(sorted(self.entities)), tuple(sorted(self.workflows))
         return (Evidence(kind, name, detail, *owners),)
+
+    def any_value(self, declaration: Struct | Sum) -> tuple[Evidence, ...]:
+        """Return the evidence of any value of a type in these places."""
+        if isinstance(declaration, Struct):
+            return self.evidence(STRUCT, declaration.wire_name)
+        return tuple(
+            item
+            for variant in declaration.variants.values()
+            for item in self.evidence(VARIANT, declaration.stored_name, variant.wire_name)
+        )
 
 
 class Report:
@@ -145,6 +155,7 @@ class Report:
         for (before, after), evidence in self._renamed_types.items():
             old, new = self.old.declaration(before), self.new.declaration(after)
             assert old is not None and new is not None
+            evidence.update(self.uses.get((before, after), Use()).any_value(old))
             self.add_rename("type", f"type {old.source_name}", old, new, tuple(sorted(evidence)))
         return sorted(self._differences, key=lambda item: (item.place or (), item.text))
 

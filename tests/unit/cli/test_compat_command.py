@@ -176,7 +176,9 @@ def test_change_gets_its_class(program: str, expected: str, edits: tuple[str, ..
     assert compare(program, edited(program, *edits)) == [expected]
 
 
-@pytest.mark.parametrize("name", ["OUTER_FIELDS", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"])
+@pytest.mark.parametrize(
+    "name", ["OUTER_FIELDS", "INNER_FIELD", "RETYPED", "NEW_VARIANT", "REQUIRED_FIELD"]
+)
 def test_class_agrees_with_the_decoder_of_stored_states(name: str, build: two_builds.Build) -> None:
     def can_read(writer: str, reader: str) -> bool:
         data = encode_state(build(writer))

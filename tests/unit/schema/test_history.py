@@ -1,0 +1,73 @@
+"""The conflicts of a build with the schemas that a store has recorded."""
+
+from __future__ import annotations
+
+from meshrt.schema.history import Record, conflicts, retired_fields
+from meshrt.schema.model import Schema
+from tests.unit.schema.programs import contract
+
+
+def build(field: str = "", entity: str = "User", handler: str = "Visit") -> Schema:
+    return contract(
+        f"struct Profile do\n  visits :: Int\n  {field}\nend\n"
+        f"@entity service {entity} do\n  fn init() = Profile {{ visits: 0 }}\n"
+        f"  cast {handler}() do |profile| profile end\nend\n"
+    )
+
+
+NUMBER, TEXT = "tip :: Int = 0", 'tip :: String = ""'
+
+
+def texts(records: list[Record], new: Schema) -> list[str]:
+    return [conflict.difference.text for conflict in conflicts(records, new)]
+
+
+def test_name_of_a_removed_field_can_be_used_again() -> None:
+    number, without, text = Record(build(NUMBER)), Record(build()), build(TEXT)
+    retyped = ["field Main.Profile.tip changed from Int to String"]
+    assert texts([number], text) == texts([without, number], text) == retyped
+    assert texts([number._replace(is_live=True), without], text) == retyped
+    assert retired_fields([number], text) == set()
+
+    assert texts([number, without], text) == texts([number, without], build("fee :: Int = 0")) == []
+    key = number.schema.structs["Main.Profile"].fields["tip"].key
+    assert retired_fields([number, without], text) == {("Main.Profile", key)}
+    assert texts([number, without, Record(text)], number.schema) == []
+
+
+def test_another_program_does_not_hide_a_rename() -> None:
+    other = Record(build(entity="Admin", handler="Ban"))
+    assert texts([Record(build(NUMBER)), other], build("fee :: Int = 0")) == [
+        "field Main.Profile.tip appears to be renamed to fee"
+    ]
+    assert texts([Record(build()), Record(Schema())], build(entity="Member")) == [
+        "entity Main.User appears to be renamed to Main.Member"
+    ]
+
+
+def test_refuted_rename_of_a_handler_still_endangers_its_messages() -> None:
+    old, new = build(), build(handler="Enter")
+    assert texts([Record(new), Record(old)], new) == [
+        "handler Visit of entity Main.User was removed"
+    ]
+
+
+def test_default_is_compared_with_every_record() -> None:
+    assert texts([Record(build(NUMBER)), Record(build())], build("tip :: Int = 5")) == [
+        "default of field Main.Profile.tip changed from 0 to 5"
+    ]
+
+
+def test_absent_evidence_counts_only_while_no_member_has_the_record() -> None:
+    record, new = Record(build(NUMBER)), build(TEXT)
+    (conflict,) = conflicts([record], new)
+    assert not conflict.is_certain
+    record = record._replace(absent=frozenset(conflict.evidence))
+    assert conflicts([record], new) == []
+    assert conflicts([record._replace(is_live=True)], new)[0].is_certain
+
+
+def test_changed_default_is_certain_only_if_a_live_member_omits_the_field() -> None:
+    live, new = Record(build(NUMBER), is_live=True), build("tip :: Int = 5")
+    assert not conflicts([Record(build()), live], new)[0].is_certain
+    assert conflicts([Record(build(), is_live=True), live], new)[0].is_certain
