@@ -47,6 +47,9 @@ from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
 if TYPE_CHECKING:
     from meshrt.entities.store.postgres_connection import Connection
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.entities.store.view_tables",)
+
 _DRIVER: Final = "meshrt.entities.store.postgres_connection"
 
 # The time for which a statement waits for a lock, in milliseconds. The first applies while other
@@ -78,6 +81,15 @@ DO $$BEGIN
     EXECUTE 'ALTER TABLE _mesh_store_journal ALTER data SET COMPRESSION lz4';
 EXCEPTION WHEN feature_not_supported OR syntax_error THEN NULL;
 END$$"""
+
+# A statement that waits for a lock delays the node's commits, so this one gives up at once.
+_CHANGE_SCHEMA_IF: Final = f"""
+DO $change$BEGIN
+    PERFORM set_config('lock_timeout', '5ms', true),
+        set_config('search_path', {schema.POSTGRES_NAMESPACE}::regnamespace::text, true);
+    {{condition}};
+    IF FOUND THEN {{body}} END IF;
+END$change$"""
 
 # The schema in which the search path finds the store, and the one in which it would be created.
 FIND_SCHEMA: Final = """
@@ -267,10 +279,10 @@ class PostgresStore(SqlStore):
             parts.append(f"part_{index} AS ({part})")
         return bool(await self.write(f"WITH {', '.join(parts)} SELECT FROM fence", *parameters))
 
-    async def run_script(self, sql: str) -> None:
-        """Run statements without parameters in one transaction. Raises `StoreError`."""
+    async def change_schema_if(self, condition: str, statements: Sequence[str]) -> None:
         await self._verify()
-        await self._run(sql, None)
+        body = "".join(f"{statement};\n" for statement in statements)
+        await self._run(_CHANGE_SCHEMA_IF.format(condition=condition, body=body), None)
 
     async def select_durably(self, member: int, sql: str, *parameters: Any) -> list[Row]:
         if not member:

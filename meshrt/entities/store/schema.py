@@ -6,7 +6,7 @@ with an application. Booleans are stored as 0 and 1, and lists as JSON.
 Everything about views is derived from the states, and a copy of the data leaves it out: the column
 `view_id`, whose default marks a state as not filled, and all tables whose names start with
 `_mesh_store_view`. A program that writes states outside of a commit must make all views incomplete
-(`view_catalogue.withdraw`) before any reader can see those states.
+in the same transaction, as an import does.
 """
 
 from __future__ import annotations
@@ -15,6 +15,11 @@ import secrets
 from typing import Final
 
 SCHEMA_VERSION: Final = 4
+
+POSTGRES_NAMESPACE: Final = (
+    "(SELECT relnamespace FROM pg_class WHERE oid = '_mesh_store'::regclass)"
+)
+"""The PostgreSQL schema of the store. Another one may have become the first of the search path."""
 
 # Every later schema must keep `schema_version` and `identifier`, so that this one can reject it.
 # There is no `IF NOT EXISTS`, because an empty table must never replace one that was lost.

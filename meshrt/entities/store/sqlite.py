@@ -46,6 +46,9 @@ if TYPE_CHECKING:
     Request = tuple[bool, Sequence[Step], int]
     """The arguments of `Database.run`."""
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.entities.store.view_tables",)
+
 _CHILD: Final = """\
 import sys
 sys.path.append(sys.argv[1])
@@ -169,6 +172,9 @@ class SqliteStore(SqlStore):
             for sql, parameters in (condition, *statements)
         ]
         return bool((await self._run(True, *steps))[0])
+
+    async def change_schema_if(self, condition: str, statements: Sequence[str]) -> None:
+        await self.write_if((f"{condition} RETURNING 1", ()), *[(sql, ()) for sql in statements])
 
     async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         rows = await self.select(f"SELECT {_cast_columns(kind)} FROM ({sql})", *parameters)

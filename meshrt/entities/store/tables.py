@@ -470,6 +470,13 @@ class SqlStore(Store, ABC):
         depend on each other's changes. Raises `StoreError`.
         """
 
+    @abstractmethod
+    async def change_schema_if(self, condition: str, statements: Sequence[str]) -> None:
+        """Run the write `condition`, and if it changes a row, DDL and writes in its transaction.
+
+        No statement has parameters. Raises `StoreError`, also instead of waiting for a reader.
+        """
+
     # Members.
 
     async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:

@@ -167,7 +167,7 @@ async def create(store: SqlStore, type: str, definition: ViewDefinition) -> None
     insertion = f"""
         INSERT INTO _mesh_store_views VALUES ({id}, {values}, 0, 0, {store.NOW}, '')
         ON CONFLICT DO NOTHING"""
-    await dialect.change_if(store, insertion, dialect.creation(id, definition))
+    await store.change_schema_if(insertion, dialect.creation(id, definition))
 
 
 def _swap(view: Entry, changes: str) -> str:
@@ -201,7 +201,7 @@ async def publish(store: SqlStore, view: Entry, definition: ViewDefinition) -> N
     if view.relation != view.id:
         statements += dialect.publication(view.id, definition, view.relation is not None)
     swap = _swap(view, f"complete = 1, used = {store.NOW}, problem = ''")
-    await dialect.change_if(store, swap, statements)
+    await store.change_schema_if(swap, statements)
 
 
 async def record_problem(store: SqlStore, view: Entry, problem: str) -> None:
@@ -224,7 +224,7 @@ async def drop(store: SqlStore, view: Entry) -> None:
         f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}",
     ]
     deletion = f"DELETE FROM _mesh_store_views WHERE id = {view.id} AND NOT {_HAS_HOST}"
-    await dialect.change_if(store, deletion, statements)
+    await store.change_schema_if(deletion, statements)
 
 
 async def find_stale(

@@ -9,24 +9,18 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
-from typing import Any, Final, cast
+from typing import Any, Final
 
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
 from meshrt.entities.store.interface import ViewChanges, ViewDefinition, decode_key
-from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.schema import POSTGRES_NAMESPACE
 from meshrt.entities.store.tables import Row, SqlStore, Statement
 
 PREFIX: Final = "_mesh_store_view_"
 """The start of the name of a view's table. Its id follows."""
 
 _Conversions = Mapping[str, Callable[[Any], Any]]
-
-# The schema of the store, which is not the first of the search path if one was created later.
-_NAMESPACE: Final = "(SELECT relnamespace FROM pg_class WHERE oid = '_mesh_store'::regclass)"
-
-# A statement that waits for a lock delays the node's commits, so DDL gives up at once.
-_LOCK_TIMEOUT: Final = "5ms"
 
 _POSTGRES_CHECK: Final = """
 CREATE FUNCTION {table}_check(complete bigint) RETURNS boolean
@@ -167,13 +161,6 @@ class Dialect(ABC):
     def literal(self, text: str) -> str:
         """Return an expression for a text, which has no character that needs escaping."""
 
-    @abstractmethod
-    async def change_if(self, store: SqlStore, condition: str, statements: Sequence[str]) -> None:
-        """Run the write `condition`, and if it changes a row, `statements` in its transaction.
-
-        No statement has parameters. Raises `StoreError`, also instead of waiting for a reader.
-        """
-
     def creation(self, id: int, definition: ViewDefinition) -> list[str]:
         """Return the statements that create a view's table.
 
@@ -229,9 +216,6 @@ class _Sqlite(Dialect):
     def literal(self, text: str) -> str:
         return f"CAST(x'{text.encode().hex()}' AS text)"
 
-    async def change_if(self, store: SqlStore, condition: str, statements: Sequence[str]) -> None:
-        await store.write_if((f"{condition} RETURNING 1", ()), *[(sql, ()) for sql in statements])
-
     def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
         query = f"SELECT {_selection(definition)} FROM {table_name(id)}"
         creation = f"CREATE VIEW {quote(definition.name)} AS {query}"
@@ -265,7 +249,8 @@ class _Postgres(Dialect):
         "Bytes": "bytea",
     }
     HAS_TABLE = f"""EXISTS (
-        SELECT FROM pg_class WHERE relname = ({{table}})::name AND relnamespace = {_NAMESPACE})"""
+        SELECT FROM pg_class
+        WHERE relname = ({{table}})::name AND relnamespace = {POSTGRES_NAMESPACE})"""
     # `pg_get_viewdef` would take locks. Only a relation of the store depends on a view's function.
     RELATION = f"""(
         SELECT coalesce((
@@ -273,7 +258,8 @@ class _Postgres(Dialect):
             FROM pg_rewrite, pg_depend, pg_proc WHERE ev_class = object.oid
             AND classid = 'pg_rewrite'::regclass AND objid = pg_rewrite.oid
             AND refclassid = 'pg_proc'::regclass AND refobjid = pg_proc.oid LIMIT 1), 0)
-        FROM pg_class AS object WHERE relname = ({{name}})::name AND relnamespace = {_NAMESPACE})"""
+        FROM pg_class AS object
+        WHERE relname = ({{name}})::name AND relnamespace = {POSTGRES_NAMESPACE})"""
     DROPS_IN_PAGES = False
     # Free space lets an update that changes no indexed column be heap-only.
     _STORAGE = "WITH (fillfactor = 90)"
@@ -281,17 +267,6 @@ class _Postgres(Dialect):
 
     def literal(self, text: str) -> str:
         return f"convert_from(decode('{text.encode().hex()}', 'hex'), 'UTF8')"
-
-    async def change_if(self, store: SqlStore, condition: str, statements: Sequence[str]) -> None:
-        body = "".join(f"{statement};\n" for statement in statements)
-        await cast(PostgresStore, store).run_script(
-            f"""DO $change$BEGIN
-            PERFORM set_config('lock_timeout', '{_LOCK_TIMEOUT}', true),
-                set_config('search_path', {_NAMESPACE}::regnamespace::text, true);
-            {condition};
-            IF FOUND THEN {body} END IF;
-            END$change$"""
-        )
 
     def creation(self, id: int, definition: ViewDefinition) -> list[str]:
         table = table_name(id)
@@ -306,7 +281,11 @@ class _Postgres(Dialect):
         query = _POSTGRES_QUERY.format(columns=_selection(definition), table=table_name(id), id=id)
         if not replaces:
             return [f"CREATE VIEW {name} AS {query}"]
-        return [_POSTGRES_REPLACE.format(name=name, text=text, query=query, namespace=_NAMESPACE)]
+        return [
+            _POSTGRES_REPLACE.format(
+                name=name, text=text, query=query, namespace=POSTGRES_NAMESPACE
+            )
+        ]
 
     def withdrawal(self, name: str) -> list[str]:
         # DDL would wait for slow queries. The relation's filter reads the catalogue instead.

@@ -38,7 +38,7 @@ class Fill:
     Attributes:
         is_done: Whether the view has no stale row.
         is_stalled: Whether the last pass has rewritten nothing.
-        failed: The keys whose turns have failed, which the passes skip until the next retry.
+        failed_keys: The keys whose turns have failed, which the passes skip until the next retry.
         count: The last complete count, or None.
     """
 
@@ -51,7 +51,7 @@ class Fill:
         self._member = member
         self._pause = pause
         self.is_done = self.is_stalled = False
-        self.failed: set[bytes] = set()
+        self.failed_keys: set[bytes] = set()
         self.count: Count | None = None
         self.scan_at = now = clock.now()
         self.count_at = now + _FIRST_COUNT
@@ -67,7 +67,7 @@ class Fill:
 
     def on_failed(self, key: bytes) -> None:
         """Skip an entity whose turn has failed."""
-        self.failed.add(key)
+        self.failed_keys.add(key)
         self._still_failed.add(key)
 
     async def scan(self, rewrites: Rewrites) -> None:
@@ -83,19 +83,19 @@ class Fill:
         if cursor == self._first_stale and not keys:
             self._first_stale = self._cursor or cursor
             self.is_done = self._cursor is None
-        self._still_failed |= self.failed.intersection(keys)
-        if len(self.failed) < MAX_FAILURES:
-            rewrites.add((self.view.type, key) for key in keys if key not in self.failed)
+        self._still_failed |= self.failed_keys.intersection(keys)
+        if len(self.failed_keys) < MAX_FAILURES:
+            rewrites.add((self.view.type, key) for key in keys if key not in self.failed_keys)
 
     def _begin_pass(self, rewrites: Rewrites, now: float) -> None:
         self.is_stalled = rewrites.successes == self._successes
         if self.is_stalled:
             self.scan_at = now + max(self._pause, min(_REST_FACTOR * self._scan_time, _MAX_REST))
         self._cursor, self._scan_time, self._successes = self._first_stale, 0.0, rewrites.successes
-        self.failed, self._still_failed = self._still_failed, set()
-        if self.failed and now >= self._retry_at:
+        self.failed_keys, self._still_failed = self._still_failed, set()
+        if self.failed_keys and now >= self._retry_at:
             self._retry_delay = min(2 * self._retry_delay, _MAX_RETRY)
-            self._retry_at, self.failed = now + self._retry_delay, set()
+            self._retry_at, self.failed_keys = now + self._retry_delay, set()
 
     async def count_page(self) -> Count | None:
         """Count the next page of states, and return the count if it is complete."""

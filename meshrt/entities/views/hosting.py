@@ -17,6 +17,9 @@ if TYPE_CHECKING:
     from meshrt.entities.views.keeper import Keeper
     from meshrt.observe.runtime_metrics import Sample
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.entities.views.keeper",)
+
 
 class ViewHosting:
     """The views of `host`. Creating it adds the last step to the admission of `writer`."""
