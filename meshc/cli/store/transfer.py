@@ -38,8 +38,7 @@ def export_store(options: argparse.Namespace) -> int:
                 say(_warning_about(running))
             counts = {table.name: snapshot.count(table) for table in TABLES}
             meter = Meter(f"exported {{}} of {sum(counts.values())} rows")
-            for count, line in enumerate(export_lines(snapshot, writer, counts)):
-                output.write(line)
+            for count, _ in enumerate(map(output.write, export_lines(snapshot, writer, counts))):
                 meter.update(count)
         with snapshot_of(store) as snapshot:
             if not running and (started := members(snapshot)):

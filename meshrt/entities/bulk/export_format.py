@@ -238,6 +238,8 @@ class Writer:
                 )
             self.counts[table.name] += 1
             yield line
+            # A large row must not stay in memory while the next one is read.
+            del line, row
 
     def trailer(self) -> bytes:
         """Return the last line."""
@@ -303,6 +305,7 @@ class Reader:
                 self._finish(members)
                 return
             self._digest.update(line)
+            # Each copy of a large row is freed as soon as the next one exists.
             size = len(line)
             del line
             row_names, values = zip(*members, strict=True)
@@ -331,6 +334,7 @@ class Reader:
             previous = key
             self.counts[table.name] += 1
             yield Line(self._number, size, table, row, is_damaged)
+            del row
 
     def _value(self, column: Column, value: Any) -> object:
         """Decode a value that may be marked as damaged."""

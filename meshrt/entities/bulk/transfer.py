@@ -165,6 +165,7 @@ def _batches(lines: Iterable[Line]) -> Iterator[list[Line]]:
         if size >= _BATCH_BYTES or line.is_damaged:
             yield batch
             batch, size = [], 0
+            del line
     if batch:
         yield batch
 
