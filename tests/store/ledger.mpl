@@ -81,7 +81,23 @@ fn note() -> Signal<Int> = Signal.of("note")
   result
 end
 
-fn main() do
+fn main() = if List.contains(Env.args(), "query") do
+  query()
+else
+  fill()
+end
+
+fn query() do
+  case Pool.query(Entity.database(), "SELECT key FROM funded", []) do
+    Ok(rows) -> println("${List.length(rows)}")
+    Err(_) -> do
+      Timer.sleep(20)
+      query()
+    end
+  end
+end
+
+fn fill() do
   for n in 0..20 do
     Account.deposit("a${n}", n, id: "first")
   end

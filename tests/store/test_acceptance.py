@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.store.__main__ import MEMORY_LIMIT, check, peak_memory
+from tests.store.__main__ import check, peak_memory
 from tests.store.stores import Store
 
 pytestmark = pytest.mark.external
@@ -22,10 +22,11 @@ def test_memory_does_not_grow_with_the_number_of_large_rows(tmp_path: Path, post
     source, target, file = Store(postgres), Store(tmp_path / "store.db"), tmp_path / "export"
     assert source.meshc("run", Path(__file__).with_name("fleet.mpl"), "--", 0).returncode == 0
     source.sql(
-        """INSERT INTO ~requests SELECT 'T', '', int8send(n), '', repeat('x', 4000000)::bytea, 0, 0
-        FROM generate_series(1, 25) AS n"""
+        """INSERT INTO ~requests SELECT 'T', '', int8send(n), '', repeat('x', 2000000)::bytea, 0, 0
+        FROM generate_series(1, 30) AS n"""
     )
-    assert peak_memory(source, "store", "export", file) < MEMORY_LIMIT - 50
-    assert peak_memory(target, "store", "import", file) < MEMORY_LIMIT - 50
+    # The commands need about 75 MB, and the rows have 60 MB.
+    assert peak_memory(source, "store", "export", file) < 110
+    assert peak_memory(target, "store", "import", file) < 110
     file.unlink()
     target.path.unlink()

@@ -148,7 +148,8 @@ def test_every_column_is_exported_or_listed_as_derived(tmp_path: Path) -> None:
     listed = [(table.sql_name, column.name) for table in TABLES for column in table.columns]
     listed += [("_mesh_store", "package")]
     for name, derived in DERIVED.items():
-        listed += [pair for pair in columns if pair[0] == name and pair[1] in (derived or pair)]
+        all_columns = [column for table, column in columns if table == name]
+        listed += [(name, column) for column in derived or all_columns]
     assert sorted(listed) == sorted(columns)
 
 

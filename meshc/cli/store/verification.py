@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 from contextlib import aclosing
-from typing import Any
+from typing import Any, Final
 
 import trio
 
@@ -15,6 +15,7 @@ from meshc.cli.node_client import try_write
 from meshc.cli.store.transfer import rows_text
 from meshc.cli.term_text import value_text
 from meshc.cli.workflows.project import Project, load_project
+from meshrt.entities.bulk import views
 from meshrt.entities.bulk.transfer import snapshot_of
 from meshrt.entities.bulk.verification import Finding, Verifier
 from meshrt.entities.runtime import TYPES
@@ -26,6 +27,11 @@ from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.workflows.admin.integrity import RunVerifier
 from meshrt.workflows.rules.record import TYPE_PREFIX, is_clustered_work
+
+_REASONS: Final = {
+    views.INCOMPLETE: "it is not complete",
+    views.OTHER_BUILD: "another build filled it",
+}
 
 
 class _ReaderGone(BaseException):
@@ -90,6 +96,7 @@ def _summary(verifier: Verifier) -> dict[str, Any]:
     unhosted = sorted(verifier.unhosted.items())
     return {
         "rows": verifier.counts,
+        "views": dict(sorted(verifier.view_statuses.items())),
         "not_hosted": [{"type": name, "rows": n} for name, n in unhosted if _is_declared(name)],
         "not_upgraded": [
             {"type": name, "state_type": state_type, "rows": count}
@@ -115,6 +122,11 @@ def _summary_text(summary: Report, findings: int) -> str:
         f"note: the `upgrade` of {row['type']} from {row['state_type']} is not deterministic, so "
         f"it was not run for {counted(row['rows'], 'state')}"
         for row in summary["not_upgraded"]
+    ]
+    lines += [
+        f"note: the view {name} was not compared with the states, because {_REASONS[status]}"
+        for name, status in summary["views"].items()
+        if status in _REASONS
     ]
     outcome = counted(findings, "problem") if findings else "no problems"
     lines.append(f"verified {rows_text(summary['rows'])}: {outcome}")

@@ -30,7 +30,7 @@ _OPTIONS: Final = {
 _SETTINGS: Final = f"""
 SET LOCAL statement_timeout = '{MIGRATION_TIMEOUT:.0f}s';
 SET LOCAL idle_in_transaction_session_timeout = 0; SET LOCAL row_security = off;
-SET LOCAL enable_seqscan = on; SET LOCAL enable_indexscan = off"""
+SET LOCAL enable_seqscan = on; SET LOCAL enable_indexscan = off; SET LOCAL timezone = UTC"""
 
 _SEQUENCE: Final = "pg_get_serial_sequence('_mesh_store_messages', 'id')"
 
@@ -58,7 +58,9 @@ class PostgresTransaction(Transaction):
             yield
         except psycopg.Error as error:
             reason = error.diag.message_primary or str(error).strip().partition("\n")[0]
-            raise statement_error(self.store.name, error.sqlstate or "08", reason) from None
+            # An error without a code is a lost connection, or a value that psycopg cannot convert.
+            state = error.sqlstate or ("22" if isinstance(error, psycopg.DataError) else "08")
+            raise statement_error(self.store.name, state, reason) from None
 
     def _begin(self, mode: str, *, read_only: bool) -> None:
         store = self.store

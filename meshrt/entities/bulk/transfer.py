@@ -12,6 +12,7 @@ from meshrt.entities.bulk.contents import CLAIMS, SCHEMAS, STATES, TABLES, Table
 from meshrt.entities.bulk.export_format import Header, InvalidExport, Line, Reader, Writer
 from meshrt.entities.bulk.sqlite import SqliteTransaction
 from meshrt.entities.bulk.transaction import Transaction
+from meshrt.entities.bulk.views import withdraw_views
 from meshrt.entities.store.interface import StoreFailure
 from meshrt.entities.store.opening import migration_needed
 from meshrt.entities.store.postgres import PostgresStore
@@ -143,6 +144,7 @@ def _reset(transaction: Transaction, package: str) -> list[Row]:
     )
     for name in ("claims", "schemas", "trims"):
         transaction.query(f"DELETE FROM _mesh_store_{name}")
+    withdraw_views(transaction)
     # A node that waits to join must not rely on anything that it has read.
     transaction.query(
         """UPDATE _mesh_store SET package = coalesce(nullif($1, ''), package),

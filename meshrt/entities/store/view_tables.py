@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
 from functools import lru_cache
 from typing import Any, Final
 
@@ -88,10 +90,16 @@ def removal(id: int, key_type: str | None, keys: Sequence[bytes]) -> list[Statem
     return [(sql, values)] if values else []
 
 
-def _columns(definition: ViewDefinition) -> dict[str, str]:
-    """Return the name in the table for each name in the relation."""
+def column_names(definition: ViewDefinition) -> list[str]:
+    """Return the names that a view's columns have in its table."""
     # The number keeps a name unique if PostgreSQL truncates it.
-    names = {c.name: quote(f"c{n}_{c.name}") for n, c in enumerate(definition.columns, 1)}
+    return [f"c{n}_{column.name}" for n, column in enumerate(definition.columns, 1)]
+
+
+def _columns(definition: ViewDefinition) -> dict[str, str]:
+    """Return the quoted name in the table for each name in the relation."""
+    pairs = zip(definition.columns, column_names(definition), strict=True)
+    names = {column.name: quote(name) for column, name in pairs}
     return names if definition.key_type is None else {"key": "key", **names}
 
 
@@ -132,6 +140,10 @@ def _timestamp(microseconds: int) -> str:
     return format_instant(from_microseconds(microseconds))
 
 
+def _datetime(microseconds: int) -> datetime:
+    return datetime(1970, 1, 1, tzinfo=UTC) + timedelta(microseconds=microseconds)
+
+
 def _number(text: str) -> int | float:
     # SQLite's own conversion is not correctly rounded.
     integer_part, _, fraction = text.partition(".")
@@ -156,6 +168,15 @@ class Dialect(ABC):
     RELATION: str
     DROPS_IN_PAGES: bool
     _STORAGE = ""
+    _AS_READ: _Conversions
+
+    def as_read(self, definition: ViewDefinition, values: Row) -> list[Any]:
+        """Convert a result of `View.row` to the values that the database's driver returns."""
+        conversions = [self._AS_READ.get(column.type) for column in definition.columns]
+        return [
+            value if convert is None or value is None else convert(value)
+            for convert, value in zip(conversions, values, strict=True)
+        ]
 
     @abstractmethod
     def literal(self, text: str) -> str:
@@ -212,6 +233,7 @@ class _Sqlite(Dialect):
         WHERE object.name = {{name}} COLLATE NOCASE AND object.type <> 'trigger')"""
     DROPS_IN_PAGES = True
     _CONVERSIONS: Final[_Conversions] = {"Decimal": _number, "DateTime": _timestamp}
+    _AS_READ = _CONVERSIONS
 
     def literal(self, text: str) -> str:
         return f"CAST(x'{text.encode().hex()}' AS text)"
@@ -264,6 +286,7 @@ class _Postgres(Dialect):
     # Free space lets an update that changes no indexed column be heap-only.
     _STORAGE = "WITH (fillfactor = 90)"
     _CONVERSIONS: Final[_Conversions] = {"Float": repr, "Bool": str, "DateTime": _timestamp}
+    _AS_READ = {"Decimal": Decimal, "DateTime": _datetime}  # noqa: RUF012
 
     def literal(self, text: str) -> str:
         return f"convert_from(decode('{text.encode().hex()}', 'hex'), 'UTF8')"
