@@ -1,5 +1,6 @@
 # The HTTP server. README.md lists the routes.
 
+import Orders
 from Reports import Report, reporter
 from Sales import Cart, Stock, pages, prices
 
@@ -67,15 +68,30 @@ fn checkout(request) = reply(Cart.checkout(id(request)?))
 fn reply(Ok(cart)) = Ok(Json.encode(cart))
 fn reply(Err(reason)) = Err((409, reason))
 
+fn number(text :: String, name :: String, low :: Int, high :: Int) do
+  case text.to_int() do
+    Some(value) when value >= low and value <= high -> Ok(value)
+    _ -> Err((400, "${name} must be an integer from ${low} to ${high}"))
+  end
+end
+
+# Parse the `next` of an earlier response, which is the time and the id of its last order.
+fn position(text :: String) do
+  let (ms, id) = text.split_once(".").unwrap_or(("", ""))
+  Ok((number(ms, "the time in `after`", 0, Int.pow(10, 15))?, valid(id)?))
+end
+
 fn orders(request) do
-  let ids = case Request.query(request, "after") do
-    Some(last) -> Cart.keys(Some(valid(last)?), 100)
-    None -> Cart.keys(None, 100)
+  let min_cents = number(Request.query(request, "min").unwrap_or("0"), "`min`", 0, 1000000000)?
+  let limit = number(Request.query(request, "limit").unwrap_or("100"), "`limit`", 1, 100)?
+  let cursor = case Request.query(request, "after") do
+    Some(text) -> Some(position(text)?)
+    None -> None
   end
-  let rows = for (key, cart) in ids.zip(ids.map(Cart.get)) when cart.ordered do
-    json { id: key, items: cart.items }
-  end
-  Ok(json { orders: rows, next: ids.at(99) })
+  let page = Orders.newest(min_cents, cursor, limit)
+    .map_err(fn e -> (503, "please retry: ${e}") end)?
+  let next = page.at(limit - 1).map(fn last -> "${last.placed_ms}.${last.id}" end)
+  Ok(json { orders: page, next: next })
 end
 
 # Stream server-sent events. An event names this node, and tells the page to load the data again.

@@ -41,12 +41,22 @@ pub struct Item do
   serial :: Int
 end deriving(Json, Eq)
 
-# `requested` lists the products for which the stock has not answered yet.
+# `requested` lists the products for which the stock has not answered yet. Checkout sets the
+# other fields, so that a later change of the prices does not affect the order.
 pub struct Contents do
   requested :: List<String> = []
   items :: List<Item> = []
   ordered :: Bool = false
+  placed_ms :: Int = 0
+  cents :: Int = 0
 end deriving(Json, Eq)
+
+# A row of the SQL relation `placed_order`, whose column `key` is the cart's id. `items` is JSON.
+pub struct PlacedOrder do
+  placed_ms :: Int
+  cents :: Int
+  items :: String
+end deriving(Row)
 
 @entity service Stock do
   fn init(_product :: String) = refill(Shelf {})
@@ -84,6 +94,20 @@ end
 # therefore changes nothing, and a client can retry whenever it gets no response.
 @entity service Cart do
   fn init(_id :: String) = Contents {}
+
+  # The runtime commits this row together with the state, so the list of orders is never stale.
+  @index(placed_ms)
+  fn view(cart) -> PlacedOrder? do
+    if cart.ordered do
+      Some(PlacedOrder {
+        placed_ms: cart.placed_ms,
+        cents: cart.cents,
+        items: Json.encode(cart.items)
+      })
+    else
+      None
+    end
+  end
 
   call Get() :: Contents do |cart|
     (cart, cart)
@@ -133,7 +157,9 @@ end
         Stock.sell(item.product)
       end
       Cart.forget(Entity.key(), after: retention_ms)
-      let order = %{cart | ordered: true}
+      let cents = cart.items.map(fn item -> prices().get(item.product) end).sum()
+      let now = DateTime.to_unix_ms(DateTime.utc_now())
+      let order = %{cart | ordered: true, placed_ms: now, cents: cents}
       (order, Ok(order))
     end
   end

@@ -1,4 +1,5 @@
 import Api
+from Orders import Order
 from Reports import Report, Summary
 from Sales import Cart, Stock
 
@@ -11,6 +12,18 @@ fn reserve(cart :: String, product :: String) do
 end
 
 fn checkout(cart :: String) = request("POST", "/carts/${cart}/checkout")
+
+struct Page do
+  orders :: List<Order>
+  next :: String?
+end deriving(Json)
+
+# Follow `next` from the first page of orders to the last, and return the ids on each page.
+fn pages(query :: String, cursor :: String) -> List<List<String>> do
+  let page = Page.from_json(request("GET", "/orders?${query}${cursor}").body).unwrap()
+  let rest = page.next.map(fn next -> pages(query, "&after=${next}") end).unwrap_or([])
+  [page.orders.map(fn order -> order.id end)] ++ rest
+end
 
 # Return the numbers of available, reserved and sold items.
 fn counts(product :: String) do
@@ -47,8 +60,9 @@ test("an order outlives its reservation, and is deleted after 30 days") do
   reserve("ann", "assam")
   checkout("ann")
   Entity.advance(29 * 24 * 3600000)
-  assert(Cart.get("ann").ordered)
+  assert_eq(pages("", ""), [["ann"]])
   Entity.advance(24 * 3600000)
+  assert_eq(pages("", ""), [[]])
   assert_eq(Cart.keys(None, 10), [])
   assert_eq(counts("assam"), (19, 0, 1))
 end
@@ -63,23 +77,30 @@ test("a product sells out, and restocking adds new serial numbers") do
   assert_eq(Stock.get("assam").serials, [21])
 end
 
-test("the list of orders has pages and omits open carts") do
-  for number in 100..201 do
-    reserve("${number}", if number == 200 do
-      "sencha"
-    else
-      "assam"
-    end)
+test("the list of orders is newest first, has pages and a filter, and omits open carts") do
+  for (id, product) in [("ann", "sencha"), ("bob", "assam"), ("eve", "rooibos"), ("joe", "assam")] do
+    reserve(id, product)
   end
-  checkout("200")
-  assert_eq(request("GET", "/orders").body, json { orders: [0].drop(1), next: "199" })
-  assert(request("GET", "/orders?after=199").body.contains("sencha"))
+  reserve("eve", "assam")
+  checkout("eve")
+  Entity.advance(1)
+  # These two have the same time.
+  checkout("bob")
+  checkout("ann")
+  assert_eq(pages("", ""), [["bob", "ann", "eve"]])
+  assert_eq(pages("limit=1", ""), [["bob"], ["ann"], ["eve"], []])
+  assert_eq(pages("min=1400", ""), [["ann", "eve"]])
+  let eve = Page.from_json(request("GET", "/orders?min=1401").body).unwrap().orders.head()
+  assert_eq((eve.cents, eve.items), (1650, Cart.get("eve").items))
 end
 
 test("invalid requests are rejected and not stored") do
   for id in ["a%20b", "%00", "<b>", "é", "x".repeat(65)] do
     assert_eq(request("PUT", "/carts/${id}/items/assam").status, 400)
-    assert_eq(request("GET", "/orders?after=${id}").status, 400)
+    assert_eq(request("GET", "/orders?after=1.${id}").status, 400)
+  end
+  for query in ["after=ann", "after=-1.ann", "min=much", "limit=0", "limit=101"] do
+    assert_eq(request("GET", "/orders?${query}").status, 400)
   end
   assert_eq(request("PUT", "/carts/ann/items/coffee").status, 404)
   assert_eq(request("POST", "/stock/coffee/restock").status, 404)

@@ -1,6 +1,7 @@
 # Customers compete for two items on three nodes that crash, pause and lose their network.
 
 import Api
+import Orders
 from Sales import Cart, Contents, Stock
 
 fn machines() = ["a", "b", "c"]
@@ -39,6 +40,9 @@ fn customer(name :: String, visit :: Int) -> List<(String, Contents)> do
   Sim.sometimes("a checkout is too late", status == 409)
   let orders = for order in [Contents.from_json(body)] when status == 200 do
     Sim.note("sold", "${order.unwrap().items}")
+    # Any node lists the order as soon as the checkout has returned.
+    let (_, listing) = request("GET", "/orders")
+    assert(listing.contains("\"${id}\""))
     (id, order.unwrap())
   end
   if visit >= 5 and Sim.history("chaos") != [] do
@@ -65,6 +69,10 @@ test("no item is sold twice, and no order is lost") do
       retry(fn -> Stock.get("assam").reserved end) == 0
     end)
     assert_eq(retry(fn -> Stock.get("assam").sold end), orders.length())
+    let listed = retry(fn ->
+      Orders.newest(0, None, 1000).unwrap().map(fn order -> order.id end)
+    end)
+    assert_eq(listed.sort(), orders.map(fn ((id, _)) -> id end).sort())
     for (id, order) in orders do
       assert_eq(retry(fn -> Cart.get(id) end), order)
     end

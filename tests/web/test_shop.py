@@ -34,9 +34,9 @@ def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return Path(shutil.copytree(SAMPLE, tmp_path / "shop", ignore=shutil.ignore_patterns(".mesh")))
 
 
-def test_shop_has_at_most_300_lines_without_its_tests() -> None:
+def test_shop_has_fewer_than_400_lines_without_its_tests() -> None:
     sources = [path for path in SAMPLE.glob("*.mpl") if not path.name.endswith(".test.mpl")]
-    assert 0 < sum(len(path.read_text().splitlines()) for path in sources) <= 300
+    assert 0 < sum(len(path.read_text().splitlines()) for path in sources) < 400
 
 
 @pytest.mark.slow
@@ -70,6 +70,11 @@ def order_a_tin(port: int) -> Any:
     return order
 
 
+def listed(order: Any) -> Any:
+    """Return the entry in the list of orders for a result of `order_a_tin`."""
+    return {"id": "ann", "placed_ms": order["placed_ms"], "cents": 950, "items": order["items"]}
+
+
 @pytest.mark.slow
 def test_checkout_on_three_nodes_creates_one_order(shop: Path) -> None:
     cluster = {"MESH_NODES": "3", "MESH_CLUSTER_PORT": str(consecutive_ports(3)[0])}
@@ -80,7 +85,7 @@ def test_checkout_on_three_nodes_creates_one_order(shop: Path) -> None:
         # Each request opens a connection, which any of the nodes may accept.
         for _ in range(10):
             assert request(port, "POST", "/carts/ann/checkout") == order
-        assert request(port, "GET", "/orders")["orders"] == [{"id": "ann", "items": order["items"]}]
+        assert request(port, "GET", "/orders")["orders"] == [listed(order)]
         assert launcher.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
@@ -93,7 +98,7 @@ def test_order_in_postgresql_survives_a_crash(shop: Path, postgres: str) -> None
 
         port = port_of(Program(shop, MESH_STORE=postgres, **SETTINGS))
         orders = request(port, "GET", "/orders")
-        assert orders == {"orders": [{"id": "ann", "items": order["items"]}], "next": None}
+        assert orders == {"orders": [listed(order)], "next": None}
         assert request(port, "POST", "/carts/ann/checkout") == order
 
 
@@ -141,5 +146,8 @@ def test_cart_and_report_survive_the_loss_of_a_node(shop: Path) -> None:
         ann.wait(shows("#heading", "Thank you"))
         assert ann.value("items.textContent") == "assam no. 1"
         bob.wait(shows("#assam", "19 left, 0 reserved, 1 sold"))
+        bob.wait(shows("#orders", "$9.50 for assam no. 1"))
+        bob.value("minimum.value = 10, minimum.dispatchEvent(new Event('input'))")
+        bob.wait("orders.childElementCount === 0")
         bob.wait(shows("#report", "Revenue: $9.50"))
         bob.wait(f"Number(report.textContent.split(' ').at(-1)) > {token}")

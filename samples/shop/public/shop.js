@@ -3,6 +3,21 @@ const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 const money = cents => `$${(cents / 100).toFixed(2)}`;
 const newId = () => crypto.getRandomValues(new BigUint64Array(2)).join("-");
 const cartPath = () => `/carts/${(sessionStorage.cart ??= newId())}`;
+const itemName = item => `${item.product} no. ${item.serial}`;
+const listItem = textContent => Object.assign(document.createElement("li"), { textContent });
+
+// The position after which the visible page of orders starts, or null for the newest orders.
+let after = null;
+
+function ordersPath() {
+  const min = $("#minimum").validity.valid ? $("#minimum").value * 100 : 0;
+  return `/orders?limit=5&min=${min}${after ? `&after=${after}` : ""}`;
+}
+
+function showOrders(position) {
+  after = position;
+  refresh();
+}
 
 // Every route is idempotent, so a request is repeated until a node answers it.
 async function request(method, path) {
@@ -30,6 +45,15 @@ function addCard(product) {
   return $("#products").appendChild(card);
 }
 
+function renderOrders({ orders, next }) {
+  const line = ({ placed_ms, cents, items }) =>
+    `${new Date(placed_ms).toLocaleString()}: ${money(cents)} for ${items.map(itemName).join(", ")}`;
+  $("#orders").replaceChildren(...orders.map(line).map(listItem));
+  $("#newest").disabled = after === null;
+  $("#older").disabled = next === null;
+  $("#older").onclick = () => showOrders(next);
+}
+
 function render({ stock }, cart, report) {
   const chosen = [...cart.requested, ...cart.items.map(item => item.product)];
   for (const { product, price, shelf } of stock) {
@@ -39,13 +63,8 @@ function render({ stock }, cart, report) {
     $(".counts", card).textContent = `${left} left, ${shelf.reserved} reserved, ${shelf.sold} sold`;
     $(".add", card).disabled = cart.ordered || left === 0 || chosen.includes(product);
   }
-  const lines = [
-    ...cart.items.map(item => `${item.product} no. ${item.serial}`),
-    ...cart.requested.map(product => `${product} …`),
-  ];
-  $("#items").replaceChildren(
-    ...lines.map(textContent => Object.assign(document.createElement("li"), { textContent })),
-  );
+  const lines = [...cart.items.map(itemName), ...cart.requested.map(product => `${product} …`)];
+  $("#items").replaceChildren(...lines.map(listItem));
   $("#heading").textContent = cart.ordered ? "Thank you for your order" : "Your cart";
   $("#checkout").disabled = cart.items.length === 0 || cart.requested.length > 0;
   $("#checkout").hidden = cart.ordered;
@@ -68,6 +87,7 @@ async function refresh() {
       stale = false;
       const paths = ["/stock", cartPath(), "/report"];
       render(...(await Promise.all(paths.map(path => request("GET", path)))));
+      renderOrders(await request("GET", ordersPath()));
       await sleep(100);
     }
   } finally {
@@ -96,4 +116,5 @@ $("#again").onclick = () => {
   delete sessionStorage.cart;
   refresh();
 };
+$("#minimum").oninput = $("#newest").onclick = () => showOrders(null);
 listen();
