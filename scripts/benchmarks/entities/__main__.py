@@ -107,7 +107,7 @@ def _sqlite_store() -> Iterator[Store]:
 
 
 @contextmanager
-def _store_factory(kind: str) -> Iterator[Callable[[], AbstractContextManager[Store]]]:
+def store_factory(kind: str) -> Iterator[Callable[[], AbstractContextManager[Store]]]:
     """Yield a function that provides an empty store for one measurement."""
     if kind == "sqlite":
         yield _sqlite_store
@@ -190,13 +190,13 @@ def _node(task: Task, url: str, seconds: float) -> Iterator[subprocess.Popen[str
         bufsize=1,
     ) as node:
         try:
-            _read_line(node)
+            read_line(node)
             yield node
         finally:
             node.kill()
 
 
-def _read_line(node: subprocess.Popen[str]) -> str:
+def read_line(node: subprocess.Popen[str]) -> str:
     assert node.stdout is not None and node.stderr is not None
     if not (line := node.stdout.readline()):
         raise Failed(f"the Mesh program exited: {node.stderr.read().strip()}")
@@ -212,7 +212,7 @@ def _run_program(task: Task, store: Store, seconds: float) -> tuple[int, int, fl
         node = nodes.enter_context(_node(task, store.url, seconds))
         before = cpu_seconds(node.pid, *pids)
         print(file=node.stdin)
-        count, amount = map(int, _read_line(node).split())
+        count, amount = map(int, read_line(node).split())
         return count, amount, cpu_seconds(node.pid, *pids) - before
 
 
@@ -271,7 +271,7 @@ def main(arguments: list[str]) -> int:
     try:
         for kind in [options.store] if options.store else STORES:
             rounds: list[dict[Task, Result]] = [{} for _ in range(options.rounds)]
-            with _store_factory(kind) as empty_store:
+            with store_factory(kind) as empty_store:
                 for results in rounds:
                     for task in (each for row in TASKS for each in (row.baseline, row)):
                         if task is not None and task not in results:
