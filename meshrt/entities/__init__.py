@@ -12,6 +12,7 @@
     writer         the sequence of store operations
     admission      the steps that a member passes before it hosts its types
     database       `Entity.database()`, the read-only pool for queries
+    view_waits     the wait of its queries for a view that is being filled
     views          the creation, fill, publication and removal of views
     backlog        the count of the stored messages
     metrics        the metrics of a member

@@ -6,16 +6,18 @@ creates a store nor joins one. Only a program that hosts entity types may first 
 
 from __future__ import annotations
 
+from contextlib import AbstractAsyncContextManager, nullcontext
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities import runtime
 from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.opening import existing_file, postgres_url
+from meshrt.entities.store.opening import existing_file, postgres_url, store_for_reading
+from meshrt.entities.view_waits import ViewWaits
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
 from meshrt.sql.read_only.pool import ReadOnlyPool
 from meshrt.sql.read_only.postgres import PrimaryOpener
-from meshrt.sql.read_only.session import Policy
+from meshrt.sql.read_only.session import FailedQuery, Policy
 from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
 from meshrt.system.settings import QUERY_TIMEOUT_MS, STORE, InvalidSetting
 from meshrt.values import Err
@@ -25,10 +27,13 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
+    from meshrt.entities.store.tables import SqlStore
     from meshrt.process import Process
     from meshrt.sql.database import Connection, Dialect
     from meshrt.sql.instrument import Steps
     from meshrt.sql.pool import Opener
+
+_CONNECTIONS: Final = 8
 
 _READ_ONLY: Final = Err(
     "`Entity.database()` is read-only, and accepts only queries, such as SELECT. To change an "
@@ -43,7 +48,6 @@ class _Reader:
         self.sandbox = sandbox
         self._timeout = timeout = QUERY_TIMEOUT_MS.seconds()
         self._setting = STORE.get()
-        self._is_ready = False
         url = None if sandbox else postgres_url(self._setting)
         opener: Opener = self._open_file
         if sandbox is not None:
@@ -55,8 +59,13 @@ class _Reader:
             f"the query or its transaction did not finish within {QUERY_TIMEOUT_MS.get()} ms "
             f"({QUERY_TIMEOUT_MS})"
         )
-        policy = Policy(timeout, _READ_ONLY, expiry, self._recover)
-        self.pool = ReadOnlyPool("store", "sqlite" if url is None else "postgresql", opener, policy)
+        dialect: Dialect = "sqlite" if url is None else "postgresql"
+        policy = Policy(timeout, _READ_ONLY, expiry, _report)
+        # Waiting transactions may hold all connections of the main pool.
+        self._catalogue = ReadOnlyPool("store catalogue", dialect, opener, 1, policy)
+        self._views = ViewWaits(self._catalogue, self._opened_store, timeout)
+        policy = policy._replace(recover=self._views.recover)
+        self.pool = ReadOnlyPool("store", dialect, opener, _CONNECTIONS, policy)
 
     def _open_file(self, me: Process, seconds: float) -> Steps:
         if self._files is None:
@@ -66,17 +75,26 @@ class _Reader:
                 return Err(str(error))
         return (yield from self._files(me, seconds))
 
-    def ready(self, me: Process) -> Generator[Any, Any, ReadOnlyPool]:
-        """Return the pool, once the store has the views of this build."""
-        if not self._is_ready and runtime.TYPES:
-            driver = runtime.current_driver()
-            yield from me.trio(driver.until, driver.admission.is_complete, self._timeout)
-            self._is_ready = True
-        return self.pool
+    def _opened_store(self) -> AbstractAsyncContextManager[SqlStore]:
+        return nullcontext(self.sandbox.store) if self.sandbox else store_for_reading(self._setting)
 
-    def _recover(self, me: Process, error: Err, due: float) -> Generator[Any, Any, Err | None]:
-        return error
-        yield
+    @preemptible_in_callback
+    def run(self, me: Process, method: Callable[..., Steps], *arguments: Any) -> Steps:
+        """Call a method of the pool, once the store has the views of this program."""
+        is_prepared = self._views.prepared_types == len(runtime.TYPES)
+        if not is_prepared and (failure := (yield from self._views.prepare(me))) is not None:
+            return failure
+        return (yield from method(self.pool, me, *arguments))
+
+    def close(self) -> None:
+        """Close the connections."""
+        self.pool.close()
+        self._catalogue.close()
+
+
+def _report(_me: Process, query: FailedQuery) -> Generator[Any, Any, Err]:
+    return query.error
+    yield
 
 
 _reader: Final[RunLocal[_Reader]] = RunLocal()
@@ -88,7 +106,7 @@ def _current_reader() -> _Reader:
     reader = _reader.value
     if reader is None or reader.sandbox is not sandbox:
         if reader is not None:
-            reader.pool.close()
+            reader.close()
         try:
             reader = _reader.value = _Reader(sandbox)
         except InvalidSetting as error:
@@ -115,26 +133,20 @@ class StoreDatabase:
     def dialect(self) -> Dialect:
         return _current_reader().pool.dialect
 
-    @preemptible_in_callback
     def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
-        pool = yield from _current_reader().ready(me)
-        return (yield from pool.query(me, sql, parameters))
+        return _current_reader().run(me, ReadOnlyPool.query, sql, parameters)
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
-        pool = yield from _current_reader().ready(me)
-        return (yield from pool.execute(me, sql, parameters))
+        return _current_reader().run(me, ReadOnlyPool.execute, sql, parameters)
 
     def run(self, me: Process, sql: str) -> Steps:
         return _current_reader().pool.run(me, sql)
 
-    @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Steps:
-        pool = yield from _current_reader().ready(me)
-        return (yield from pool.transact(me, function))
+        return _current_reader().run(me, ReadOnlyPool.transact, function)
 
     def checkout(self, me: Process) -> Steps:
-        pool = yield from _current_reader().ready(me)
-        return (yield from pool.checkout(me))
+        return _current_reader().run(me, ReadOnlyPool.checkout)
 
     def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any, None]:
         return _current_reader().pool.checkin(me, connection)

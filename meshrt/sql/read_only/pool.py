@@ -7,7 +7,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sql.pool import Pool
-from meshrt.sql.read_only.session import Policy, ReadOnlySession
+from meshrt.sql.read_only.session import FailedQuery, Policy, ReadOnlySession
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -19,28 +19,28 @@ if TYPE_CHECKING:
     from meshrt.sql.instrument import Steps
     from meshrt.sql.pool import Opener
 
-MAX_CONNECTIONS: Final = 8
-
 # The limit on the connections that one query may lose, because it may be what crashes the server.
 _MAX_LOSSES: Final = 3
 
 
 class ReadOnlyPool(Pool):
-    """A pool that opens connections on demand. Those of `opener` must be unable to write."""
+    """A pool that opens up to `size` connections on demand. `opener` must make them read-only."""
 
-    def __init__(self, name: str, dialect: Dialect, opener: Opener, policy: Policy) -> None:
+    def __init__(
+        self, name: str, dialect: Dialect, opener: Opener, size: int, policy: Policy
+    ) -> None:
         def open_session(me: Process, seconds: float) -> Steps:
             result = yield from opener(me, seconds)
             return Ok(ReadOnlySession(result._0, policy)) if isinstance(result, Ok) else result
 
         timeout = ceil(policy.timeout * 1000)
-        super().__init__(name, dialect, open_session, 0, MAX_CONNECTIONS, timeout)
+        super().__init__(name, dialect, open_session, 0, size, timeout)
         self._policy = policy
 
     @preemptible_in_callback
     def query(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a query. It holds no connection while it waits to be repeated."""
-        due, losses = monotonic() + self._policy.timeout, 0
+        due, losses, is_first = monotonic() + self._policy.timeout, 0, True
         while True:
             session: Any = self._take_idle() or (yield from self._take(me))
             if isinstance(session, Err):
@@ -58,8 +58,10 @@ class ReadOnlyPool(Pool):
                 losses += 1
                 if losses < _MAX_LOSSES and monotonic() < due:
                     continue
-            if (failure := (yield from self._policy.recover(me, result, due))) is not None:
+            query = FailedQuery(sql, result, due, is_first)
+            if (failure := (yield from self._policy.recover(me, query))) is not None:
                 return failure
+            is_first = False
 
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Steps:
         """Run a query like `query`. Return `Ok(0)`, because it affects no row, or `Err`."""

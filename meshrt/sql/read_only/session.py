@@ -7,6 +7,7 @@ from reusing space.
 from __future__ import annotations
 
 import re
+from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
@@ -26,10 +27,6 @@ if TYPE_CHECKING:
 
     Method = Callable[[Process, str, Sequence[str]], Steps]
 
-    Recovery = Callable[[Process, Err, float], Generator[Any, Any, Err | None]]
-    """A function of a failed query's error and its monotonic deadline. It returns the error to
-    report, or waits for a moment and returns None to have the query repeated."""
-
 _BEGIN: Final = {"postgresql": "BEGIN", "sqlite": "BEGIN DEFERRED"}
 
 _HEALTH_CHECK_TIMEOUT: Final = 3.0
@@ -42,6 +39,20 @@ _WRITE_ERROR: Final = re.compile(
 _INTERRUPTION: Final = re.compile(r"57014\t|interrupted\Z")
 
 
+class FailedQuery(NamedTuple):
+    """A query that the database has rejected.
+
+    Attributes:
+        due: The monotonic time until which it may be repeated.
+        is_first: Whether this was its first attempt.
+    """
+
+    sql: str
+    error: Err
+    due: float
+    is_first: bool
+
+
 class Policy(NamedTuple):
     """The behaviour of a read-only pool.
 
@@ -49,13 +60,14 @@ class Policy(NamedTuple):
         timeout: The seconds that a query or a transaction may take.
         refusal: The error for a statement that is not a query.
         expiry: The error for a query or a transaction that has exceeded `timeout`.
-        recover: The treatment of any other error of a query.
+        recover: The treatment of a failed query. It returns the error to report, or None to have
+            the query repeated. It may wait.
     """
 
     timeout: float
     refusal: Err
     expiry: Err
-    recover: Recovery
+    recover: Callable[[Process, FailedQuery], Generator[Any, Any, Err | None]]
 
 
 class ReadOnlySession:
@@ -102,16 +114,17 @@ class ReadOnlySession:
     def _run_recovering(
         self, me: Process, method: Method, sql: str, parameters: Sequence[str]
     ) -> Steps:
-        due = monotonic() + self._policy.timeout
+        due, is_first = monotonic() + self._policy.timeout, True
         while True:
             # A transaction that has read nothing can start again with a newer snapshot.
             can_repeat = not self._has_snapshot
             result = yield from self._run(me, method, sql, parameters)
             if not isinstance(result, Err):
                 return result
-            failure = yield from self._policy.recover(me, result, due if can_repeat else 0.0)
-            if failure is not None:
+            query = FailedQuery(sql, result, due if can_repeat else -inf, is_first)
+            if (failure := (yield from self._policy.recover(me, query))) is not None:
                 return failure
+            is_first = False
             if self._timer is not None:
                 self.reset()
                 if isinstance(result := (yield from self.execute(me, "BEGIN", ())), Err):

@@ -133,7 +133,7 @@ class FileOpener:
     """The `Opener` for the file at the absolute `path`. Statements get `timeout` seconds.
 
     Readers never block the writer. But the log can restart only at a moment without readers, so
-    overlapping queries would let it grow for ever (https://sqlite.org/wal.html, "Checkpoint
+    overlapping queries would let it grow forever (https://sqlite.org/wal.html, "Checkpoint
     starvation"). When it is large, the readers of all OS processes therefore pause.
     """
 

@@ -9,15 +9,16 @@ import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 import pytest
 import trio
 
-from meshrt.entities import runtime
+from meshrt.entities import runtime, view_waits
 from meshrt.entities.database import DATABASE
 from meshrt.entities.definition import EntityType
+from meshrt.entities.rules.view import View
 from meshrt.process import Process, Suspending
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
@@ -25,6 +26,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.sql.read_only import sqlite as read_only_sqlite
 from meshrt.sql.read_only.statements import Kind, kind_of
 from meshrt.values import Err, Ok
+from meshrt.values.panic import Panic
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import replicated_pair
 from tests.unit.entities.driving import Steps, increment, result_of
@@ -328,8 +330,95 @@ def test_queries_follow_the_primary_through_a_failover(
         primary, replica = pair.primary.url, pair.replica.url
         ports = str(urlsplit(primary).port), str(urlsplit(replica).port)
         with pgbouncer(replica, "transaction") as first, pgbouncer(primary, "transaction") as last:
-            # This stands for a pooler that does not report the standby at the login.
+            # This represents a pooler that does not report the standby at the login.
             select(first, last, "&target_session_attrs=any")
             assert result_of(lambda me: value(me, "SHOW port")) == ports[0]
         select(replica, primary)
         assert result_of(main) == ports
+
+
+def define_counter_with_view(digest: str, panics: bool = False) -> Any:
+    """Define the counter again, with the view `tally`. Its column is named `digest`."""
+
+    class Tally(NamedTuple):
+        number: int
+
+        @staticmethod
+        def mesh_parts(row: Any) -> Any:
+            return row
+
+    def view(_me: Process, count: int) -> Tally:
+        if panics and count == 1:
+            raise Panic("no row for 1")
+        return Tally(count)
+
+    def report(me: Process, count: int) -> Steps:
+        return count, (yield from value(me, f"SELECT sum({digest}) FROM tally"))
+
+    columns = [(digest, "Int", False)]
+    counter = EntityType(
+        "Main.Counter",
+        lambda _me, _key: 0,
+        key_type="Int",
+        state_type="Int",
+        view=View("tally", view, key_type="Int", columns=columns, digest=digest),
+    )
+    add = counter.call("increment", increment, "() -> Int", inline=True)
+    return add, counter.call("report", report, "() -> String", suspends=True)
+
+
+@pytest.mark.parametrize("store", ["sqlite", *EXTERNAL], indirect=True)
+def test_query_waits_for_a_new_or_changed_view(store: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    add = define_counter()
+
+    def add_all(me: Process) -> Steps:
+        for key in range(5):
+            yield from add(me, key)
+
+    result_of(add_all)
+    define_counter_with_view("first")
+    assert result_of(lambda me: value(me, "SELECT sum(first) FROM tally")) == "5"
+    define_counter_with_view("second")
+    report = Suspending(lambda me, connection: connection.query(me, "SELECT second FROM tally", []))
+    assert len(result_of(lambda me: DATABASE.transact(me, report))._0) == 5
+
+    # A program that finds its views in the store does not need to join it.
+    def main(me: Process) -> Steps:
+        error = yield from value(me, "SELECT third FROM tally")
+        return "third" in error, runtime.running_driver()
+
+    monkeypatch.setattr(runtime, "_START_DELAY", 600)
+    assert result_of(main) == (True, None)
+
+
+@pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
+def test_query_of_a_view_that_stays_incomplete_reports_the_progress(
+    store: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(view_waits, "_STATUS_LIFETIME", 0)
+    monkeypatch.setattr(view_waits, "_STATUS_TIMEOUT", 600)
+    add = define_counter()
+
+    def add_all(me: Process) -> Steps:
+        for key in (1, 2, 2):
+            yield from add(me, key)
+
+    result_of(add_all)
+    _, report = define_counter_with_view("count", panics=True)
+    progress = "the view tally is incomplete: 1 of 2 entities are filled. An entity has failed: "
+
+    def in_handler(me: Process) -> Steps:
+        # This would wait for 10 minutes outside of a handler.
+        while not (yield from report(me, 2)).startswith(progress):
+            pass
+
+    def waiting(me: Process) -> Steps:
+        while not (yield from value(me, "SELECT * FROM tally")).startswith(progress):
+            pass
+
+    result_of(in_handler)
+    with monkeypatch.context() as short:
+        short.setenv("MESH_QUERY_TIMEOUT_MS", "200")
+        result_of(waiting)
+    runtime.TYPES.clear()
+    assert f"{progress}no row for 1" in result_of(lambda me: value(me, "SELECT * FROM tally"))

@@ -1,0 +1,171 @@
+"""The treatment of queries that need a view which is not complete yet.
+
+The catalogue is read through connections of its own, so that no waiting query delays a commit.
+"""
+
+from __future__ import annotations
+
+import re
+from math import inf
+from time import monotonic
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+import trio
+
+from meshrt.entities import runtime
+from meshrt.entities.admin.views import ViewStatus, view_status
+from meshrt.entities.rules.turn import enclosing_turn
+from meshrt.entities.store.interface import StoreError
+from meshrt.entities.store.view_catalogue import version_of
+from meshrt.values import Err
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from contextlib import AbstractAsyncContextManager
+
+    from meshrt.entities.store.tables import SqlStore
+    from meshrt.process import Process
+    from meshrt.sql.pool import Pool
+    from meshrt.sql.read_only.session import FailedQuery
+
+_CATALOGUE: Final = """
+SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT NULL"""
+
+# The errors of a missing or an incomplete relation. PostgreSQL keeps the relation of the previous
+# version during a fill, so a query can also fail for a column that is missing or has another type.
+_SYMPTOM: Final = re.compile(r"no such table: |(42P01|55000|42703|42883|42804|22P02)\t")
+
+# The first and the longest interval between two reads of the catalogue, in seconds.
+_FIRST_INTERVAL: Final = 0.01
+_MAX_INTERVAL: Final = 0.25
+
+# Counting the progress reads every key. These are its timeout and the lifetime of its result.
+_STATUS_TIMEOUT: Final = 2.0
+_STATUS_LIFETIME: Final = 5.0
+
+
+class _Version(NamedTuple):
+    """A version of the view `name` of the entity type `type`."""
+
+    type: str
+    name: str
+    version: str
+
+
+class ViewWaits:
+    """The waits of the queries on one store.
+
+    Args:
+        catalogue: A pool on the store's database whose queries do not wait for views.
+        opened_store: Returns a context manager for the store, which no other code is using.
+        timeout: The longest wait, in seconds.
+    """
+
+    def __init__(
+        self,
+        catalogue: Pool,
+        opened_store: Callable[[], AbstractAsyncContextManager[SqlStore]],
+        timeout: float,
+    ) -> None:
+        self._catalogue = catalogue
+        self._opened_store = opened_store
+        self._timeout = timeout
+        # The number of entity types for which `prepare` has succeeded.
+        self.prepared_types = 0
+        self._statuses: list[ViewStatus] = []
+        self._counted_at = -inf
+        self._counting = trio.Lock()
+
+    def prepare(self, me: Process) -> Generator[Any, Any, Err | None]:
+        """Wait until the store exists, and shows no other version of a view of this program.
+
+        This starts the entity runtime only if necessary, so a short program that imports an entity
+        type can read the store of a running one.
+        """
+        count, hosted, due = len(runtime.TYPES), _hosted_versions(), monotonic() + self._timeout
+        versions = yield from self._read(me)
+        if versions is None or not all(versions.get(version) for version in hosted):
+            driver = runtime.current_driver()
+            admission, writer = driver.admission, driver.writer
+
+            def is_decided() -> bool:
+                return admission.is_complete() or driver.host.client.is_paused
+
+            # A turn can only run after an admission, and a later one must not wait for it.
+            if enclosing_turn(me) is None:
+                yield from me.trio(driver.until, is_decided, max(due - monotonic(), 0))
+                if not admission.is_complete():
+                    reason = writer.refusal or writer.error or "it was not admitted in time"
+                    return Err(f"this program cannot query the store: {reason}")
+        self.prepared_types = count
+        return None
+
+    def recover(self, me: Process, query: FailedQuery) -> Generator[Any, Any, Err | None]:
+        """Wait for the views that a query lacks, as `Policy.recover` describes."""
+        text = query.error._0
+        if not _SYMPTOM.match(text) or (versions := (yield from self._read(me))) is None:
+            return query.error
+        words = set(re.findall(r"\w+", f"{query.sql} {text}".lower()))
+        hosted = [version for version in _hosted_versions() if version.name in words]
+        missing = [version for version in hosted if not versions.get(version)]
+        if not missing:
+            names = {v.name for v in versions if v.name in words}
+            if incomplete := names - {v.name for v in versions if versions[v]}:
+                return (yield from self._explain(me, min(incomplete)))
+            # The view may have been published since the query failed.
+            return None if names and query.is_first and monotonic() < query.due else query.error
+        # The fill needs a turn of every entity, so it may be waiting for the calling handler.
+        if enclosing_turn(me) is None:
+            runtime.current_driver()
+            interval = _FIRST_INTERVAL
+            while (left := query.due - monotonic()) > 0:
+                yield from me.trio(trio.sleep, min(interval, left))
+                interval = min(2 * interval, _MAX_INTERVAL)
+                versions = (yield from self._read(me)) or {}
+                if not (missing := [version for version in hosted if not versions.get(version)]):
+                    return None
+        return (yield from self._explain(me, missing[0].name))
+
+    def _read(self, me: Process) -> Generator[Any, Any, dict[_Version, bool] | None]:
+        """Return whether each version is complete, or None if the catalogue cannot be read."""
+        result: Any = yield from self._catalogue.query(me, _CATALOGUE, ())
+        if isinstance(result, Err):
+            return None
+        return {_Version(*row.values()[:3]): row["complete"] == "1" for row in result._0}
+
+    def _explain(self, me: Process, name: str) -> Generator[Any, Any, Err]:
+        yield from me.trio(self._count)
+        details = [_progress(s) for s in self._statuses if s.name == name and not s.is_complete]
+        text = ": ".join([f"the view {name} is incomplete", *details[-1:]])
+        return Err(f"{text}. `meshc entities views` shows its progress")
+
+    async def _count(self) -> None:
+        with trio.move_on_after(_STATUS_TIMEOUT):
+            async with self._counting:
+                if monotonic() - self._counted_at >= _STATUS_LIFETIME:
+                    self._counted_at, self._statuses = monotonic(), []
+                    try:
+                        async with self._opened_store() as store:
+                            self._statuses = await view_status(store, limit=1)
+                    except StoreError:
+                        # The error then has no details.
+                        return
+
+
+def _hosted_versions() -> list[_Version]:
+    return [
+        _Version(name, view.definition.name, version_of(view.definition))
+        for name, behaviour in runtime.TYPES.items()
+        if (view := behaviour.view) is not None
+    ]
+
+
+def _progress(status: ViewStatus) -> str:
+    parts = [f"{status.filled} of {status.total} entities are filled"]
+    if status.waiting_for:
+        nodes = ", ".join(node or "a program that is not a node" for node in status.waiting_for)
+        parts.append(f"It waits for another build to stop on {nodes}")
+    parts += [f"An entity has failed: {failure.error}" for failure in status.failing]
+    if status.problem:
+        parts.append(f"It cannot be published: {status.problem}")
+    return ". ".join(parts)
