@@ -12,21 +12,24 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
 from tests.docs.code_blocks import BLOCKS, SESSIONS, TIMEOUT, Block
 from tests.support.free_ports import reserved_ports
+from tests.support.postgres.psql import psql
 
 PORTS = ["8080", "4101", "4102", "4103", "9464"]
 NEEDED = {
     "mesh-in-python.md": ("fastapi", "httpx", "mypy"),
     "16-operating.md": ("prometheus_client",),
+    "views.md": ("django", "psycopg"),
 }
 IGNORED_OUTPUT = re.compile(r" +$|^(mesh node: cannot connect to|Simulating) .*\n", re.MULTILINE)
 
@@ -93,6 +96,18 @@ def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
         shell.close()
 
 
+@pytest.fixture
+def sql_shells(postgres: str) -> Iterator[dict[str, str]]:
+    """Yield the environment for a document that runs `psql` and `sqlite3`, and creates a role."""
+    for program in ("psql", "sqlite3"):
+        if shutil.which(program) is None:
+            pytest.skip(f"{program} is not installed")
+    yield {"DATABASE_URL": postgres}
+    # A role belongs to the server, which outlives the database.
+    if psql(postgres, "SELECT 1 FROM pg_roles WHERE rolname = 'shop_reports'"):
+        psql(postgres, "DROP OWNED BY shop_reports; DROP ROLE shop_reports")
+
+
 def case(document: Path) -> object:
     """Return the test case of a document, in its tier."""
     if document.name in ("10-clusters.md", "11-web-and-data.md"):
@@ -102,10 +117,14 @@ def case(document: Path) -> object:
 
 
 @pytest.mark.parametrize("document", [case(document) for document in SESSIONS])
-def test_shell_session_prints_the_documented_output(document: Path, tmp_path: Path) -> None:
+def test_shell_session_prints_the_documented_output(
+    document: Path, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
     for package in NEEDED.get(document.name, ()):
         pytest.importorskip(package)
     shell = Shell(tmp_path)
+    if document.name == "views.md":
+        shell.environment |= request.getfixturevalue("sql_shells")
     with reserved_ports(len(PORTS)) as free:
         ports = dict(zip(PORTS, map(str, free), strict=True))
 
