@@ -35,24 +35,26 @@ _HAS_HOST: Final = (
     "EXISTS (SELECT 1 FROM _mesh_store_view_hosts WHERE view_id = _mesh_store_views.id)"
 )
 
+# With `type = $1` inside, PostgreSQL would sort all states of a type that its statistics lack.
 _STATES: Final = """
-SELECT key, key AS address, deleted = 0 AND view_id <> $2 AS is_stale, deleted
-FROM _mesh_store_states WHERE type = $1 AND key >= $3 ORDER BY key"""
+SELECT key, key AS address, deleted = 0 AND view_id <> $2 AS is_stale, deleted FROM (
+    SELECT type, key, deleted, view_id FROM _mesh_store_states WHERE (type, key) >= ($1, $3)
+    ORDER BY type, key LIMIT {page}) AS following WHERE type = $1"""
 
 # `LIMIT` forces one index lookup for each row.
 _ROWS: Final = """
 SELECT key, address, coalesce((
     SELECT deleted FROM _mesh_store_states WHERE type = $1 AND key = stored.address LIMIT 1
-), 1) = 1 AS is_stale FROM {table} AS stored {after} ORDER BY key"""
+), 1) = 1 AS is_stale FROM {table} AS stored {after} ORDER BY key LIMIT {page}"""
 
 _STALE: Final = """
 SELECT key, address, is_stale, number FROM (
-    SELECT *, row_number() OVER (ORDER BY key) AS number FROM ({rows} LIMIT {page}) AS page
+    SELECT *, row_number() OVER (ORDER BY key) AS number FROM ({rows}) AS page
 ) AS numbered WHERE is_stale OR number = {page} ORDER BY number"""
 
 # PostgreSQL has no `max` of bytes.
 _COUNT: Final = f"""
-WITH page AS ({_STATES} LIMIT {{page}})
+WITH page AS ({_STATES})
 SELECT count(*), count(*) FILTER (WHERE deleted = 0), count(*) FILTER (WHERE is_stale),
     (SELECT key FROM page ORDER BY key DESC LIMIT 1) FROM page"""
 
@@ -236,12 +238,12 @@ async def find_stale(
     The result shows only durable writes. `member` is the caller's id.
     """
     if not cursor.is_in_table:
-        rows, parameters = _STATES, [view.type, view.id, cursor.key]
-    elif cursor.key is None:
-        rows, parameters = _ROWS.format(table=table_name(view.id), after=""), [view.type]
+        rows, parameters = _STATES.format(page=PAGE), [view.type, view.id, cursor.key]
     else:
-        rows = _ROWS.format(table=table_name(view.id), after="WHERE key > $2")
-        parameters = [view.type, cursor.key]
+        after, parameters = "", [view.type]
+        if cursor.key is not None:
+            after, parameters = "WHERE key > $2", [view.type, cursor.key]
+        rows = _ROWS.format(table=table_name(view.id), after=after, page=PAGE)
     page = await store.select_durably(member, _STALE.format(rows=rows, page=PAGE), *parameters)
     if not all(isinstance(row[1], bytes) for row in page):
         raise store.corrupt("a key has a value of the wrong type")

@@ -7,8 +7,10 @@ from typing import Any
 
 import trio
 
+from meshrt.entities.store import view_catalogue
 from meshrt.entities.store.interface import (
     Claim,
+    Column,
     Commit,
     JournalRow,
     Member,
@@ -17,11 +19,15 @@ from meshrt.entities.store.interface import (
     RequestRow,
     RunRow,
     StateRow,
+    ViewChanges,
+    ViewDefinition,
 )
 from meshrt.entities.store.tables import SqlStore
 
 SHARD = "shard:Cart:1"
 OTHER_SHARD = "shard:Cart:2"
+
+CENTS = ViewDefinition("order", "String", (Column("cents", "Int", False),), (), "1")
 
 
 class Node:
@@ -96,6 +102,14 @@ def entry(position: int, data: bytes = b"", key: bytes = b"k", stream: str = "st
 
 def run_row(key: bytes = b"k", state: str = "running") -> RunRow:
     return RunRow("Cart", key, SHARD, state, 2**40, 2**62, "Café 1")
+
+
+async def published_view(store: SqlStore, type: str, definition: ViewDefinition) -> ViewChanges:
+    """Create and publish a view, and return its changes without rows."""
+    await view_catalogue.create(store, type, definition)
+    (entry,) = [entry for entry in await view_catalogue.read(store) if entry.type == type]
+    await view_catalogue.publish(store, entry, definition)
+    return ViewChanges(entry.id, type, definition, ())
 
 
 def references(messages: Iterable[Message]) -> list[tuple[int, int]]:
