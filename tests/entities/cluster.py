@@ -22,6 +22,7 @@ _LAST_FIELD = "  writes :: Map<String, Int>\n"
 # The versions of the program, each as replacements in its source code.
 _BUILDS: dict[str, dict[str, str]] = {
     "old": {},
+    "old without the view": {"  fn view(book) = balance_of(book)\n": ""},
     "new": {
         _LAST_FIELD: f'{_LAST_FIELD}  label :: String = "none"\n',
         '(_book :: Book) = "unsupported"': "(book :: Book) = book.label",
@@ -145,5 +146,19 @@ class Cluster(StoreCluster):
             *history.violations(accounts),
             *history.lease_violations(self.lease / 3),
             *export_violations(self.exports()),
+            *self._view_violations(accounts),
             *self.crashes(),
         ]
+
+    def _view_violations(self, accounts: dict[str, Account]) -> list[str]:
+        is_complete = "SELECT 1 FROM _mesh_store_views WHERE complete = 1"
+        wait_until(lambda: bool(self.rows(is_complete)), "the view is complete")
+        stored = self.rows("SELECT key, cents, count FROM balance")
+        # An account that has never changed has no state.
+        rows = {row for row in stored if row[1:] != ("1000", "0")}
+        expected = {
+            (key, str(account.cents), str(account.count))
+            for key, account in accounts.items()
+            if account.count % 3 != 2 and (account.cents, account.count) != (1000, 0)
+        }
+        return [f"the view and the state differ in {row}" for row in sorted(rows ^ expected)]

@@ -320,11 +320,14 @@ def drop_commit_answer(cluster: Cluster) -> None:
 
 
 def upgrade(cluster: Cluster) -> None:
-    """Roll to a build with a new field, back, and forward again. The field's values must remain."""
+    """Roll to a build with a new field, back, and forward again. The field's values must remain.
+
+    The rollback also removes the view, so the last upgrade adds it under load.
+    """
     _roll(cluster, "new")
     text = f"label{time.monotonic_ns()}"
     cluster.nodes[0].ask("set-labels", text)
-    _roll(cluster, "old")
+    _roll(cluster, "old without the view")
     write_all(cluster.nodes)
     _roll(cluster, "new")
     assert cluster.nodes[0].ask("labels").split() == [f"{text}-{key}" for key in ACCOUNTS]

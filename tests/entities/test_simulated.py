@@ -46,3 +46,8 @@ def test_history_check_fails_without_a_safeguard(removed: str, violation: str) -
 def test_single_faults_with_the_default_settings() -> None:
     results = outcomes(str(_PROGRAMS / "failover.test.mpl"), "-j", "1")
     assert [each.failure for each in results.values()] == [""] * 6
+
+
+def test_rolling_upgrade_adds_a_view_under_load_and_faults() -> None:
+    results = outcomes(str(_PROGRAMS / "views.test.mpl"), "--sim-no-shrink", "-j", "1")
+    assert [outcome.failure for outcome in results.values()] == [""]

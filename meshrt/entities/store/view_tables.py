@@ -1,7 +1,7 @@
 """The SQL for the table and the relation of a view, in both databases.
 
 Each version of a view has a table, and the *relation* is a read-only SQL view over one of them.
-The table's columns are numbered, because PostgreSQL reserves names such as `xmin` in tables.
+The table's columns are numbered, so that no field collides with `key` or `address`.
 """
 
 from __future__ import annotations

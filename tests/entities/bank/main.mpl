@@ -23,7 +23,23 @@ fn label_of(_book :: Book) = "unsupported"
 
 fn with_label(book :: Book, _label :: String) = book
 
+struct Balance do
+  cents :: Int
+  count :: Int
+end deriving(Row)
+
 fn transfers() -> Group<(String, Int)> = Group.of("transfers")
+
+fn balance_of(book :: Book) -> Balance? do
+  if book.count % 3 == 2 do
+    None
+  else
+    Some(Balance {
+      cents: book.cents,
+      count: book.count
+    })
+  end
+end
 
 @entity service Account do
   fn init(_key :: String) = Book {
@@ -64,6 +80,8 @@ fn transfers() -> Group<(String, Int)> = Group.of("transfers")
   cast SetLabel(label :: String) do |book|
     with_label(book, label)
   end
+
+  fn view(book) = balance_of(book)
 end
 
 fn wait_while_slow(poll_ms :: Int) do

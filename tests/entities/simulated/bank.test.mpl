@@ -29,6 +29,22 @@ struct Book do
   padding :: String = ""
 end deriving(Eq, Display, Json)
 
+struct Balance do
+  cents :: Int
+  count :: Int
+end deriving(Eq, Row)
+
+fn balance_of(book :: Book) -> Balance? do
+  if book.count % 2 == 0 do
+    None
+  else
+    Some(Balance {
+      cents: book.cents,
+      count: book.count
+    })
+  end
+end
+
 fn next(key :: String) = %{"k0" => "k1", "k1" => "k2"}.get_or(key, "k0")
 
 fn transfers() -> Group<(String, Int)> = Group.of("transfers")
@@ -89,6 +105,8 @@ fn transfers() -> Group<(String, Int)> = Group.of("transfers")
   call Audit() :: Book do |book|
     (book, book)
   end
+
+  fn view(book) = balance_of(book)
 end
 
 fn record(client :: String, event :: String) do
@@ -241,6 +259,11 @@ fn settled_books(attempts :: Int) -> List<Book> do
   end
 end
 
+fn stored_balance(key :: String) -> Balance? do
+  let rows = Pool.query(Entity.database(), "SELECT * FROM balance WHERE key = $1", [key]).unwrap()
+  rows.map(fn row -> Some(Balance.from_row(row).unwrap()) end).append(None)[0]
+end
+
 # `removed` names the safeguard that the nodes lack, or is "".
 fn check_history(removed :: String) -> (List<String>, List<Book>) do
   Sim.allow_panic("planted panic")
@@ -273,6 +296,7 @@ fn check_history(removed :: String) -> (List<String>, List<Book>) do
   if not is_delivered(books) do
     panic("wrong delivery: ${books}")
   end
+  assert_eq(Sim.on(pick(nodes), fn -> keys.map(stored_balance) end), Ok(books.map(balance_of)))
   (events, books)
 end
 

@@ -11,6 +11,7 @@ import random
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
+from inspect import iscoroutinefunction
 from typing import Any
 
 import trio
@@ -64,7 +65,7 @@ class FaultyStore:
 
     def __getattr__(self, name: str) -> Any:
         operation = getattr(self._store, name)
-        if not callable(operation):
+        if not iscoroutinefunction(operation):
             return operation
 
         async def perform(*arguments: Any) -> Any:
@@ -173,3 +174,11 @@ def install(removed: str) -> None:
         tables.FENCE = _NO_FENCE
     elif removed == "read gate":
         Owner.defer_reply = reply_to_reads_at_once
+
+
+def remove_views() -> None:
+    """Make the calling machine run a build whose entity types have no views."""
+    from meshrt.entities import runtime
+
+    for behaviour in runtime.TYPES.values():
+        behaviour.view = None

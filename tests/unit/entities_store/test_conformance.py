@@ -11,11 +11,13 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.entities.store import view_catalogue, view_hosts
 from meshrt.entities.store.interface import (
     ID_LIFETIME,
     NEVER,
     READ_BYTES,
     Claim,
+    Column,
     Commit,
     Fetched,
     Loaded,
@@ -29,6 +31,7 @@ from meshrt.entities.store.interface import (
     Scan,
     StateRow,
     StoreFailure,
+    ViewDefinition,
     encode_key,
 )
 from meshrt.entities.store.opening import memory_store
@@ -38,11 +41,13 @@ from meshrt.entities.store.tables import SqlStore
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (
+    CENTS,
     OTHER_SHARD,
     SHARD,
     Node,
     entry,
     message,
+    published_view,
     references,
     request,
     run_row,
@@ -787,3 +792,61 @@ async def test_message_keeps_its_trace_context_through_a_retry(nodes: Nodes) -> 
     traced, _ = await node.due()
     await node.commit(retries=[Retry(traced.id, 5, 1, "")])
     assert [row.trace for row in await node.due()] == ["", "context"]
+
+
+@conformance
+async def test_commit_writes_and_deletes_the_rows_of_views_unless_it_is_fenced(
+    nodes: Nodes,
+) -> None:
+    node = await nodes.join(1)
+    store = node.store
+    carts = await published_view(store, "Cart", CENTS)
+    # A view without a key may have a column of that name.
+    single = ViewDefinition("group", None, (Column("key", "String", False),), (("key",),), "")
+    cafe = await published_view(store, "Café $1 '{guard}", single)
+
+    async def write(rows: dict[bytes, Any], label: str) -> object:
+        states = [state(key) for key in rows]
+        states += [state(b"")._replace(type=type) for type in (cafe.type, "Plain")]
+        views = [carts._replace(rows=[*rows.items()]), cafe._replace(rows=[(b"", (label,))])]
+        return await node.commit(states=states, views=views)
+
+    async def contents() -> list[Any]:
+        orders = await store.select('SELECT * FROM "order" ORDER BY key')
+        return orders + await store.select('SELECT * FROM "group"')
+
+    # The last three keys cannot have a row.
+    impossible = dict.fromkeys(map(encode_key, ["\0", "\ud800", 5]))
+    assert await write({b"sa": (1,), b"sb": (2,), b"sc": (3,), **impossible}, "first")
+    assert await write({b"sa": (4,), b"sb": None}, "second")
+    assert await contents() == [("a", 4), ("c", 3), ("second",)]
+    await node.commit(states=[state(b"sc")])
+    marks = "SELECT type, view_id FROM _mesh_store_states WHERE key IN ($1, $2, $3)"
+    assert sorted(await store.select(marks, b"", b"sa", b"sc")) == sorted(
+        [("Cart", carts.id), ("Cart", 0), (cafe.type, cafe.id), ("Plain", 0)]
+    )
+    await store.evict(1, node.member.seq)
+    assert await write({b"sa": None, b"sd": (5,)}, "third") is None
+    assert await contents() == [("a", 4), ("c", 3), ("second",)]
+
+
+@conformance
+async def test_view_is_changed_only_by_a_member_that_has_read_its_generation(nodes: Nodes) -> None:
+    first, second = await nodes.join(1), await nodes.join(2)
+    for node in first, second:
+        await view_catalogue.create(node.store, "Cart", CENTS)
+    (outdated,) = await view_catalogue.read(first.store)
+    assert await view_catalogue.withdraw(second.store, outdated)
+    await view_catalogue.publish(first.store, outdated, CENTS)
+    assert not await view_catalogue.withdraw(first.store, outdated)
+    (entry,) = await view_catalogue.read(first.store)
+    assert (entry.is_complete, entry.relation, entry.generation) == (0, None, 1)
+    # A member that has registered since the decision to drop the table keeps it.
+    assert await view_hosts.register(second.store, 2, [("Cart", entry.id, "order")])
+    assert not await view_catalogue.withdraw(first.store, entry, retires=True)
+    await view_catalogue.drop(first.store, entry)
+    assert len(await view_catalogue.read(first.store)) == 1
+    await first.store.evict(2, 0)
+    assert not await view_hosts.register(second.store, 2, [("Cart", entry.id, "order")])
+    await view_catalogue.drop(first.store, entry)
+    assert await view_catalogue.read(first.store) == []

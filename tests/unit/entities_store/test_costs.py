@@ -10,11 +10,21 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities.store.interface import NEVER, Member, Queue, Retry
+from meshrt.entities.store import view_catalogue
+from meshrt.entities.store.interface import (
+    NEVER,
+    Column,
+    Member,
+    Queue,
+    Retry,
+    ViewDefinition,
+    encode_key,
+)
 from meshrt.entities.store.opening import memory_store
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.entities.store.tables import CLEARED_TABLES, SqlStore
+from meshrt.entities.store.view_catalogue import Cursor
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (
     OTHER_SHARD,
@@ -22,6 +32,7 @@ from tests.unit.entities_store.rows import (
     Node,
     entry,
     message,
+    published_view,
     references,
     request,
     run_row,
@@ -45,7 +56,8 @@ BACKLOGS = {
 _READ = """
 SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint,
     sum(pg_stat_get_xact_tuples_returned(oid))::bigint
-FROM pg_class WHERE relname ~ '^_mesh_store_(mes|sta|req|cas|due|tim|tom|exp|jou|tri|run)'"""
+FROM pg_class
+WHERE relname ~ '^_mesh_store_(mes|sta|req|cas|due|tim|tom|exp|jou|tri|run|view_[0-9])'"""
 
 
 @pytest.fixture(
@@ -273,6 +285,55 @@ def test_trim_and_read_skip_the_rows_of_earlier_trims(store: SqlStore) -> None:
             async with counting(store) as trimming:
                 await node.commit(trims=[("Cart", b"k", "steps", end)])
             counts.append({"read": reading, "trim": trimming})
+        return counts
+
+    assert_constant(*trio.run(main))
+
+
+def test_view_adds_no_round_trip_and_its_work_does_not_grow(
+    store: SqlStore, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    columns = Column("cents", "Int", False), Column("placed", "DateTime", False)
+    definition = ViewDefinition("open_order", "Int", columns, (("placed",),), "")
+    query = "SELECT key FROM open_order WHERE cents > '1' ORDER BY placed DESC LIMIT 50"
+    monkeypatch.setattr(view_catalogue, "PAGE", 50)
+    requests: list[object] = []
+    run = store._run
+
+    def record(*arguments: Any, **options: Any) -> Any:
+        requests.append(arguments)
+        return run(*arguments, **options)
+
+    async def main() -> list[dict[str, list[int]]]:
+        node, counts = await without_autovacuum(store), []
+        view = await published_view(store, "Cart", definition)
+        (entry,) = await view_catalogue.read(store)
+        monkeypatch.setattr(store, "_run", record)
+
+        async def write(numbers: range, deleted: int) -> None:
+            rows = [(encode_key(n), (n, n * 1000) if n != deleted else None) for n in numbers]
+            states = [state(key) for key, _ in rows]
+            requests.clear()
+            assert await node.commit(states=states, views=[view._replace(rows=rows)])
+            assert len(requests) == 1
+
+        scale = 1 if isinstance(store, SqliteStore) else 4
+        for numbers in range(500 * scale), range(500 * scale, 2500 * scale):
+            await write(numbers, -1)
+            counts.append({})
+            for name, operation in {
+                "commit": partial(write, numbers[:2], numbers[0]),
+                "query": partial(store.select, query),
+                "newest": partial(store.select, "SELECT max(placed) FROM open_order"),
+                "states": partial(view_catalogue.find_stale, store, entry, Cursor(), 1),
+                "rows": partial(view_catalogue.find_stale, store, entry, Cursor(True, 5), 1),
+                "count": partial(view_catalogue.count_page, store, entry, view_catalogue.Count()),
+            }.items():
+                async with counting(store) as counts[-1][name]:
+                    await operation()
+        requests.clear()
+        await node.commit(states=[state(b"k")._replace(type="Plain")])
+        assert len(requests) == 1 and "_mesh_store_view" not in str(requests)
         return counts
 
     assert_constant(*trio.run(main))

@@ -21,6 +21,7 @@ from meshrt.entities.rules.placement import pin_of, shard_of, shards_of
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.replies import Replies
+from meshrt.entities.store import view_catalogue, view_hosts
 from meshrt.entities.store.interface import (
     DELETE,
     NEVER,
@@ -40,6 +41,7 @@ from meshrt.entities.store.interface import (
 from meshrt.entities.store.postgres import PostgresStore
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.entities.store.tables import SqlStore
+from tests.unit.entities_store.rows import CENTS, published_view
 
 CART = "Main.Cart"
 
@@ -273,6 +275,40 @@ def test_delete_without_an_owner_removes_the_journal_and_the_run_row(program: Pr
     assert program.report("delete Main.Cart a1 --yes")["deleted"] == 1
     for table, count in {"journal": 2, "runs": 1, "trims": 0}.items():
         assert program.rows(f"SELECT key FROM _mesh_store_{table}") == [(keys[1],)] * count
+
+
+def test_delete_without_an_owner_removes_the_rows_of_views(program: Program) -> None:
+    view = trio.run(published_view, program.store, CART, CENTS)
+    rows = [(encode_key(key), (5,)) for key in ("a1", "a2")]
+    program.write(states=[state("a1"), state("a2")], views=[view._replace(rows=rows)])
+    assert program.report("delete Main.Cart a1 --yes")["deleted"] == 1
+    assert program.rows('SELECT * FROM "order"') == [("a2", 5)]
+
+
+def test_views_shows_the_progress_and_its_obstacles(program: Program) -> None:
+    assert program.run("views") == (0, "views: (none)\n")
+
+    async def fill() -> None:
+        store = program.store
+        view = await published_view(store, CART, CENTS)
+        await program.commit(states=[state("a1")], views=[view._replace(rows=[(b"sa1", None)])])
+        await view_hosts.register(store, program.me.id, [(CART, 0, "")])
+        (entry,) = await view_catalogue.read(store)
+        assert await view_catalogue.withdraw(store, entry)
+        failures = [view_catalogue.Failure(key, "no\0") for key in (b"sa1", b"sb", b"sgone")]
+        await view_catalogue.record_failures(store, entry, failures)
+
+    trio.run(fill)
+    status, text = program.run("views")
+    assert status == 1
+    assert [line.split() for line in text.splitlines()] == [
+        ["views:"],
+        ["name", "type", "complete", "filled", "total", "waiting_for", "problem"],
+        ["order", CART, "false", "1", "3", "a", "-"],
+        ["failed:"],
+        ["view", "type", "key", "error"],
+        ["order", CART, '"b"', "no\\0"],
+    ]
 
 
 def test_delete_keeps_the_replies_for_a_member_in_a_tombstone(program: Program) -> None:

@@ -1,0 +1,32 @@
+"""The columns of a view, through a compiled program on a real store."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from tests.store.stores import Store
+from tests.support.forking import meshc
+
+_PROGRAM = Path(__file__).with_name("views.mpl")
+_COLUMNS = "key", '"group"', '"limit"', "ratio", "price", "placed", "data"
+
+
+@pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
+def test_columns_are_exact_and_sort_and_compare_like_their_values(
+    kind: str, request: pytest.FixtureRequest, tmp_path: Path
+) -> None:
+    store = Store(tmp_path / "store.db" if kind == "sqlite" else request.getfixturevalue(kind))
+    result = meshc(["run", str(_PROGRAM)], tmp_path, os.environ | {"MESH_STORE": store.setting})
+    expected = [f"{column} true true" for column in _COLUMNS]
+    assert result.stdout.splitlines() == [*expected, "2 3"], result.stderr
+    if kind == "postgres":
+        types = store.sql("""
+            SELECT format_type(atttypid, NULL) FROM pg_attribute
+            WHERE attrelid = '"order"'::regclass ORDER BY attnum LIMIT 8""")
+        assert ", ".join(name for (name,) in types) == (
+            "bigint, text, bigint, double precision, boolean, numeric, timestamp with time zone, "
+            "bytea"
+        )
