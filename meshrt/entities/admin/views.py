@@ -33,8 +33,8 @@ class ViewStatus(NamedTuple):
     problem: str
 
 
-async def view_status(store: SqlStore, limit: int = 10, name: str = "") -> list[ViewStatus]:
-    """Return the status of each view, or of those called `name`, with at most `limit` failures.
+async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
+    """Return the status of each view, with at most `limit` failures.
 
     Versions that have been replaced are left out. This reads the keys of the views' entity types.
     """
@@ -46,8 +46,7 @@ async def view_status(store: SqlStore, limit: int = 10, name: str = "") -> list[
     views.sort(key=lambda view: (view.id in hosted, view.is_complete))
     statuses = []
     for position, view in enumerate(views):
-        is_replaced = view.id not in hosted and _is_replaced(view, views[position + 1 :])
-        if is_replaced or name not in ("", view.name):
+        if view.id not in hosted and _is_replaced(view, views[position + 1 :]):
             continue
         count = Count()
         while count.start is not None:

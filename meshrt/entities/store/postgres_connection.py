@@ -53,13 +53,14 @@ _REPLICA_WAIT: Final = b"SyncRepWaitForLSN"
 
 _LOCK_NOT_AVAILABLE: Final = b"55P03"
 _DISK_FULL: Final = "53100"
+_HAS_DEPENDENTS: Final = "2BP01"
 
 # The SQLSTATE classes for connection errors, rollbacks, unavailable locks and operator actions.
 _TRANSIENT: Final = ("08", "40", "55", "57", "53300", "25006")
 _REMEDIES: Final = {
     _DISK_FULL: "Free some disk space on the database server",
     "42501": "Grant the user of MESH_STORE the right to create and use tables",
-    "2BP01": "Drop those objects, which `DROP VIEW` lists in psql, and create them again later",
+    _HAS_DEPENDENTS: "Drop those objects, and create them again once the view is complete",
     "3F000": "Create the schema that is first in the search path",
 }
 
@@ -239,6 +240,9 @@ class Connection:
     def _error(self, result: pq.abc.PGresult) -> StoreError:
         state = (result.error_field(pq.DiagnosticField.SQLSTATE) or b"08").decode()
         message = result.error_field(pq.DiagnosticField.MESSAGE_PRIMARY) or b"connection lost"
+        if state == _HAS_DEPENDENTS:
+            dependents = result.error_field(pq.DiagnosticField.MESSAGE_DETAIL) or b""
+            message += b" (%s)" % dependents.replace(b"\n", b", ")
         return statement_error(self._name, state, message.decode("utf-8", "replace"))
 
     def close(self) -> None:

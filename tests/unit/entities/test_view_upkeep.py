@@ -195,6 +195,22 @@ def test_member_that_joins_just_before_a_publication_prevents_it(cluster: ViewCl
     assert cluster.rows() is None
 
 
+def test_publication_relies_only_on_durable_reads(memory: ViewCluster) -> None:
+    node, members = memory.start("a", order(2)), {}
+
+    def record(name: str, *arguments: Any) -> None:
+        if name == "select_durably":
+            members["hosts" if "_view_hosts" in arguments[1] else arguments[1]] = arguments[0]
+
+    node.store.fault = record
+    memory.until(lambda: members.get("hosts") or memory.rows() is not None)
+    assert memory.rows() is None
+    del members["hosts"]
+    memory.until(lambda: len(members.keys() - {"hosts"}) == 2)
+    members.pop("hosts", None)
+    assert list(members.values()) == [node.host.membership.me.id] * 2
+
+
 def test_evicted_member_whose_table_is_gone_joins_with_a_new_one(cluster: ViewCluster) -> None:
     old = cluster.admitted("a", order(2))
     cluster.put(old, x=1)
@@ -328,7 +344,7 @@ def test_dependent_view_is_kept_or_named_as_the_obstacle(server: ViewCluster) ->
     node = replace(server, node, order(3, columns=("cents", "extra")))
     assert server.published() == {"x": 3} and server.select("TABLE report") == [(3,)]
     node = replace(server, node, order(4))
-    server.until(logged(node, "because other objects depend on it. Drop those objects"))
+    server.until(logged(node, '(view report depends on view "order"). Drop those objects'))
     server.until(lambda: "other objects depend on it" in server.statuses()[0].problem)
     server.change("DROP VIEW report")
     assert server.published() == {"x": 4}
