@@ -290,13 +290,13 @@ def test_reloaded_view_discards_the_uncommitted_rows_of_the_old_one(memory: View
 
 @pytest.mark.parametrize("seed", sampled(range(20), 7))
 def test_query_is_right_or_fails_during_random_deployments_and_faults(seed: int) -> None:
-    cluster, factors = ViewCluster(seed=seed), {}
-    random, published = cluster.random, 0
+    cluster = ViewCluster(seed=seed)
+    random = cluster.random
 
     def deploy(name: str, factor: int) -> None:
         if name in cluster.nodes:
             cluster.nodes[name].kill()
-        node, factors[name] = cluster.start(name, order(factor)), factor
+        node = cluster.start(name, order(factor))
         node.store.loses_answer = lambda *_: random.random() < 0.01
         node.store.fault = lambda *_: StoreUnavailable("lost") if random.random() < 0.01 else None
 
@@ -313,7 +313,6 @@ def test_query_is_right_or_fails_during_random_deployments_and_faults(seed: int)
                     node.call(("Order", f"k{random.randrange(20)}"), *request, timeout=1)
                 cluster.tick()
                 if (rows := cluster.rows()) is not None:
-                    published += 1
                     assert rows in (cluster.expected(2), cluster.expected(3))
     for node in cluster.nodes.values():
         node.is_paused = False
