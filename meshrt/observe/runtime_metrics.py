@@ -218,14 +218,14 @@ ENTITY_BACKLOG_AGE = _gauge(
 ENTITY_FAILING = _gauge(
     "mesh_entity_failing_messages", "Stored messages that wait for a retry.", "entity"
 )
+ENTITY_SET_ASIDE = _gauge(
+    "mesh_entity_set_aside_messages", "Stored messages that wait for an operator.", "entity"
+)
 ENTITY_VIEW_COMPLETE = _gauge(
     "mesh_entity_view_complete", "Whether a view of this node can be queried.", "view"
 )
 ENTITY_VIEW_UNFILLED = _gauge(
     "mesh_entity_view_unfilled_states", "States that the fill of a view has yet to write.", "view"
-)
-ENTITY_SET_ASIDE = _gauge(
-    "mesh_entity_set_aside_messages", "Stored messages that wait for an operator.", "entity"
 )
 ENTITY_CACHE = _gauge("mesh_entity_cache_bytes", "Stored size of the entities in memory.", "entity")
 ENTITY_UNREACHABLE = _gauge(

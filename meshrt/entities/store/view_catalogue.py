@@ -193,7 +193,7 @@ async def withdraw(store: SqlStore, view: Entry, *, retires: bool = False) -> bo
 
 
 async def publish(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
-    """Make a view complete and give it the relation, unless `view` is outdated.
+    """Make a view complete and point the relation at it, unless `view` is outdated.
 
     Either the view is complete, or the caller has made two checks since it read `view`: no member
     opposes the view, and after that, it has no stale row. The relation must not be `FOREIGN`.

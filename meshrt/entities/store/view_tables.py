@@ -180,7 +180,7 @@ class Dialect(ABC):
 
     @abstractmethod
     def literal(self, text: str) -> str:
-        """Return an expression for a text, which has no character that needs escaping."""
+        """Return an SQL expression for a string, without any character that needs escaping."""
 
     def creation(self, id: int, definition: ViewDefinition) -> list[str]:
         """Return the statements that create a view's table.
