@@ -24,14 +24,17 @@ class RestartPolicy:
 
     restarts: int = 0
 
-    def delay(self, code: int, uptime: float) -> float | None:
+    def delay(self, code: int, uptime: float, *, is_forbidden: bool = False) -> float | None:
         """Return the seconds until the restart, or None if the node has finished. Raises `GiveUp`.
 
         `code` is the exit status, or the negated number of the signal that killed the node.
-        `uptime` is the duration of the node's last run in seconds.
+        `uptime` is the duration of the node's last run in seconds. `is_forbidden` is whether the
+        store has refused the node's build, which can happen long after its start.
         """
         if code == 0:
             return None
+        if is_forbidden:
+            raise GiveUp("because the store has refused its build")
         if uptime >= STABLE_SECONDS:
             self.restarts = 0
         elif self.restarts == 0 and code > 0 and code not in DRAINED:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import fcntl
 import math
+import mmap
 import os
 import resource
 import selectors
@@ -83,6 +84,8 @@ class _Node:
         self.plan = plan
         self.policy = RestartPolicy()
         self.due = self.started_at = 0.0
+        # The node writes a 1 to this shared byte to forbid its restart.
+        self.restart_flag = mmap.mmap(-1, 1)
         self.pipes = [Pipe(plan.name, target, output) for target in (1, 2)]
         # Only the launcher keeps the writing end, which is never written to.
         self.lifeline, writer = os.pipe()
@@ -228,7 +231,8 @@ class _Launcher:
         text = f"{node.plan.name} {_describe(code)}"
         if self._status is None:
             try:
-                delay = node.policy.delay(code, time.monotonic() - node.started_at)
+                uptime, is_forbidden = time.monotonic() - node.started_at, node.restart_flag[0] == 1
+                delay = node.policy.delay(code, uptime, is_forbidden=is_forbidden)
             except GiveUp as reason:
                 _report("error", f"{text} {reason}; stopping all nodes")
                 self._stop(code if code > 0 else 128 - code, signal.SIGTERM)
@@ -266,6 +270,11 @@ def _become(
     SHARED_LISTEN.append(PortClient(channel, accept_times, index).listen)
     LAUNCHED.append(replace(node.plan, peers=peers))
     RUN_MODE.is_supervised = True
+
+    def forbid_restart() -> None:
+        node.restart_flag[0] = 1
+
+    RUN_MODE.forbid_restart = forbid_restart
 
 
 def _kill_group_at_eof(lifeline: int) -> None:

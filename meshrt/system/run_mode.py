@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 
+def _do_nothing() -> None:
+    """Ignore an event that only the launcher needs."""
+
+
 class RunMode:
     """Flags that are set at start-up, and keep their values for the life of the OS process.
 
@@ -11,14 +15,17 @@ class RunMode:
         is_hosted: Whether a Python program has imported a Mesh package.
         is_supervised: Whether the OS process is a node of the launcher, which handles a second
             signal.
+        forbid_restart: A function that tells the launcher, if there is one, that a restart of this
+            node would fail in the same way.
     """
 
-    __slots__ = ("is_hosted", "is_standalone", "is_supervised")
+    __slots__ = ("forbid_restart", "is_hosted", "is_standalone", "is_supervised")
 
     def __init__(self) -> None:
         self.is_standalone = False
         self.is_hosted = False
         self.is_supervised = False
+        self.forbid_restart = _do_nothing
 
 
 RUN_MODE = RunMode()

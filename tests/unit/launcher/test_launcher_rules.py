@@ -42,6 +42,11 @@ def test_stable_run_resets_the_backoff() -> None:
     assert RestartPolicy(restarts=5).delay(1, 10) == 0.1
 
 
+def test_node_that_forbids_its_restart_stops_the_cluster_even_after_a_long_run() -> None:
+    with pytest.raises(GiveUp, match="refused its build"):
+        RestartPolicy().delay(1, 60, is_forbidden=True)
+
+
 def test_first_run_is_restarted_after_a_signal_but_not_after_an_early_error() -> None:
     assert [RestartPolicy().delay(code, 1) for code in (0, -9, 143)] == [None, 0.1, 0.1]
     with pytest.raises(GiveUp, match="start-up"):
