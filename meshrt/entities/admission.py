@@ -10,10 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from math import inf
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.turn import Behaviour
+
+# The seconds between two restarts of the timeouts of the waiting calls.
+_RESTART_INTERVAL: Final = 0.5
 
 
 class BuildRefused(Exception):
@@ -39,7 +42,8 @@ class Candidate(NamedTuple):
 Round = Callable[[], Awaitable[float | None]]
 """A short part of a step. It returns the seconds until the next one, or None after the last.
 
-It may raise `BuildRefused`. After a `StoreError`, it is called again.
+A result of 0 means that the step makes progress, so the waiting calls do not time out. A round
+may raise `BuildRefused`. After a `StoreError`, it is called again.
 """
 
 Step = Callable[[Candidate], Round]
@@ -64,7 +68,7 @@ class Admission:
         self._types: Mapping[str, Behaviour] = {}
         self._remaining: list[Step] = []
         self._round: Round | None = None
-        self._round_at = -inf
+        self._round_at = self._restarted_at = -inf
         host.client.may_send = self.is_complete
 
     def add(self, step: Step) -> None:
@@ -98,6 +102,10 @@ class Admission:
                 self._round = self._remaining[0](Candidate(me.id, me.node, self._types, host.log))
             if (delay := await self._round()) is not None:
                 self._round_at = now() + delay
+                if not delay and now() - self._restarted_at >= _RESTART_INTERVAL:
+                    # A script whose first call timed out during each search could never start.
+                    self._restarted_at = now()
+                    host.client.restart_default_timeouts(now())
                 return
             self._remaining, self._round = self._remaining[1:], None
         self._round_at = -inf

@@ -211,6 +211,8 @@ class EntityType(Behaviour):
         if driver is None:
             return (yield from RECORDED_CALLERS[me](me, fields))
         call = Call(fields, arguments, deadline, me)
+        if timeout is None:
+            call.default_timeout = CALL_TIMEOUT / 1000
         call.is_repeatable = id_ is not None or self.is_idempotent
         call.is_long_poll = handler in self.handlers and self.handlers[handler].guard is not None
         yield from driver.call(me, call)

@@ -90,6 +90,8 @@ def request(
 ) -> Generator[Any, Any, Any]:
     """Send one request, and return the reply. Raises `EntityCallFailed`."""
     call = Call(fields_of(address, handler, arguments, id), (arguments,), monotonic() + seconds, me)
+    if seconds == TIMEOUT:
+        call.default_timeout = TIMEOUT
     call.is_repeatable = handler != "signal" or id is not None
     call.is_long_poll = handler.startswith("await")
     yield from driver.call(me, call)

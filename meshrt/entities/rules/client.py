@@ -54,6 +54,7 @@ class Call:
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
         is_read_only, is_retained: As in `Request`.
         is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
+        default_timeout: Its timeout in seconds if the caller has not chosen one, and otherwise 0.
         route: The route of the attempt in flight, or None.
         doubt_since: The time of the first attempt that will never be answered, or None.
         silent_owners: The ids of the members that have received such attempts.
@@ -66,7 +67,7 @@ class Call:
     __slots__ = (
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
-        *("is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
+        *("default_timeout", "is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
     )
 
     def __init__(
@@ -79,7 +80,7 @@ class Call:
         self.waiter = waiter
         self.number = self.attempt = 0
         self.route: Route | None = None
-        self.sent_at = 0.0
+        self.sent_at = self.default_timeout = 0.0
         self.doubt_since: float | None = None
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
@@ -229,6 +230,12 @@ class Client:
             text, _, site = (data or b"").partition(SITE_SEPARATOR)
             reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))
             self.fail(call, status, reason)
+
+    def restart_default_timeouts(self, now: float) -> None:
+        """Restart the timeouts of the calls that were never sent, unless a caller has chosen it."""
+        for call in self.calls.values():
+            if call.default_timeout and not call.attempt:
+                call.deadline = now + call.default_timeout
 
     def expire(self, now: float, cause: str) -> list[Call]:
         """Fail and return the overdue calls. `cause` is the store's current error, or ""."""

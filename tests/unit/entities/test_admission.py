@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.entities.admission import BuildRefused, Candidate, Round
-from meshrt.entities.rules.protocol import OK
+from meshrt.entities.rules.protocol import OK, UNAVAILABLE
 from meshrt.entities.store.interface import StoreUnavailable
 from tests.unit.entities.entity_cluster import Cluster, behaviour
 
@@ -16,6 +16,7 @@ class Gate:
 
     def __init__(self) -> None:
         self.is_open = False
+        self.delay = 0.01
         self.errors: list[Exception] = []
         self.candidates: list[Candidate] = []
 
@@ -26,7 +27,7 @@ class Gate:
     async def _round(self) -> float | None:
         if self.errors:
             raise self.errors.pop()
-        return None if self.is_open else 0.01
+        return None if self.is_open else self.delay
 
 
 def test_candidate_stays_a_member_without_claims_or_calls_until_it_is_refused() -> None:
@@ -58,4 +59,17 @@ def test_admission_is_repeated_after_an_eviction_and_holds_turns_after_an_import
     assert node.started and (call.status, cluster.stored(BOX)) == (None, 1)
     gate.is_open = True
     assert cluster.outcome(call) == (OK, 2) and len(gate.candidates) == 3
+    cluster.close()
+
+
+def test_default_timeout_restarts_only_while_a_step_makes_progress() -> None:
+    cluster, gate = Cluster(TYPE), Gate()
+    node = cluster.start("a", steps=[gate])
+    patient, impatient = node.call(BOX, "add", timeout=1), node.call(BOX, "add", timeout=1)
+    gate.delay, patient.default_timeout = 0.0, 1.0
+    cluster.run(2)
+    assert (patient.status, impatient.status) == (None, UNAVAILABLE)
+    gate.delay = 0.01
+    cluster.run(1.1)
+    assert patient.status == UNAVAILABLE
     cluster.close()
