@@ -2,6 +2,7 @@
 
     rules          the state machines, without I/O
     store          SQLite and PostgreSQL
+    schemas        the check of a build against the store
     admin          the operations of `meshc entities`
     bulk           the operations of `meshc store`
     definition     entity types, and the client functions that generated code calls

@@ -198,6 +198,7 @@ class Driver:
             for handler in self.on_refused:
                 handler(refusal)
             self.host.fail_calls(protocol.REFUSED, refusal)
+            self.stop()
         for listener in self.after_step:
             listener()
         self.synchronize()

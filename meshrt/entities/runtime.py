@@ -16,14 +16,13 @@ from typing import Any, Final
 import trio
 
 from meshrt import log
-from meshrt.entities.admission import Step
 from meshrt.entities.driver import Driver, SystemClock
 from meshrt.entities.memory import measure_entities
 from meshrt.entities.metrics import host_samples, store_samples
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
+from meshrt.entities.schemas.start_up import SchemaStep
 from meshrt.entities.store.opening import configured_store, memory_store
-from meshrt.entities.store.tables import SqlStore
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
@@ -32,6 +31,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.schema import registry
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import InvalidSetting
 from meshrt.system.wall_clock import wall_clock
@@ -60,6 +60,7 @@ class Sandbox:
 
 _driver: Final[RunLocal[Driver]] = RunLocal()
 _sandbox: Final[RunLocal[Sandbox]] = RunLocal()
+_refusal: Final[RunLocal[str]] = RunLocal()
 per_run(wall_clock)
 
 # The name of each type that was registered. The REPL can register a name again.
@@ -86,6 +87,9 @@ def current_driver() -> Driver:
     driver = _driver.value
     if driver is not None and not driver.is_stopped:
         return driver
+    if _refusal.value and RUN_MODE.is_standalone:
+        # The program is stopping, and a `terminate` block has no error of its own to report.
+        raise StartupFailure
     try:
         settings = Settings.from_environment()
         store = sandbox().store if entity_hooks.is_testing else configured_store()
@@ -96,27 +100,28 @@ def current_driver() -> Driver:
         scheduler.before_shutdown(_drain)
         scheduler.at_shutdown(_leave)
     defer_until_commit.value = defer_effect
-    steps = _admission_steps(store)
+    # The store of a test only ever has the test's build.
+    steps = [] if entity_hooks.is_testing else [SchemaStep(store)]
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, _revision)
     driver.on_refused.append(_on_refused)
     _announce_start()
     return driver
 
 
-def _admission_steps(store: SqlStore) -> list[Step]:
-    return []
-
-
 def _revision() -> int:
-    return len(_registrations)
+    return len(_registrations) + len(registry.REGISTRATIONS)
 
 
 def _on_refused(text: str) -> None:
-    """Stop a Mesh program with status 1. In a Python host, only the calls fail."""
-    first, *details = text.splitlines()
-    fields = {"details": details}
-    log.report("error", "mesh.entities", first, prefix=log.PREFIX, details=details, fields=fields)
+    """Stop a Mesh program with status 1. In a Python host or the REPL, only the calls fail."""
+    # In a Python host, each later call starts a new driver, which is checked again.
+    if text != _refusal.value:
+        _refusal.value = text
+        first, *lines = text.splitlines()
+        fields = {"details": lines}
+        log.report("error", "mesh.entities", first, prefix=log.PREFIX, details=lines, fields=fields)
     if RUN_MODE.is_standalone and (driver := running_driver()):
+        RUN_MODE.forbid_restart()
         scheduler.hooks.stop(StartupFailure())
         # Each of these processes would otherwise report a crash.
         for call in list(driver.host.client.calls.values()):
@@ -137,7 +142,8 @@ def sandbox() -> Sandbox:
 
 def start_hosting() -> None:
     """Start to host the entity types, if there are any."""
-    if running_driver() or (TYPES and not entity_hooks.is_testing and not scheduler.stopping):
+    may_start = not (entity_hooks.is_testing or scheduler.stopping or _refusal.value)
+    if running_driver() or (TYPES and may_start):
         try:
             current_driver().synchronize()
             _announce_start()

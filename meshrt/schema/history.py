@@ -50,17 +50,22 @@ def conflicts(records: Sequence[Record], build: Schema) -> list[Conflict]:
 
     The last record is the most recently used one, and its conflicts come first.
     """
-    result = []
-    for index, record in reversed(list(enumerate(records))):
-        for difference in differences_from(records, index, build):
-            absent = frozenset() if record.is_live else record.absent
-            if evidence := tuple(item for item in difference.evidence if item not in absent):
-                is_certain = (
-                    record.is_live
-                    and (difference.is_silent or difference.is_suspicion)
-                    and any(_can_appear(item, records) for item in evidence)
-                )
-                result.append(Conflict(index, difference, evidence, is_certain))
+    indexes = reversed(range(len(records)))
+    return [conflict for index in indexes for conflict in conflicts_with(records, index, build)]
+
+
+def conflicts_with(records: Sequence[Record], index: int, build: Schema) -> list[Conflict]:
+    """Return the conflicts of `build` with the record `index`."""
+    result, record = [], records[index]
+    absent = frozenset() if record.is_live else record.absent
+    for difference in differences_from(records, index, build):
+        if evidence := tuple(item for item in difference.evidence if item not in absent):
+            is_certain = (
+                record.is_live
+                and (difference.is_silent or difference.is_suspicion)
+                and any(_can_appear(item, records) for item in evidence)
+            )
+            result.append(Conflict(index, difference, evidence, is_certain))
     return result
 
 
@@ -72,11 +77,14 @@ def differences_from(records: Sequence[Record], index: int, build: Schema) -> li
     return differences(records[index].schema, build, partial(_is_plausible, records, index))
 
 
-def retired_fields(records: Sequence[Record], build: Schema) -> set[tuple[str, str]]:
+def retired_fields(
+    records: Sequence[Record], build: Schema, all_conflicts: Sequence[Conflict] | None = None
+) -> set[tuple[str, str]]:
     """Return the stored fields whose names `build` uses for new fields of other types.
 
     Each is a pair of a struct's stored name and a key. A field whose type appears to have changed
-    is not included, so that its values are rejected instead of being ignored.
+    is not included, so that its values are rejected instead of being ignored. A caller that has the
+    result of `conflicts` passes it as `all_conflicts`.
     """
     retired = {
         (name, field.key)
@@ -91,7 +99,7 @@ def retired_fields(records: Sequence[Record], build: Schema) -> set[tuple[str, s
         return retired
     return retired - {
         (item.name.rpartition("#")[0] or item.name, item.detail)
-        for conflict in conflicts(records, build)
+        for conflict in (conflicts(records, build) if all_conflicts is None else all_conflicts)
         for item in conflict.evidence
         if item.kind == WITH_KEY
     }

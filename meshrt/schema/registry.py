@@ -12,11 +12,15 @@ from meshrt.schema.model import Schema, merge
 SCHEMA_TEXTS: dict[str, str] = {}
 """The JSON text of each module's schema, by the module's Python name, in order of definition."""
 
+REGISTRATIONS: list[str] = []
+"""The module of each call of `define_schema`. The REPL can load a module again."""
+
 
 def define_schema(module: str, text: str) -> None:
     """Register the schema of `module`, before it defines its entity types and workflows."""
     SCHEMA_TEXTS.pop(module, None)
     SCHEMA_TEXTS[module] = text
+    REGISTRATIONS.append(module)
 
 
 def current_schema() -> Schema:

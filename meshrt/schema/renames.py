@@ -17,6 +17,8 @@ Kind = Literal["entity", "workflow", "step", "type", "field", "variant", "handle
 TypeRenames = dict[str, str]
 """The new stored name of each struct or sum type that appears renamed, by its old one."""
 
+__mesh_preload__ = ("difflib",)
+
 _PUNCTUATION = re.compile(r"([\s(),<>]+)")
 _MIN_TYPO_SIMILARITY = 0.8
 

@@ -222,7 +222,10 @@ class StoreUrl(Setting):
 
     def get(self) -> str | None:
         """Return the value verbatim, or None if the store is at `default_path`."""
-        url = os.environ.get(self.name)
+        return self.validated(os.environ.get(self.name))
+
+    def validated(self, url: str | None) -> str | None:
+        """Return `url` if it is a valid value or None. Raises `InvalidSetting`."""
         if url is None or url.startswith(("postgres://", "postgresql://")):
             return url
         scheme, _, path = url.partition(":")
@@ -285,6 +288,7 @@ ENTITIES_MAX = Integer("MESH_ENTITIES_MAX", default=100_000, minimum=1)
 ENTITIES_MAX_MB = Integer("MESH_ENTITIES_MAX_MB", default=128, minimum=1)
 TURN_TIMEOUT_MS = Milliseconds("MESH_TURN_TIMEOUT_MS", default=60_000, minimum=1)
 QUERY_TIMEOUT_MS = Milliseconds("MESH_QUERY_TIMEOUT_MS", default=15_000, minimum=1)
+SCHEMA_CHECK = Choice("MESH_SCHEMA_CHECK", "stop", "warn", default="stop")
 WORKFLOW_SLOTS = Integer("MESH_WORKFLOW_SLOTS", default=256, minimum=1)
 WORKFLOW_RETENTION_MS = Milliseconds("MESH_WORKFLOW_RETENTION_MS", default=604_800_000, minimum=1)
 CLUSTER_RETENTION_MS = Milliseconds("MESH_CLUSTER_RETENTION_MS", default=86_400_000, minimum=1)

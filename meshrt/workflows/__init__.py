@@ -16,6 +16,7 @@
     limiters     the entity type that enforces the limits of steps
     schedules    the entity type that starts the runs of cron schedules
     queries      the SQL that finds runs
+    evidence     the rows of runs, for the check of a build against the store
     metrics      the census of the unfinished runs
     logs         the names of runs in logs and crash reports, and the log of their failures
     instrument   the events to which tracing listens

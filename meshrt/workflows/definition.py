@@ -14,6 +14,7 @@ from typing import Any
 from meshrt.entities import runtime
 from meshrt.entities.rules.source_names import SOURCE_NAMES
 from meshrt.process.core.process import Process
+from meshrt.workflows import evidence as evidence  # Lets the check at start-up search runs.
 from meshrt.workflows import limiters, records
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS

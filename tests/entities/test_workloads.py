@@ -49,7 +49,7 @@ def test_unreadable_state_is_refused_and_left_unchanged(shared_cluster: Cluster)
     rows = cluster.rows(query)
     build, cluster.build = cluster.build, "incompatible"
     try:
-        (node,) = cluster.grow(1)
+        (node,) = cluster.grow(1, MESH_SCHEMA_CHECK="warn")
         for verb in ("read", "write"):
             assert node.ask(verb, "k0").startswith("Refused ")
     finally:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 import sys
-from contextlib import redirect_stderr, redirect_stdout
+from contextlib import redirect_stderr, redirect_stdout, suppress
 from typing import Final, NamedTuple
 
 from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
@@ -25,8 +25,13 @@ from meshc.types.terms.term import TCon, free_variables
 from meshc.types.typed import TypedModule
 from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.package import recorded_package
+from meshrt.entities.schemas.check import read_retired_fields
+from meshrt.entities.schemas.tasks import complete
+from meshrt.entities.store.interface import StoreFailure
 from meshrt.entities.store.tables import SqlStore
 from meshrt.loader import install
+from meshrt.node.wire.terms import RETIRED_FIELDS
+from meshrt.schema.registry import current_schema
 from meshrt.system.recursion_limit import allow_recursion
 
 # The recursion limit of a process, which a body may need.
@@ -76,6 +81,9 @@ async def load_project(
     allow_recursion(_DEPTH)
     install(program.codes)
     _initialize(list(program.codes))
+    # `meshc store verify` reports a damaged table itself.
+    with suppress(StoreFailure):
+        RETIRED_FIELDS.update(await complete(read_retired_fields(store, current_schema())))
     return _describe(analysis.modules, readers)
 
 

@@ -31,6 +31,7 @@ from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import OK, Request
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import ABSENT, RUNNING, Behaviour, State, Turn
+from meshrt.entities.schemas.records import parse_schema
 from meshrt.entities.store.interface import (
     DELETE,
     REWRITE,
@@ -44,6 +45,7 @@ from meshrt.entities.store.interface import (
     decode_key,
 )
 from meshrt.entities.store.tables import Row
+from meshrt.schema.model import InvalidSchema
 from meshrt.values.panic import Panic
 
 STATES: Final = contents.STORED_STATES
@@ -195,7 +197,15 @@ class Verifier:
             self._report(Finding("", None, "", text))
 
     def _check_schemas(self) -> None:
-        self._check_rows(SCHEMAS, lambda row: "")
+        def problem_of(row: Row) -> str:
+            digest, text, _, _, checksum = row
+            try:
+                parse_schema(digest, text, checksum)
+            except InvalidSchema as error:
+                return str(error)
+            return ""
+
+        self._check_rows(SCHEMAS, problem_of)
 
     def _check_claims(self) -> None:
         def problem_of(row: Row) -> str:

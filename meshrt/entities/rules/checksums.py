@@ -39,6 +39,11 @@ def is_intact(row: StateRow | RequestRow | Message | JournalRow) -> bool:
     return isinstance(row, RequestRow) and row.checksum == crc32(_pack((*row[:-2], row.expiry)))
 
 
+def schema_checksum(digest: str, text: str) -> int:
+    """Return the checksum of a recorded schema."""
+    return crc32(_pack((digest, text)))
+
+
 def _checksum(row: StateRow | RequestRow | Message | JournalRow) -> int:
     # A checksum leaves out the fields that the store assigns, and those that a retry changes.
     fields: tuple[object, ...]

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import json
 import os
+import sqlite3
 import subprocess
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.support import forking
-from tests.support.free_ports import free_ports
+from tests.support.free_ports import consecutive_ports, free_ports
 
 pytestmark = pytest.mark.slow
 
@@ -144,3 +146,56 @@ def test_node_stop_in_the_body_of_a_lease_completes(tmp_path: Path) -> None:
     # A node that is still running would keep the program alive.
     done = forking.meshc(["run", "main.mpl"], tmp_path, ENVIRONMENT)
     assert (done.returncode, done.stdout, done.stderr) == (0, "Err(lost)\n", "")
+
+
+BANK = """
+@entity service Account do
+  fn init(_key :: String) = 0
+
+  call Add() :: Int do |cents|
+    (cents + 100, cents + 100)
+  end
+end
+
+service Clerk do
+  fn init() = 0
+
+  call Deposit() :: Int do |state|
+    (state, Account.add("ann"))
+  end
+
+  terminate do
+    println("${Account.add("ann")}")
+  end
+end
+
+fn main() do
+  let _ = Node.start_from_env()
+  let _ = Clerk.deposit(Clerk.start())
+end
+"""
+
+
+def test_refused_build_exits_with_one_message_and_changes_nothing(tmp_path: Path) -> None:
+    def meshc(*arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        return forking.meshc(list(arguments), tmp_path, ENVIRONMENT | variables)
+
+    (tmp_path / "old.mpl").write_text(BANK)
+    (tmp_path / "new.mpl").write_text(BANK.replace("Account", "Wallet"))
+    assert meshc("run", "old.mpl").stdout == "200\n"
+    refused = meshc("run", "new.mpl")
+    assert (refused.returncode, refused.stdout) == (1, "")
+    assert refused.stderr.count('write `@stored("Main.Account")` on `Wallet`') == 1
+    assert "panic" not in refused.stderr and "Traceback" not in refused.stderr
+    with closing(sqlite3.connect(tmp_path / ".mesh" / "store.db")) as store:
+        counts = [
+            store.execute(f"SELECT count(*) FROM _mesh_store_{table}").fetchone()[0]
+            for table in ("members", "schemas", "states", "claims")
+        ]
+    assert counts == [0, 1, 1, 256]
+    launched = meshc(
+        "run", "--nodes", "2", "new.mpl", MESH_CLUSTER_PORT=str(consecutive_ports(2)[0])
+    )
+    assert launched.returncode == 1 and "the store has refused its build" in launched.stderr
+    assert meshc("entities", "delete", "Main.Account", "--all", "--yes").returncode == 0
+    assert meshc("run", "new.mpl").stdout == "200\n"

@@ -371,12 +371,12 @@ fn check_boundary(order :: String, before_cancel :: Option<Fun() -> ()>) do
 end
 
 test("boundaries of a saga that fails") do
-  Sim.run(68, fn -> check_boundary("lost1", None) end)
+  Sim.run(70, fn -> check_boundary("lost1", None) end)
 end
 
 test("boundaries of a saga that is cancelled") do
   let is_wrapping = fn -> notes_of("begun", "wrap") != [] end
-  Sim.run(52, fn ->
+  Sim.run(54, fn ->
     check_boundary("lost1", Some(fn -> Sim.eventually("wrap", hour, is_wrapping) end))
   end)
 end

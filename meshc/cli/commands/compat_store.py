@@ -1,0 +1,72 @@
+"""`meshc compat NEW`: compare a build with a store, as its start-up would."""
+
+from __future__ import annotations
+
+from contextlib import aclosing
+
+import trio
+
+from meshc.cli.commands.compat import load_contract, print_differences
+from meshc.cli.entities.terminal import Meter
+from meshc.cli.node_client import failure
+from meshc.cli.report import Reporter
+from meshc.discovery import discover
+from meshc.modules.project import package_name
+from meshrt.entities.admin.package import recorded_package
+from meshrt.entities.schemas.check import Check
+from meshrt.entities.schemas.tasks import complete
+from meshrt.entities.store.interface import StoreError
+from meshrt.entities.store.opening import existing_store
+from meshrt.schema.difference import Difference
+from meshrt.schema.history import Record, differences_from
+from meshrt.schema.model import Schema
+from meshrt.workflows import evidence as evidence  # Lets the check search runs.
+
+
+def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool) -> int:
+    """Print the differences between a store and the program at `new`, and return the exit status.
+
+    `setting` is a valid value of `MESH_STORE`, or None for the default. The store is only read.
+    """
+    if (build := load_contract(new, Reporter(no_color=no_color), only_stored=True)) is None:
+        return 1
+    try:
+        changes = trio.run(_compare, setting, build, package_name(discover(new)))
+    except StoreError as error:
+        return failure("compat", str(error))
+    return print_differences(changes, build, new, strict=strict)
+
+
+async def _compare(setting: str | None, build: Schema, package: str) -> list[Difference]:
+    """Return the differences. Exactly those that would stop the build are breaking."""
+    meter = Meter("checked {} rows")
+    async with aclosing(await existing_store(setting, read_only=True)) as store:
+        # The first schema has no package name.
+        owner = await recorded_package(store) if store.version > 1 else ""
+        if owner and package not in ("", owner):
+            text = f"{store.name} belongs to the package {owner!r}, but the build is {package!r}"
+            advice = f"if the package was renamed, run `meshc entities set-package {package}`"
+            return [Difference("breaking", text, advice)]
+        check = Check(store, build, lambda _type, rows: meter.update(rows))
+        verdict = await complete(check.run())
+    changes = {
+        finding.difference.text: finding.difference._replace(severity="breaking", text=finding.text)
+        for finding in verdict.findings
+    }
+    records = check.history.records()
+    live = [index for index, record in enumerate(records) if record.is_live]
+    for index in live or range(len(records))[-1:]:
+        for difference in differences_from(records, index, build):
+            changes.setdefault(difference.text, _without_evidence(difference, records[index]))
+    return sorted(changes.values(), key=lambda change: (change.place or (), change.text))
+
+
+def _without_evidence(difference: Difference, record: Record) -> Difference:
+    """Reclassify a difference that does not stop the build."""
+    if difference.severity != "breaking":
+        return difference
+    if record.is_live:
+        text = f"{difference.text}, and a running node has the old definition"
+        return difference._replace(severity="staged", text=text)
+    text = f"{difference.text}, but the build reads no data with the old definition"
+    return Difference("safe", text, place=difference.place)

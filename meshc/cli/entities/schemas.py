@@ -1,0 +1,30 @@
+"""The action `schemas`, which lists the schemas that a store has recorded."""
+
+from __future__ import annotations
+
+import argparse
+
+from meshc.cli.entities.reports import Report
+from meshrt.entities.schemas.records import History
+from meshrt.entities.schemas.tasks import complete
+from meshrt.entities.store.tables import SqlStore
+from meshrt.schema.model import Schema
+
+
+async def list_schemas(store: SqlStore, _options: argparse.Namespace) -> Report:
+    """List the schemas, the most recently used one first."""
+    history = History(store)
+    await complete(history.read())
+    rows = []
+    for entry in reversed(history.entries):
+        schema = history.schemas.get(entry.digest, Schema())
+        rows.append(
+            {
+                "digest": entry.digest,
+                "programs": entry.members,
+                "entities": " ".join(sorted(schema.entities)) or None,
+                "workflows": " ".join(sorted(schema.workflows)) or None,
+                "error": history.damaged.get(entry.digest),
+            }
+        )
+    return {"schemas": rows}

@@ -1,0 +1,175 @@
+"""The check of a build against a store. It only reads.
+
+The schemas say which data a build may endanger, and the data decides. A build without conflicts
+therefore causes no row to be read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Final, NamedTuple
+
+from meshrt.entities.rules.failure_log import key_text
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+from meshrt.entities.schemas.records import Entry, History
+from meshrt.entities.schemas.search import Search
+from meshrt.entities.schemas.tasks import Task
+from meshrt.entities.schemas.unrecorded import check_unrecorded, hosted_types
+from meshrt.entities.store.interface import Address
+from meshrt.entities.store.tables import SqlStore
+from meshrt.schema.difference import Difference
+from meshrt.schema.evidence import Evidence
+from meshrt.schema.history import Conflict, conflicts_with, retired_fields
+from meshrt.schema.model import Schema
+from meshrt.system.redaction import abbreviate
+
+# The kind of the mark in `absent` of a damaged record. Its name is the digest of a build that has
+# been compared with the rows instead.
+_CHECKED: Final = "checked"
+
+# The number of characters of a key in a message.
+_MAX_KEY: Final = 100
+
+
+class Finding(NamedTuple):
+    """A reason why the build must not start.
+
+    Attributes:
+        example: An entity whose data is endangered, or None.
+        is_live: Whether a running member can still write such data.
+    """
+
+    difference: Difference
+    example: Address | None = None
+    is_live: bool = False
+
+    @property
+    def text(self) -> str:
+        """The description of the difference and of the endangered data."""
+        if self.example is None:
+            reason = ", and a running node has the old definition" if self.is_live else ""
+            return self.difference.text + reason
+        type_, key = self.example
+        name = (
+            f"{type_.removeprefix(WORKFLOW_PREFIX)} {abbreviate(key_text(key), _MAX_KEY)}".rstrip()
+        )
+        owner = "the run" if type_.startswith(WORKFLOW_PREFIX) else "the entity"
+        return f"{self.difference.text} (affects at least {owner} {name})"
+
+
+class Verdict(NamedTuple):
+    """The result of a check.
+
+    Attributes:
+        absent: The evidence that a record's builds have not written, by the record's digest.
+        retired: The `RETIRED_FIELDS` of the build.
+    """
+
+    findings: list[Finding]
+    absent: dict[str, set[Evidence]]
+    retired: set[tuple[str, str]]
+
+
+class Check:
+    """The check of `build`. `progress(type, rows)` is called while it reads rows.
+
+    Attributes:
+        history: The store's records, as the last `run` has read them.
+    """
+
+    def __init__(
+        self, store: SqlStore, build: Schema, progress: Callable[[str, int], None]
+    ) -> None:
+        self._store = store
+        self._build = build
+        self._digest = build.digest
+        self._search = Search(store, build, progress)
+        self.history = History(store)
+        self.history.schemas[self._digest] = build
+        self._compared: object = None
+        self._conflicts: list[Conflict] = []
+        self._examples: dict[Evidence, Address] = {}
+        # For each use of a record and each item that was searched for: whether it is absent.
+        self._searched: dict[tuple[str, int, Evidence], bool] = {}
+        self._unrecorded: dict[Difference, Address] | None = None
+
+    def run(self) -> Task[Verdict]:
+        """Compare the build with the store. A repetition reuses the earlier searches."""
+        history = self.history
+        yield from history.read()
+        yield from self._compare()
+        verdict = Verdict([], {}, retired_fields(history.records(), self._build, self._conflicts))
+        yield from self._judge(self._conflicts, history.readable, verdict)
+        yield from self._check_unrecorded(verdict)
+        for type_, error in self._search.failures.items():
+            text = f"the rows of {type_} cannot be checked"
+            verdict.findings.append(Finding(Difference("breaking", text, error)))
+        return verdict
+
+    def _compare(self) -> Task[None]:
+        """Update `_conflicts`. Another member with the same build does not change them."""
+        entries, records = self.history.readable, self.history.records()
+        inputs = [(entry.digest, entry.absent, entry.members > 0) for entry in entries]
+        if inputs == self._compared:
+            return
+        self._compared, self._conflicts = inputs, []
+        for index in reversed(range(len(records))):
+            if entries[index].digest != self._digest:
+                self._conflicts += conflicts_with(records, index, self._build)
+                yield 0.0
+
+    def _judge(
+        self, conflicts: Sequence[Conflict], entries: Sequence[Entry], verdict: Verdict
+    ) -> Task[None]:
+        """Search for the evidence of `conflicts`, and add the results to `verdict`."""
+        pending = [
+            (entries[conflict.record], item)
+            for conflict in conflicts
+            for item in conflict.evidence
+            if (*entries[conflict.record][:2], item) not in self._searched
+        ]
+        results = yield from self._search.find({item for _, item in pending} - {*self._examples})
+        self._examples.update((item, example) for item, example in results.items() if example)
+        for entry, item in pending:
+            # A member that ran when the search began may have changed rows that it has passed.
+            is_absent = not (entry.members or item in results or item in self._examples)
+            self._searched[entry.digest, entry.used, item] = is_absent
+        findings: dict[str, Finding] = {}
+        for record, difference, evidence, is_certain in conflicts:
+            digest, used = entries[record][:2]
+            example = next(filter(None, map(self._examples.get, evidence)), None)
+            if example or is_certain:
+                findings.setdefault(difference.text, Finding(difference, example, is_certain))
+            absent = verdict.absent.setdefault(digest, set())
+            absent.update(item for item in evidence if self._searched[digest, used, item])
+        verdict.findings.extend(findings.values())
+
+    def _check_unrecorded(self, verdict: Verdict) -> Task[None]:
+        history, mark = self.history, Evidence(_CHECKED, self._digest)
+        damaged = [
+            entry.digest
+            for entry in history.entries
+            if entry.digest in history.damaged and mark not in entry.absent
+        ]
+        if self._unrecorded is None:
+            # A damaged record may have described any type.
+            records = [] if damaged else history.records()
+            recorded = {type_ for record in records for type_ in hosted_types(record.schema)}
+            self._unrecorded = yield from check_unrecorded(
+                self._store, self._search, self._build, recorded, verdict.retired
+            )
+        texts = {finding.difference.text for finding in verdict.findings}
+        verdict.findings.extend(
+            Finding(*problem)
+            for problem in self._unrecorded.items()
+            if problem[0].text not in texts
+        )
+        if not (verdict.findings or self._search.failures):
+            verdict.absent.update((digest, {mark}) for digest in damaged)
+
+
+def read_retired_fields(store: SqlStore, build: Schema) -> Task[set[tuple[str, str]]]:
+    """Return the `RETIRED_FIELDS` with which `build` reads `store`. This reads no other rows."""
+    history = History(store)
+    yield from history.read()
+    return retired_fields(history.records(), build)

@@ -1,0 +1,245 @@
+"""The search for evidence in the stored rows.
+
+It reads the rows of one entity type at a time, in pages of bounded size. The database leaves out
+the rows that cannot match. It ignores a row with a wrong checksum, which no build can read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
+from typing import Any, Final, NamedTuple
+
+from meshrt.entities.admin.statements import Parameters
+from meshrt.entities.rules.checksums import is_intact
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+from meshrt.entities.schemas.facts import Fact, TermReader, is_instance
+from meshrt.entities.schemas.tasks import Task
+from meshrt.entities.store.interface import (
+    DELETE,
+    REWRITE,
+    Address,
+    Message,
+    StateRow,
+    StoreFailure,
+)
+from meshrt.entities.store.tables import STATE_COLUMNS, SqlStore
+from meshrt.schema.evidence import ENTITY, MESSAGE, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
+from meshrt.schema.model import Schema
+
+# The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.
+_PAGE_ROWS: Final = 2000
+_PAGE_BYTES: Final = 256 << 10
+
+# With more evidence than this, the database returns every row.
+_MAX_CONDITIONS: Final = 32
+
+_END_OF_PAGE: Final = f"""
+SELECT number, {{order}} FROM (
+    SELECT {{order}}, count(*) OVER earlier AS number, sum(size) OVER earlier - size AS start
+    FROM (
+        SELECT {{order}}, coalesce(length({{data}}), 0) AS size FROM {{table}} WHERE {{scope}}
+        ORDER BY {{order}} LIMIT {_PAGE_ROWS}
+    ) AS page WINDOW earlier AS (ORDER BY {{order}} ROWS UNBOUNDED PRECEDING)
+) AS summed WHERE start < {_PAGE_BYTES} ORDER BY number DESC LIMIT 1"""
+
+
+class Table(NamedTuple):
+    """A table whose rows have a checksum.
+
+    Attributes:
+        row: The class of the rows, whose fields `columns` selects.
+        data: The column with the serialized values.
+        order: The columns that follow `type` in an index, and that identify a row.
+        scope: The condition of that index.
+    """
+
+    name: str
+    row: type[Any]
+    columns: str
+    data: str
+    order: str
+    scope: str = "true"
+
+
+STATES: Final = Table("_mesh_store_states", StateRow, STATE_COLUMNS, "state", "key")
+
+# `meshc compat` also reads the earlier schemas of the store, which lack three columns.
+_MESSAGES: Final = (
+    "_mesh_store_messages",
+    Message,
+    f"{', '.join(Message._fields[:-4])}, 0 AS sent, 0 AS crashes, '' AS trace, id",
+    "arguments",
+)
+MESSAGE_TABLES: Final = (
+    Table(*_MESSAGES, "shard, key, id", "due <= 0"),
+    Table(*_MESSAGES, "key, due, id", "due > 0"),
+)
+"""The casts and the timers. A cast that fails becomes a timer, so the casts come first."""
+
+Contents = tuple[Sequence[Fact], Sequence[bytes]]
+"""The facts of a row that are not inside of a term, and its serialized terms."""
+
+
+class Source(NamedTuple):
+    """The rows of a table in which evidence can occur.
+
+    Attributes:
+        condition: The SQL condition that selects them.
+        kinds: The kinds of evidence that they can have.
+        read: A function that returns the contents of an intact row.
+        name_column: The column that equals `Evidence.name` unless the kind is a value, or "".
+        has_runs: Whether the source applies to the types of workflows instead of the others.
+    """
+
+    table: Table
+    condition: str
+    kinds: frozenset[str]
+    read: Callable[[Any], Contents]
+    name_column: str = ""
+    has_runs: bool = False
+
+
+def _read_message(row: Message) -> Contents:
+    return [(ENTITY, "", ""), (MESSAGE, row.handler, row.signature)], [row.arguments]
+
+
+def _read_state(row: StateRow) -> Contents:
+    return [(ENTITY, "", ""), (STATE, row.state_type, "")], [row.state or b""]
+
+
+_IS_CAST: Final = f"handler NOT IN ('{REWRITE}', '{DELETE}')"
+
+SOURCES: Final = [
+    *(
+        Source(table, _IS_CAST, VALUE_KINDS | {ENTITY, MESSAGE}, _read_message, "handler")
+        for table in MESSAGE_TABLES
+    ),
+    Source(STATES, "state IS NOT NULL", VALUE_KINDS | {ENTITY, STATE}, _read_state, "state_type"),
+]
+"""All sources. Values move from messages into states, so the search follows that order.
+
+`meshrt.workflows.evidence` adds the rows of runs.
+"""
+
+
+def types_of(evidence: Evidence) -> list[str]:
+    """Return the entity types whose rows can have `evidence`."""
+    return [*evidence.entities, *(WORKFLOW_PREFIX + name for name in evidence.workflows)]
+
+
+class Search:
+    """The searches of one check of `build`. `progress(type, rows)` is called after each page.
+
+    Attributes:
+        failures: The error for each entity type whose rows the database cannot read.
+    """
+
+    def __init__(
+        self, store: SqlStore, build: Schema, progress: Callable[[str, int], None]
+    ) -> None:
+        self._store = store
+        self._build = build
+        self._progress = progress
+        self._rows = 0
+        self.failures: dict[str, str] = {}
+
+    def find(self, evidence: Collection[Evidence]) -> Task[dict[Evidence, Address | None]]:
+        """Return an entity with each item of `evidence`, and leave out those that no row has.
+
+        The value is None if the item is not known to be absent although the build would not meet
+        it: it is inside of an unknown field, or a search has failed.
+        """
+        results: dict[Evidence, Address | None] = {}
+        for type_ in sorted({type_ for item in evidence for type_ in types_of(item)}):
+            pending = sorted(
+                item for item in evidence if not results.get(item) and type_ in types_of(item)
+            )
+            reader = TermReader(self._build)
+
+            def visit(fact: Fact, address: Address, pending: list[Evidence] = pending) -> None:
+                for item in [item for item in pending if is_instance(fact, item)]:
+                    results[item] = address
+                    pending.remove(item)
+
+            yield from self.scan(type_, pending, reader, visit)
+            for item in pending:
+                if type_ in self.failures or any(is_instance(fact, item) for fact in reader.seen):
+                    results[item] = None
+        return results
+
+    def scan(
+        self,
+        type_: str,
+        evidence: Collection[Evidence],
+        reader: TermReader,
+        visit: Callable[[Fact, Address], None],
+    ) -> Task[None]:
+        """Call `visit` with the facts in the rows of a type that may have any of `evidence`.
+
+        Of the rows of a page with equal facts, only the first is visited. `visit`
+        may remove items from `evidence`.
+        """
+        for source in SOURCES:
+            if source.has_runs != type_.startswith(WORKFLOW_PREFIX):
+                continue
+            after: Sequence[Any] = ()
+            while relevant := [item for item in evidence if item.kind in source.kinds]:
+                rows, after = yield partial(self._read_page, source, type_, relevant, after)
+                examples: dict[frozenset[Fact], bytes] = {}
+                for row in filter(is_intact, rows):
+                    facts, terms = source.read(row)
+                    row_facts = frozenset(facts).union(*map(reader.facts_of, terms))
+                    examples.setdefault(row_facts, row.key)
+                for row_facts, key in examples.items():
+                    for fact in sorted(row_facts, key=repr):
+                        visit(fact, (type_, key))
+                if not after:
+                    break
+                self._progress(type_, self._rows)
+
+    async def _read_page(
+        self, source: Source, type_: str, evidence: Sequence[Evidence], after: Sequence[Any]
+    ) -> tuple[list[Any], Sequence[Any]]:
+        """Return the candidate rows of a page, and the end of that page or `()` if it is empty."""
+        store, table, parameters = self._store, source.table, Parameters([type_])
+        scope = f"type = $1 AND {table.scope}"
+        if after:
+            scope += f" AND ({table.order}) > ({parameters.add(*after)})"
+        sql = _END_OF_PAGE.format(table=table.name, order=table.order, data=table.data, scope=scope)
+        try:
+            if not (ends := await store.select(sql, *parameters)):
+                return [], ()
+            count, *end = ends[0]
+            sql = f"""
+                SELECT {table.columns} FROM {table.name} AS candidate
+                WHERE {scope} AND ({table.order}) <= ({parameters.add(*end)})
+                AND ({self._may_match(source, evidence, parameters)}) AND {source.condition}"""
+            rows = await store.select_records(table.row, sql, *parameters)
+        except StoreFailure as error:
+            # Another attempt would fail too, and `MESH_SCHEMA_CHECK=warn` must get past it.
+            self.failures[type_] = str(error)
+            return [], ()
+        self._rows += count
+        return rows, end
+
+    def _may_match(
+        self, source: Source, evidence: Sequence[Evidence], parameters: Parameters
+    ) -> str:
+        """Return a condition that every row with any of `evidence` meets."""
+        parts = {_part_of(item) for item in evidence if item.kind in VALUE_KINDS}
+        names = {item.name for item in evidence if item.kind not in VALUE_KINDS}
+        is_selective = "" not in parts | names and (source.name_column or not names)
+        if not is_selective or len(parts) + len(names) > _MAX_CONDITIONS:
+            return "true"
+        conditions = [f"{source.name_column} = {parameters.add(name)}" for name in sorted(names)]
+        conditions += [
+            self._store.CONTAINS.format(data=source.table.data, part=parameters.add(part.encode()))
+            for part in sorted(parts)
+        ]
+        return " OR ".join(conditions)
+
+
+def _part_of(evidence: Evidence) -> str:
+    """Return a text that occurs in each term with `evidence` of a value."""
+    return evidence.name if evidence.kind == WITHOUT_KEY else evidence.detail or evidence.name

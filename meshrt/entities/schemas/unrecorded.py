@@ -1,0 +1,147 @@
+"""The check of data that no record describes, such as that of a migrated store.
+
+Without the old schema, the rows are compared with the build itself. That finds the data that the
+build cannot read, but not a changed default or a renamed optional field.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import partial
+from typing import Final, NamedTuple
+
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+from meshrt.entities.schemas.facts import Fact, TermReader
+from meshrt.entities.schemas.search import Search
+from meshrt.entities.schemas.tasks import Task
+from meshrt.entities.store.interface import NEVER, Address
+from meshrt.entities.store.tables import SqlStore
+from meshrt.schema.difference import Difference
+from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, STRUCT, VARIANT, Evidence
+from meshrt.schema.model import Definition, Endpoint, Entity, Schema
+from meshrt.schema.renames import rename_advice, short_name
+
+# A loose index scan, as in `store.tables`.
+_STATE_TYPES: Final = """
+WITH RECURSIVE types (type) AS (
+    SELECT min(type) FROM _mesh_store_states UNION ALL
+    SELECT (SELECT min(type) FROM _mesh_store_states WHERE type > types.type) FROM types
+    WHERE type IS NOT NULL)
+SELECT type FROM types WHERE type IS NOT NULL"""
+
+_EVERYTHING: Final = [Evidence(kind) for kind in (STATE, MESSAGE, RUN, STRUCT, VARIANT)]
+
+
+class _TypeRow(NamedTuple):
+    type: str
+
+
+def hosted_types(schema: Schema) -> dict[str, Entity | Endpoint]:
+    """Return the entities and workflows of a schema, by the entity type of their rows."""
+    workflows = {WORKFLOW_PREFIX + name: item for name, item in schema.workflows.items()}
+    return {**schema.entities, **workflows}
+
+
+def check_unrecorded(
+    store: SqlStore,
+    search: Search,
+    build: Schema,
+    recorded: Collection[str],
+    retired: Collection[tuple[str, str]],
+) -> Task[dict[Difference, Address]]:
+    """Return the problems in the rows of the types that are not `recorded`, each with an example.
+
+    `retired` has the `RETIRED_FIELDS` of the build.
+    """
+    hosted = hosted_types(build)
+    problems: dict[Difference, Address] = {}
+    if not (new_types := sorted(hosted.keys() - recorded)):
+        return problems
+    stored = {row.type for row in (yield partial(store.select_records, _TypeRow, _STATE_TYPES))}
+    stored.update(queue.type for queue in (yield partial(store.due_queues, NEVER)))
+    orphans = sorted(stored.difference(recorded, hosted))
+    for type_ in new_types:
+        definition = hosted[type_]
+
+        def visit(fact: Fact, address: Address, owner: Entity | Endpoint = definition) -> None:
+            if problem := _row_problem(fact, owner) or _value_problem(fact, build, retired):
+                problems.setdefault(problem, address)
+
+        if type_ in stored:
+            yield from search.scan(type_, _EVERYTHING, TermReader(build), visit)
+        elif not definition.explicit_name:
+            for orphan in [orphan for orphan in orphans if _is_namesake(orphan, type_)]:
+                move = _move(orphan, definition)
+                if example := (yield from search.find(move.evidence)).get(move.evidence[0]):
+                    problems[move] = example
+    return problems
+
+
+def _is_namesake(first: str, second: str) -> bool:
+    is_same_kind = first.startswith(WORKFLOW_PREFIX) == second.startswith(WORKFLOW_PREFIX)
+    return is_same_kind and short_name(first) == short_name(second)
+
+
+def _move(old_type: str, new: Definition) -> Difference:
+    name = old_type.removeprefix(WORKFLOW_PREFIX)
+    if isinstance(new, Entity):
+        kind, evidence = "entity", Evidence(ENTITY, entities=(name,))
+    else:
+        kind, evidence = "workflow", Evidence(RUN, workflows=(name,))
+    text = f"{kind} {name} appears to have moved to {new.source_name}"
+    advice = rename_advice(Definition(source_name=name), new, kind)
+    return Difference("breaking", text, advice, new.place, (evidence,))
+
+
+def _row_problem(fact: Fact, owner: Entity | Endpoint) -> Difference | None:
+    kind, name, detail = fact
+    if not isinstance(owner, Entity):
+        if kind != RUN or detail == owner.signature:
+            return None
+        text = f"workflow {owner.source_name} changed from {detail} to {owner.signature}"
+        advice = "keep the workflow until its runs have finished, and add one with another name"
+    elif kind == STATE and name not in (owner.state.signature, *owner.upgrades):
+        text = f"state of entity {owner.source_name} changed from {name} to {owner.state.signature}"
+        advice = (
+            "keep the old type, and add an `upgrade` function that takes it. If the type was only "
+            "renamed or moved, give it `@stored` with its old name"
+        )
+    elif kind == MESSAGE and (
+        name not in owner.handlers or owner.handlers[name].signature != detail
+    ):
+        text = f"entity {owner.source_name} no longer has the handler {name}{detail}"
+        advice = "keep the handler until no stored cast or timer is left"
+    else:
+        return None
+    return Difference("breaking", text, advice, owner.place)
+
+
+def _value_problem(
+    fact: Fact, build: Schema, retired: Collection[tuple[str, str]]
+) -> Difference | None:
+    """Return the problem of a struct or variant.
+
+    A type that the build lacks is built in, or is inside of a value that has a problem of its own.
+    """
+    kind, name, detail = fact
+    if kind == VARIANT and (sum_ := build.sums.get(name)) is not None:
+        if all(variant.wire_name != detail for variant in sum_.variants.values()):
+            text = f"variant {sum_.source_name}.{_plain(detail)} was removed or changed"
+            advice = "keep the variant as it was, and add one with another name"
+            return Difference("breaking", text, advice, sum_.place)
+    elif kind == STRUCT and (struct := build.structs.get(_plain(name))) is not None:
+        if struct.wire_name != name:
+            text = f"the fields without defaults of {struct.source_name} changed"
+            advice = "keep those fields as they were, and give each new field a default"
+            return Difference("breaking", text, advice, struct.place)
+        for key in detail:
+            field = struct.fields.get(_plain(key))
+            if field and field.key not in detail and (_plain(name), key) not in retired:
+                text = f"the type of field {struct.source_name}.{field.source_name} changed"
+                advice = "restore the type, and add a field with another name"
+                return Difference("breaking", text, advice, field.place)
+    return None
+
+
+def _plain(wire_name: object) -> str:
+    return str(wire_name).partition("#")[0]

@@ -1,0 +1,86 @@
+"""The rows of unfinished runs, as sources for the check of a build against a store.
+
+A run needs the types in its record, its journal and its unread signals, and in the stored casts
+that start or signal it. A finished run is never replayed, so its rows are ignored.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import partial
+from typing import Final
+
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.schemas.facts import Fact
+from meshrt.entities.schemas.search import MESSAGE_TABLES, SOURCES, STATES, Contents, Source, Table
+from meshrt.entities.store.interface import JournalRow, Message, StateRow
+from meshrt.entities.store.tables import JOURNAL_COLUMNS
+from meshrt.schema.evidence import RUN, SIGNAL, STEP, VALUE_KINDS
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.record import FINISHED, Record, split_signal_name
+
+_JOURNAL: Final = Table(
+    "_mesh_store_journal", JournalRow, JOURNAL_COLUMNS, "data", "key, stream, position"
+)
+
+_IS_REQUEST: Final = "handler IN ('start', 'signal')"
+_IS_UNFINISHED: Final = f"""(
+    SELECT run.state FROM _mesh_store_runs AS run
+    WHERE run.type = candidate.type AND run.key = candidate.key) NOT IN {FINISHED}"""
+
+
+def _read_cast(row: Message) -> Contents:
+    with suppress(UnreadableState):
+        match row.handler, decode_term(row.arguments):
+            case "start", ((str(parameters), str(result_type), bytes(data), *_),):
+                return [_run(parameters, result_type)], [data]
+            case "signal", ((str(name), bytes(data)),):
+                return [_signal(name)], [data]
+    return [], []
+
+
+def _read_record(row: StateRow) -> Contents:
+    try:
+        record = Record.from_stored(decode_term(row.state or b""))
+    except UnreadableState:
+        return [], []
+    facts = [_run(record.parameters, record.result_type), *_facts_of(record.pending)]
+    return facts + [_signal(name) for name, _ in record.signals], []
+
+
+def _read_journal(row: JournalRow) -> Contents:
+    # See `Record.signal_stream`.
+    if " " in row.stream:
+        return [], [row.data]
+    try:
+        entry = Entry.decode(row.data)
+    except UnreadableState:
+        return [], []
+    return _facts_of(entry.operation), [entry.data]
+
+
+def _run(parameters: str, result_type: str) -> Fact:
+    return RUN, "", f"{parameters} -> {result_type}"
+
+
+def _signal(name: str) -> Fact:
+    return SIGNAL, *split_signal_name(name)
+
+
+def _facts_of(operation: Operation | None) -> list[Fact]:
+    kind = operation and {journal.STEP: STEP, journal.RECEIVE: SIGNAL}.get(operation.kind)
+    return [(kind, operation.name, operation.types)] if operation and kind else []
+
+
+_source: Final = partial(Source, has_runs=True)
+SOURCES.extend(
+    [
+        *(
+            _source(table, _IS_REQUEST, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
+            for table in MESSAGE_TABLES
+        ),
+        _source(STATES, _IS_UNFINISHED, frozenset({RUN, STEP, SIGNAL}), _read_record),
+        _source(_JOURNAL, _IS_UNFINISHED, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
+    ]
+)

@@ -1,0 +1,373 @@
+"""The check of a build against a store, on rows that are written by hand."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache, partial
+from pathlib import Path
+from typing import Any
+
+import msgpack
+import pytest
+import trio
+
+from meshc.cli import main
+from meshrt.entities.admission import BuildRefused, Candidate, Round
+from meshrt.entities.rules.checksums import with_checksum
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.serialization import encode_term
+from meshrt.entities.schemas import search, start_up
+from meshrt.entities.schemas.start_up import SchemaStep, admit
+from meshrt.entities.schemas.tasks import Rounds, Task, complete
+from meshrt.entities.store.interface import (
+    REWRITE,
+    Commit,
+    JournalRow,
+    Member,
+    Message,
+    RunRow,
+    StateRow,
+    StoreFailure,
+    StoreUnavailable,
+    encode_key,
+)
+from meshrt.entities.store.postgres import PostgresStore
+from meshrt.entities.store.sqlite import SqliteStore
+from meshrt.entities.store.tables import SqlStore
+from meshrt.node.wire.terms import LIST, RETIRED_FIELDS, STRUCT, VARIANT
+from meshrt.schema.model import Schema
+from meshrt.workflows import evidence as evidence  # Lets the check search runs.
+from meshrt.workflows.rules import journal
+from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.record import COMPLETED, WAITING, Record, signal_name
+from tests.unit.schema.programs import contract, edited
+
+SHOP = """
+type Plan do
+  Free
+  Paid
+end
+struct Item do
+  plan :: Plan
+end
+struct Cart do
+  items :: List<Item>
+  saved :: Item? = None
+  note :: String = "none"
+end
+@entity service Shop do
+  fn init(_key :: String) = Cart { items: [] }
+  cast Add(item :: Item) do |cart| cart end
+end
+@step fn charge(cents :: Int) -> Plan = Free
+@workflow fn order(cents :: Int) -> Bool do
+  let _ = charge(cents)
+  let approval :: Signal<Item> = Signal.of("approval")
+  let _ = Workflow.receive(approval, 1000)
+  true
+end
+"""
+TYPE, RUNS = "Main.Shop", "@workflow Main.order"
+
+# Edits of the program.
+NO_PAID = "  Paid\n", ""
+NEW_DEFAULT = '"none"', '"empty"'
+NO_NOTE = '  note :: String = "none"\n', ""
+INT_NOTE = 'String = "none"', "Int = 0"
+RENAMED = "service Shop", "service Market"
+NO_HANDLER = "  cast Add(item :: Item) do |cart| cart end\n", ""
+
+
+@cache
+def build(*edits: str) -> Schema:
+    return Schema.from_json(contract(edited(SHOP, *edits)).to_json())
+
+
+def plan(name: str) -> Any:
+    return {VARIANT: "Main.Plan", 0: build().sums["Main.Plan"].variants[name].wire_name}
+
+
+def struct(name: str, **values: Any) -> Any:
+    declared = build().structs[name]
+    fields = {declared.fields[field].key: value for field, value in values.items()}
+    return {STRUCT: declared.wire_name} | fields
+
+
+def item(name: str) -> Any:
+    return struct("Main.Item", plan=plan(name))
+
+
+def cart(key: str, *plans: str, type_: str = TYPE, **fields: Any) -> StateRow:
+    value = struct("Main.Cart", items={LIST: list(map(item, plans))}, **fields)
+    return state(type_, key, "Main.Cart", msgpack.packb(value))
+
+
+def state(type_: str, key: str, state_type: str, data: bytes | None) -> StateRow:
+    address = type_, encode_key(key)
+    return with_checksum(StateRow(*address, shard_of(*address), state_type, data, b""))
+
+
+def message(type_: str, key: str, handler: str, types: str, value: Any, due: int = 0) -> Message:
+    address, data = (type_, encode_key(key)), msgpack.packb([value])
+    return with_checksum(Message(*address, shard_of(*address), due, None, handler, types, data))
+
+
+def finish(rounds: Round) -> None:
+    while trio.run(rounds) is not None:
+        pass
+
+
+class Site:
+    """A store, and the members that start on it."""
+
+    def __init__(self, store: SqlStore) -> None:
+        self.store = store
+        self.log: list[str] = []
+        self._writer = Member(1, "writer", ())
+        self._last_id = 1
+        trio.run(store.join, self._writer)
+
+    def write(self, **rows: Any) -> None:
+        self._writer = self._writer._replace(seq=self._writer.seq + 1)
+        assert trio.run(self.store.commit, Commit(self._writer, **rows))
+
+    def sql(self, statement: str) -> list[Any]:
+        return trio.run(self.store.select, statement)
+
+    def task(self, *edits: str, only_warns: bool = False) -> Task[None]:
+        self._last_id += 1
+        trio.run(self.store.join, Member(self._last_id, f"n{self._last_id}", ()))
+        candidate = Candidate(self._last_id, "", {}, self.log.append)
+        return admit(self.store, build(*edits), candidate, only_warns=only_warns)
+
+    def start(self, *edits: str, stays: bool = False, only_warns: bool = False) -> str:
+        """Return the refusal of a build, or "" if it is admitted."""
+        try:
+            trio.run(complete, self.task(*edits, only_warns=only_warns))
+        except BuildRefused as refusal:
+            return str(refusal)
+        finally:
+            if not stays:
+                trio.run(self.store.evict, self._last_id, 0)
+        return ""
+
+    def statements(self, *edits: str) -> int:
+        """Admit a build, and return the number of its reads."""
+        select, reads = self.store.select, []
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(self.store, "select", lambda *query: reads.append(0) or select(*query))
+            trio.run(complete, self.task(*edits))
+        trio.run(self.store.evict, self._last_id, 0)
+        return len(reads)
+
+
+@pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
+def site(
+    request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[Site]:
+    """Provide an empty store whose searches take several pages."""
+    monkeypatch.setattr(search, "_END_OF_PAGE", search._END_OF_PAGE.replace("2000", "2"))
+    is_sqlite = request.param == "sqlite"
+    url = f"sqlite:{tmp_path}/s.db" if is_sqlite else request.getfixturevalue("postgres")
+    monkeypatch.setenv("MESH_STORE", url)
+    store = SqliteStore(f"{tmp_path}/s.db") if is_sqlite else PostgresStore(url)
+    yield Site(store)
+    RETIRED_FIELDS.clear()
+    trio.run(store.aclose)
+
+
+only_sqlite = pytest.mark.parametrize("site", ["sqlite"], indirect=True)
+
+
+def test_data_decides_and_absent_evidence_is_not_searched_again(site: Site) -> None:
+    assert site.start() == "" and site.statements() == 1
+    damaged = cart("x", "Paid")._replace(checksum=0)
+    site.write(
+        states=[*(cart(key, "Free") for key in "abcde"), damaged, state(TYPE, "y", "", None)]
+    )
+    assert site.statements(*NO_PAID) > 2 == site.statements(*NO_PAID)
+    # The old build runs again, so it may write the variant after all.
+    assert site.start() == ""
+    site.write(states=[cart("z", "Free", "Paid")])
+    records = site.sql("SELECT * FROM _mesh_store_schemas ORDER BY digest")
+    refusal = site.start(*NO_PAID)
+    assert 'Main.Plan.Paid was removed (affects at least the entity Main.Shop "z")' in refusal
+    assert ("rm -f" in refusal) == isinstance(site.store, SqliteStore)
+    assert site.sql("SELECT * FROM _mesh_store_schemas ORDER BY digest") == records
+    assert site.start(*NO_PAID, only_warns=True) == "" and "despite a conflict" in site.log[-1]
+    assert site.start(*NO_PAID) == refusal
+
+
+def test_stored_messages_are_evidence_and_those_of_operators_are_not(site: Site) -> None:
+    site.start()
+    site.write(messages=[message(TYPE, "a", REWRITE, "", None)])
+    assert site.start(*RENAMED) == "" == site.start()
+    add = partial(message, TYPE, handler="add", types="(Main.Item)")
+    site.write(messages=[add(key, value=item("Free")) for key in "abc"])
+    assert "handler Add of entity Main.Shop was removed" in site.start(*NO_HANDLER)
+    site.write(messages=[add("d", value=item("Paid"), due=10**15)])
+    assert 'Main.Shop "d"' in site.start(*NO_PAID)
+
+
+@only_sqlite
+def test_value_inside_an_unknown_field_stops_only_a_build_that_reads_it(site: Site) -> None:
+    site.start()
+    site.write(states=[cart("a", saved={VARIANT: "Option", 0: "Some", 1: item("Paid")})])
+    assert site.start(*NO_PAID, "  saved :: Item? = None\n", "") == ""
+    assert "Paid was removed" in site.start(*NO_PAID)
+
+
+@only_sqlite
+def test_defaults_and_retired_fields(site: Site) -> None:
+    site.start()
+    site.write(states=[cart("a", note="x"), cart("b")])
+    assert 'Main.Shop "b"' in site.start(*NEW_DEFAULT) and 'Main.Shop "a"' in site.start(*INT_NOTE)
+    assert site.start(*NO_NOTE) == "" and not RETIRED_FIELDS
+    assert site.start(*INT_NOTE) == ""
+    assert {("Main.Cart", build().structs["Main.Cart"].fields["note"].key)} == RETIRED_FIELDS
+
+
+def test_second_of_two_conflicting_builds_that_start_at_once_is_refused(site: Site) -> None:
+    rounds, write_if = Rounds(site.task(*RENAMED)), site.store.write_if
+
+    async def lose_the_race(*statements: Any) -> bool:
+        del site.store.write_if
+        await complete(first)
+        return await write_if(*statements)
+
+    first, site.store.write_if = site.task(), lose_the_race
+    with pytest.raises(BuildRefused, match="and a running node has the old definition"):
+        finish(rounds)
+
+
+@only_sqlite
+def test_live_record_is_searched_again_by_the_next_start(site: Site) -> None:
+    site.start(stays=True)
+    assert site.start(*NO_PAID) == ""
+    site.write(states=[cart("a", "Paid")])
+    site.sql("DELETE FROM _mesh_store_members WHERE id > 1")
+    assert "Paid was removed" in site.start(*NO_PAID)
+
+
+@only_sqlite
+def test_repeated_admission_does_not_check_a_running_member_again(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(start_up, "current_schema", partial(build, *NO_PAID))
+    step, candidate = SchemaStep(site.store), Candidate(1, "", {}, site.log.append)
+    finish(step(candidate))
+    site.start()
+    site.write(states=[cart("a", "Paid")])
+    finish(step(candidate))
+    with pytest.raises(BuildRefused):
+        finish(step(candidate._replace(member=2)))
+    monkeypatch.setenv("MESH_SCHEMA_CHECK", "warn")
+    finish(step(candidate._replace(member=2)))
+
+
+def test_only_unfinished_runs_are_evidence(site: Site) -> None:
+    def write_run(key: str, status: str, *rows: tuple[str, bytes], **fields: Any) -> None:
+        record = Record("u", "(Int)", "Bool", b"", (), "", 0, status, **fields)
+        row = state(RUNS, key, "WorkflowRun", encode_term(record.to_state()))
+        entries = [with_checksum(JournalRow(*row[:2], name, 1, data)) for name, data in rows]
+        site.write(states=[row], runs=[RunRow(*row[:3], status, 0, 0, "")], journal=entries)
+
+    def refusals() -> list[bool]:
+        changes = NO_PAID, ("order(cents :: Int)", "order(cents :: Int, n :: Int)")
+        results = [site.start(*edits) for edits in (*changes, ("Signal<Item>", "Signal<Int>"))]
+        site.sql("DELETE FROM _mesh_store_schemas")
+        for table in ("states", "messages", "journal", "runs"):
+            site.sql(f"DELETE FROM _mesh_store_{table}")
+        site.start()
+        return [bool(refusal) for refusal in results]
+
+    paid, name = msgpack.packb(item("Paid")), signal_name("approval", "Main.Item")
+    step = Operation(journal.STEP, "Main.charge")
+    entry = "u", Entry(step, journal.RETURNED, msgpack.packb(plan("Paid")), 0, 0).encode()
+    site.start()
+    write_run("a", COMPLETED, entry, signals=((name, 1),))
+    assert refusals() == [False, False, False]
+    write_run("a", WAITING, entry)
+    assert 'the run Main.order "a"' in site.start("charge", "bill")
+    assert refusals() == [True, True, False]
+    write_run("a", WAITING, (f"u {name}", paid), signals=((name, 1),))
+    assert refusals() == [True, True, True]
+    site.write(messages=[message(RUNS, "a", "signal", "", [name, paid])])
+    assert refusals() == [True, False, True]
+    site.write(messages=[message(RUNS, "a", "start", "", ["(Int)", "Bool", b"\x91\x01", []])])
+    assert refusals() == [False, True, False]
+
+
+def test_data_without_a_record_is_compared_with_the_build(site: Site) -> None:
+    site.write(states=[cart("a", "Paid", note="x", type_="Old.Shop")])
+    assert 'write `@stored("Old.Shop")` on `Shop`' in site.start()
+    site.write(states=[cart("a", "Paid", note="x"), state(TYPE, "b", "Int", b"\x01")])
+    site.write(messages=[message(TYPE, "a", "add", "(Int)", 1)])
+    refusal = site.start(*NO_PAID, *INT_NOTE, "  plan :: Plan", "  plan :: Plan\n  n :: Int")
+    for text in (
+        "from Int to",
+        "handler add(Int)",
+        "Plan.Paid",
+        "Cart.note",
+        "of Main.Item changed",
+    ):
+        assert text in refusal
+    site.sql("DELETE FROM _mesh_store_states WHERE state_type = 'Int'")
+    site.sql("DELETE FROM _mesh_store_messages")
+    assert site.start() == "" and site.statements() == 1
+
+
+@only_sqlite
+def test_damaged_record_is_replaced_by_one_comparison_with_the_data(site: Site) -> None:
+    site.start()
+    site.start(*NO_HANDLER)
+    site.write(states=[cart("a", "Paid")])
+    site.sql("UPDATE _mesh_store_schemas SET schema = x'ff', absent = '{'")
+    assert "Plan.Paid was removed or changed" in site.start(*NO_PAID)
+    assert site.statements() > 2 == site.statements() and "is ignored" in site.log[-1]
+
+
+@only_sqlite
+def test_search_survives_an_outage_and_only_warn_passes_a_damaged_table(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def select(sql: str, *parameters: Any) -> Any:
+        if "FROM _mesh_store_states AS" in sql and errors:
+            raise errors.pop()
+        return await SqliteStore.select(site.store, sql, *parameters)
+
+    site.start()
+    site.write(states=[cart("a", "Paid")])
+    monkeypatch.setattr(site.store, "select", select)
+    errors: list[Exception] = [StoreUnavailable("lost")]
+    rounds = Rounds(site.task(*NO_PAID))
+    for expected in (StoreUnavailable, BuildRefused):
+        with pytest.raises(expected):
+            finish(rounds)
+    errors += [StoreFailure("corrupt")] * 2
+    assert "the rows of Main.Shop cannot be checked" in site.start(*NO_PAID)
+    assert site.start(*NO_PAID, only_warns=True) == ""
+    assert 'Main.Shop "a"' in site.start(*NO_PAID)
+
+
+@only_sqlite
+def test_compat_calls_breaking_exactly_what_would_stop_the_build(
+    site: Site, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def compat(*options: str) -> tuple[int, str]:
+        status = main(["compat", str(tmp_path / "new.mpl"), *options])
+        return status, "".join(capsys.readouterr())
+
+    (tmp_path / "new.mpl").write_text(edited(SHOP, *NO_PAID))
+    site.start()
+    assert compat()[0] == 0
+    site.start(stays=True)
+    assert compat()[0] == 3
+    site.write(states=[cart("a", "Paid")])
+    status, text = compat("--store", f"sqlite:{tmp_path}/s.db")
+    assert status == 1 and "breaking: variant Main.Plan.Paid was removed (affects" in text
+    assert "there is no store" in compat("--store", f"sqlite:{tmp_path}/other.db")[1]
+    assert compat("--store", "s.db")[0] == 2
+    assert main(["entities", "schemas"]) == 0
+    row = capsys.readouterr().out.splitlines()[2].split()
+    assert row == [build().digest, "1", TYPE, "Main.order", "-"]
