@@ -100,7 +100,7 @@ class _Comparison:
             if name in new:
                 self._handlers(name, subject, before, new[name], _NOT_STORED, _NOT_STORED)
             elif name in self._new.entities:
-                advice = "keep the service while it is in use, and give the entity another name"
+                advice = "keep the service while it is in use, and use another name for the entity"
                 text = f"{subject} became an entity"
                 report.add(self._new.entities[name], "breaking", text, advice)
             else:

@@ -185,10 +185,10 @@ class _StructComparison:
         report, text = self._report, f"{self._subject(field)} was added"
         if field.default is None:
             type_ = as_annotation(field.type.text, report.new)
-            advice = f"give it a default: `{field.source_name} :: {type_} = VALUE`"
+            advice = f"add a default: `{field.source_name} :: {type_} = VALUE`"
             report.add(field, "breaking", f"{text} without a default", advice, self._any_value)
         elif self._use.is_key:
-            advice = "give it another value than its default only after all nodes run the new build"
+            advice = "leave it at its default until all nodes run the new build"
             report.add(field, "staged", f"{text} with a default {_IN_KEY}", advice)
         else:
             report.add(field, "safe", f"{text} with a default")

@@ -96,7 +96,7 @@ def rename_advice(old: Definition, new: Definition, kind: str) -> str:
     """Return the two attributes that resolve an apparent rename of `old` to `new`."""
     advice = f'write `@stored("{old.stored_name}")` on `{short_name(new.source_name)}`'
     if old.stored_name == new.source_name:
-        return f"{advice}. If it is a new {kind}, give it another name"
+        return f"{advice}. If it is a new {kind}, use another name"
     return f'{advice}. If it is a new {kind}, write `@stored("{new.source_name}")` instead'
 
 
