@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
+from meshc.build.pipeline import analyse_program
+from meshc.tools.compat import contract_of
 from meshrt.schema import evidence as kinds
 from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference
+from tests.support.builds import inputs_of
 from tests.unit.schema.programs import compare, contract, edited, field
 
 SHOP = """\
@@ -174,6 +179,17 @@ def test_types_that_are_renamed_with_their_entity_are_all_reported() -> None:
         "breaking: type Main.Contents appears to be renamed to Main.Goods",
         "breaking: entity Main.Cart appears to be renamed to Main.Basket",
     ]
+
+
+def test_moved_definitions_are_reported_with_their_old_modules() -> None:
+    sources = {"main": "import Shop\nfn main() = ()\n", "shop": SHOP}
+    moved = contract_of(analyse_program(inputs_of(sources)).modules, only_stored=True)
+    changes = differences(contract(SHOP), moved)
+    assert all(" appears to have moved to Shop." in change.text for change in changes)
+    names = re.findall(r"(?:struct|type|service|(?:@step|@workflow) fn) (\w+)", SHOP)
+    assert sorted(change.advice.split('"')[1] for change in changes) == sorted(
+        f"Main.{name}" for name in names
+    )
 
 
 def test_type_with_other_fields_is_not_a_rename() -> None:
