@@ -108,6 +108,8 @@ def damage_entities(ledger: Ledger) -> None:
     ledger.add(RequestRow(ACCOUNT, b"sq", b"expired", b"", b"\xc1", 0, 1))
     ledger.store.sql("INSERT INTO ~claims VALUES ('lease:x', NULL, -1, 0)")
     ledger.expected.append(("claims", None, "its epoch"))
+    ledger.store.sql("UPDATE ~schemas SET checksum = 1")
+    ledger.expected.append(("schemas", None, "checksum does not match"))
 
 
 def damage_runs(ledger: Ledger) -> None:
