@@ -21,6 +21,7 @@ RUNTIME = Path(__file__).parents[2] / "meshrt"
 
 ALLOWED = {
     "entities/schemas/search.py: reader.seen": "only tested for any match",
+    "entities/schemas/search.py: row_facts": "sorted by texts that all differ",
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
     "python/thread_copy.py: id(value)": "the key of a dict",
