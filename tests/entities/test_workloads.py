@@ -44,11 +44,17 @@ def test_unreadable_state_is_refused_and_left_unchanged(shared_cluster: Cluster)
     cluster.grow(1)
     wait_until(lambda: cluster.nodes[0].ask("write", "k0").isdigit(), "the account has a row")
     accounts = cluster.accounts()
-    cluster.kill_all()
     query = "SELECT * FROM _mesh_store_states WHERE type = 'Main.Account' ORDER BY key"
-    rows = cluster.rows(query)
     build, cluster.build = cluster.build, "incompatible"
     try:
+        # The build does not even start, and the running nodes keep their shards.
+        refused = cluster.start()
+        refused.wait_for_log("this build cannot start")
+        wait_until(lambda: not refused.is_running, "the refused node has exited")
+        assert cluster.members() == {node.name for node in cluster.nodes}
+        assert cluster.accounts() == accounts
+        cluster.kill_all()
+        rows = cluster.rows(query)
         (node,) = cluster.grow(1, MESH_SCHEMA_CHECK="warn")
         for verb in ("read", "write"):
             assert node.ask(verb, "k0").startswith("Refused ")

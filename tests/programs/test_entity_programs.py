@@ -85,7 +85,9 @@ def test_renamed_entity_upgrades_the_state_of_an_earlier_build(tmp_path: Path) -
 
 
 @pytest.mark.slow
-def test_state_of_a_changed_struct_is_refused_with_the_remedy(tmp_path: Path) -> None:
+def test_state_of_a_changed_struct_is_refused_with_the_remedy(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def build(fields: str, values: str) -> dict[str, str]:
         return {
             "main.mpl": f"struct S do\n{fields}\nend\n@entity service A do\n"
@@ -94,6 +96,7 @@ def test_state_of_a_changed_struct_is_refused_with_the_remedy(tmp_path: Path) ->
         }
 
     assert run(tmp_path, "run", build("a :: Int", "a: 1")) == "Ok(())\n"
+    monkeypatch.setenv("MESH_SCHEMA_CHECK", "warn")
     printed = run(tmp_path, "run", build("a :: Int\nb :: Int", "a: 1, b: 2"))
     assert printed.startswith("Err(Refused(") and "give the new fields default values" in printed
 
