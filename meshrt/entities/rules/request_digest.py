@@ -6,10 +6,12 @@ canonical form that could be hashed.
 
 A repetition can come from another build, whose structs have their fields in another order or have
 other optional fields. A digest therefore starts with three hashes: of the required fields, of those
-and the names of the optional fields, and of everything. A fourth hash covers the reply type.
+and the names of the optional fields, and of everything. The second does not look into optional
+fields, which can contain structs. With any optional field, the *layout* of each struct type
+therefore follows. A last hash covers the reply type.
 
-Mesh 0.2.0 stored *legacy* digests. They lack the fourth hash, and depend on the representation of
-the arguments, such as the insertion order of a map.
+Mesh 0.2.0 stored *legacy* digests. They have only the three hashes, and depend on the
+representation of the arguments, such as the insertion order of a map.
 """
 
 from __future__ import annotations
@@ -28,6 +30,9 @@ _Entries = list[tuple[Any, Any]]
 
 _SIZE: Final = 16
 _LEGACY_SIZE: Final = 3 * _SIZE
+
+# A layout is a hash of a struct's name and a hash of its keys, each of this size.
+_LAYOUT_PART: Final = 4
 
 _pack: Final = msgpack.Packer().pack
 
@@ -52,7 +57,8 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
         stored_reply: The serialized reply to the first request.
     """
     is_legacy = len(stored_digest) == _LEGACY_SIZE
-    if not is_same_content(stored_digest, _content_hashes(request, is_legacy=is_legacy)):
+    content = stored_digest if is_legacy else stored_digest[:-_SIZE]
+    if not is_same_content(content, _content_hashes(request, is_legacy=is_legacy)):
         return "the id was used with another handler or other arguments"
     expected = _reply_type(request.signature)
     if _fits(stored_reply, expected) if is_legacy else stored_digest.endswith(_hash(expected)):
@@ -67,39 +73,63 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
 
 
 def content_digest(data: bytes, head: object = None, *, is_legacy: bool = False) -> bytes:
-    """Return the three hashes of serialized arguments, and of the plain value `head`."""
-    all_fields: dict[object, object] = {}
+    """Return the hashes of serialized arguments, and of the plain value `head`."""
 
-    def select_all(fields: _Entries) -> _Entries:
-        all_fields.update(fields)
-        return fields
+    def hash_of(select: Callable[[_Entries], _Entries], structs: list[_Entries]) -> bytes:
+        return _hash((head, _canonical(data, select, structs, is_legacy)))
 
-    def hash_of(select: Callable[[_Entries], _Entries]) -> bytes:
-        return _hash((head, _canonical(data, select, is_legacy)))
-
-    complete = hash_of(select_all)
-    if all(isinstance(key, str) and "#" not in key for key in all_fields):
+    structs: list[_Entries] = []
+    complete = hash_of(list, structs)
+    if all(isinstance(key, str) and "#" not in key for _, *rest in structs for key, _ in rest):
         # There is no optional field, so all selections are the same.
         return 3 * complete
-    return b"".join([*map(hash_of, _SELECTIONS), complete])
+    hashes = b"".join([*(hash_of(select, []) for select in _SELECTIONS), complete])
+    return hashes if is_legacy else hashes + _layouts(structs)
 
 
 def is_same_content(first: bytes, second: bytes) -> bool:
-    """Return whether two digests that start with a `content_digest` have equal arguments."""
+    """Return whether two results of `content_digest` have equal arguments."""
     # Optional fields count only if both have the same ones.
-    size = _LEGACY_SIZE if first[: 2 * _SIZE] == second[: 2 * _SIZE] else _SIZE
+    ours, theirs = _split_layouts(first), _split_layouts(second)
+    has_same_fields = first[: 2 * _SIZE] == second[: 2 * _SIZE] and all(
+        keys == theirs.get(name, keys) for name, keys in ours.items()
+    )
+    size = _LEGACY_SIZE if has_same_fields else _SIZE
     return first[:size] == second[:size]
+
+
+def _layouts(structs: list[_Entries]) -> bytes:
+    """Return the layout of each struct type. Values of one type can differ in unknown fields."""
+    keys: dict[str, set[tuple[str, ...]]] = {}
+    for (_, name), *fields in structs:
+        keys.setdefault(str(name), set()).add(tuple(sorted([str(key) for key, _ in fields])))
+    return b"".join(
+        _hash(name)[:_LAYOUT_PART] + _hash(sorted(keys[name]))[:_LAYOUT_PART]
+        for name in sorted(keys)
+    )
+
+
+def _split_layouts(digest: bytes) -> dict[bytes, bytes]:
+    starts = range(_LEGACY_SIZE, len(digest), _LAYOUT_PART)
+    parts = [digest[start : start + _LAYOUT_PART] for start in starts]
+    return dict(zip(parts[::2], parts[1::2], strict=False))
 
 
 def _content_hashes(request: Request, *, is_legacy: bool) -> bytes:
     return content_digest(request.data, (request.handler, request.delay), is_legacy=is_legacy)
 
 
-def _canonical(data: bytes, select: Callable[[_Entries], _Entries], is_legacy: bool) -> bytes:
-    """Return bytes that identify an encoded term, with the selected fields of each struct."""
+def _canonical(
+    data: bytes, select: Callable[[_Entries], _Entries], structs: list[_Entries], is_legacy: bool
+) -> bytes:
+    """Return bytes that identify an encoded term, with the selected fields of each struct.
+
+    The entries of each struct are appended to `structs`.
+    """
 
     def reduce_map(entries: _Entries) -> object:
         if entries and entries[0][0] == terms.STRUCT:
+            structs.append(entries)
             entries = [entries[0], *sorted(select(entries[1:]))]
         return _hash(entries) if is_legacy else _reduce_value(entries)
 

@@ -57,6 +57,16 @@ def test_changed_field_is_a_different_request(change: dict[str, object]) -> None
     assert not is_same_request(adding(TEA), adding(TEA | change))
 
 
+def test_struct_inside_an_optional_field_can_gain_a_field() -> None:
+    def with_gift(fields: dict[str, object]) -> Request:
+        return adding(TEA | {"gift#b": {STRUCT: "Main.Gift#y"} | fields})
+
+    old = with_gift({"to": "ann"})
+    assert is_same_request(old, with_gift({"to": "ann", "card#c": True}))
+    assert not is_same_request(old, with_gift({"to": "bob"}))
+    assert not is_same_request(old, adding(TEA | {"gift#b": None}))
+
+
 def test_struct_without_optional_fields_is_decoded_once() -> None:
     with patch.object(msgpack, "unpackb", wraps=msgpack.unpackb) as unpack:
         request_digest(adding({"name": "tea #1", "count": 1}))
