@@ -255,8 +255,8 @@ class EntityType(Behaviour):
 def _report_discarded_fields(entity_type: str, upgrade: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap `upgrade`, so that it logs a warning the first time that it discards an unknown field.
 
-    Only earlier builds store the old state type, so this build has removed such a field. A refusal
-    would keep the entity from ever being upgraded.
+    An earlier build has removed such a field, or the check at start-up would have refused this one.
+    A refusal here would keep the entity from ever being upgraded.
     """
     reported: set[tuple[str, str]] = set()
 

@@ -151,6 +151,7 @@ class _Comparison:
         report = self._report
         readers = (new.state, *new.upgrades.values())
         unused = dict(new.upgrades)
+        report.note_upgrades(name, new)
         for stored in (old.state, *old.upgrades.values()):
             evidence = rows.evidence(STATE, stored.signature)
             reader = next(

@@ -178,8 +178,25 @@ class _StructComparison:
             report.add(field, "breaking", f"{text}, and had no default", advice, self._any_value)
         elif self._use.is_key:
             report.add(field, "breaking", f"{text} {_IN_KEY}", advice, self._with_key(field))
+        elif evidence := self._discarded_values(field):
+            type_ = as_annotation(field.type.text, report.old)
+            advice = (
+                f"keep `{field.source_name} :: {type_} = {show_default(field.default)}` in "
+                f"`{short_name(self._new.source_name)}`. `upgrade` need not use it"
+            )
+            text += ", so `upgrade` discards its values"
+            report.add(field, "breaking", text, advice, evidence, is_silent=True, is_suspicion=True)
         else:
             report.add(field, "safe", f"{text}, and had a default")
+
+    def _discarded_values(self, field: Field) -> tuple[Evidence, ...]:
+        """Return the evidence of a removed field in the states that an `upgrade` replaces."""
+        report = self._report
+        entities = self._use.entities & report.replaced.get(self._new.stored_name, set())
+        # A field that a deployed build has already removed must not block the upgrade for ever.
+        if not entities or not report.renames.is_plausible(Rename("removal", "", self._name)):
+            return ()
+        return Use(entities).evidence(WITH_KEY, self._old.wire_name, field.key)
 
     def _added(self, field: Field) -> None:
         report, text = self._report, f"{self._subject(field)} was added"

@@ -13,7 +13,7 @@ from typing import Literal, NamedTuple, TypeVar
 from meshrt.schema.model import Definition, Endpoint, Entity, Schema, Struct, Sum
 
 D = TypeVar("D", bound=Definition)
-Kind = Literal["entity", "workflow", "step", "type", "field", "variant", "handler"]
+Kind = Literal["entity", "workflow", "step", "type", "field", "variant", "handler", "removal"]
 TypeRenames = dict[str, str]
 """The new stored name of each struct or sum type that appears renamed, by its old one."""
 
@@ -26,7 +26,8 @@ _MIN_TYPO_SIMILARITY = 0.8
 class Rename(NamedTuple):
     """An apparent rename to `name`, which for a field is its key.
 
-    `parent` is the struct, the sum type or the entity type of a member.
+    `parent` is the struct, the sum type or the entity type of a member. A `removal` has no new
+    name: it is a member that the build appears to have dropped by mistake.
     """
 
     kind: Kind
@@ -117,7 +118,8 @@ class Renames:
     ) -> dict[str, str]:
         """Pair the names that only `old` has with those of similar definitions that only `new` has.
 
-        `rename` describes the rename to a name of `new`.
+        `rename` describes the rename to a name of `new`. If it is unclear which of several names
+        has become a new one, all of them are paired with it, because only one may have data.
         """
         candidates = [
             (before, after)
@@ -132,6 +134,10 @@ class Renames:
         for before, after in candidates:
             if before not in pairs and after not in pairs.values():
                 pairs[before] = after
+        moved = {after for before, after in pairs.items() if _is_namesake(old[before], new[after])}
+        for before, after in candidates:
+            if after not in moved:
+                pairs.setdefault(before, after)
         return pairs
 
     def align(self, before: str, after: str) -> TypeRenames | None:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from meshrt.schema.difference import Difference, Severity
 from meshrt.schema.evidence import STRUCT, VARIANT, Evidence
-from meshrt.schema.model import Definition, Endpoint, Schema, Struct, Sum, Type
+from meshrt.schema.model import Definition, Endpoint, Entity, Schema, Struct, Sum, Type
 from meshrt.schema.renames import Rename, Renames, TypeRenames, rename_advice, short_name
 
 
@@ -54,6 +54,8 @@ class Report:
 
     Attributes:
         uses: The use of each struct and sum type that both builds exchange, by its two names.
+        replaced: For a type of `new`, the entity types that have it only in the argument of an
+            `upgrade`. Its unknown fields do not survive the conversion.
     """
 
     def __init__(self, old: Schema, new: Schema, is_plausible: Callable[[Rename], bool]) -> None:
@@ -61,6 +63,7 @@ class Report:
         self.new = new
         self.renames = Renames(old, new, is_plausible)
         self.uses: dict[tuple[str, str], Use] = {}
+        self.replaced: dict[str, set[str]] = {}
         self._differences: list[Difference] = []
         self._renamed_types: dict[tuple[str, str], set[Evidence]] = {}
 
@@ -149,6 +152,25 @@ class Report:
                 if self.uses.get(names) != use:
                     self.uses[names] = use
                     pending += [(*part, use) for part in self._common_parts(first, second)]
+
+    def note_upgrades(self, name: str, entity: Entity) -> None:
+        """Record the types that the upgrades of `entity` replace, under the rows' type `name`."""
+        old_types = [m for upgrade in entity.upgrades.values() for m in upgrade.accepts.mentions]
+        if old_types:
+            for type_ in self._reach(old_types) - self._reach(entity.state.accepts.mentions):
+                self.replaced.setdefault(type_, set()).add(name)
+
+    def _reach(self, names: Iterable[str]) -> set[str]:
+        """Return the types of `new` that values of the types `names` can contain."""
+        pending, reached = list(names), set()
+        while pending:
+            name = pending.pop()
+            if name not in reached and (declaration := self.new.declaration(name)):
+                reached.add(name)
+                pending += [
+                    m for part in _member_types(declaration).values() for m in part.mentions
+                ]
+        return reached
 
     def finish(self) -> list[Difference]:
         """Return the differences, sorted by their places and texts."""

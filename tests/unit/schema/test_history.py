@@ -52,6 +52,29 @@ def test_refuted_rename_of_a_handler_still_endangers_its_messages() -> None:
     ]
 
 
+def test_each_field_that_may_have_been_renamed_is_a_conflict() -> None:
+    assert texts([Record(build(f"{NUMBER}\n  tax :: Int = 0"))], build("fee :: Int = 0")) == [
+        "field Main.Profile.tax appears to be renamed to fee",
+        "field Main.Profile.tip appears to be renamed to fee",
+    ]
+
+
+def test_upgrade_must_not_discard_a_field_of_the_deployed_build() -> None:
+    def upgrading(state: str) -> Schema:
+        return contract(
+            "struct Profile do\n  visits :: Int\nend\n@entity service User do\n"
+            f"  fn init() = {state.replace('old', 'Profile { visits: 0 }')}\n"
+            f"  fn upgrade(old :: Profile) = {state}\n  cast Visit() do |state| state end\nend\n"
+        )
+
+    number, without, new = Record(build(NUMBER)), Record(build()), upgrading("(old.visits, 0)")
+    (conflict,) = conflicts([without, number], new)
+    assert conflict.difference.text.endswith("tip was removed, so `upgrade` discards its values")
+    assert conflict.difference.advice.startswith(f"keep `{NUMBER}` in `Profile`")
+    assert texts([number, without], new) == texts([number], upgrading("[old]")) == []
+    assert conflicts([number._replace(is_live=True), without], new)[0].is_certain
+
+
 def test_default_is_compared_with_every_record() -> None:
     assert texts([Record(build(NUMBER)), Record(build())], build("tip :: Int = 5")) == [
         "default of field Main.Profile.tip changed from 0 to 5"
