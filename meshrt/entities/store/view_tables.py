@@ -38,24 +38,34 @@ _POSTGRES_QUERY: Final = """
 SELECT {columns} FROM (SELECT * FROM {table} UNION ALL SELECT * FROM {table} WHERE false) AS stored
 WHERE {table}_check((SELECT complete FROM _mesh_store_views WHERE id = {id}))"""
 
-# `OR REPLACE` keeps grants and dependent objects, but can only append columns.
+# `OR REPLACE` keeps grants and dependent objects, but can only append columns. A new relation
+# gets the default privileges of its creator, which a user may have revoked from the old one.
 _POSTGRES_REPLACE: Final = """
 DECLARE
     relation regclass := (
         SELECT oid FROM pg_class WHERE relname = {text}::name AND relnamespace = {namespace});
     grants text[] := ARRAY(
-        SELECT format('GRANT %s ON %I TO %s %s', privilege_type, relname,
-            CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+        SELECT format('GRANT %s %s ON %I TO %s %s', privilege_type, target, {text}, {grantee},
             CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
-        FROM pg_class, aclexplode(relacl) WHERE oid = relation);
+        FROM (
+            SELECT '' AS target, relacl AS acl FROM pg_class WHERE oid = relation
+            UNION ALL SELECT format('(%I)', attname), attacl FROM pg_attribute
+            WHERE attrelid = relation AND attname IN ({columns})
+        ) AS targets, aclexplode(acl));
     statement text;
 BEGIN
     CREATE OR REPLACE VIEW {name} AS {query};
 EXCEPTION WHEN invalid_table_definition THEN
     EXECUTE format('DROP VIEW %s', relation);
     CREATE VIEW {name} AS {query};
-    FOREACH statement IN ARRAY grants LOOP EXECUTE statement; END LOOP;
+    FOREACH statement IN ARRAY ARRAY(
+        SELECT format('REVOKE %s ON %I FROM %s', privilege_type, relname, {grantee})
+        FROM pg_class, aclexplode(relacl)
+        WHERE relname = {text}::name AND relnamespace = {namespace} AND grantee <> relowner
+    ) || grants LOOP EXECUTE statement; END LOOP;
 END"""
+
+_POSTGRES_GRANTEE: Final = "CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END"
 
 
 def table_name(id: int) -> str:
@@ -306,7 +316,12 @@ class _Postgres(Dialect):
             return [f"CREATE VIEW {name} AS {query}"]
         return [
             _POSTGRES_REPLACE.format(
-                name=name, text=text, query=query, namespace=POSTGRES_NAMESPACE
+                name=name,
+                text=text,
+                query=query,
+                columns=", ".join(map(self.literal, _columns(definition))),
+                grantee=_POSTGRES_GRANTEE,
+                namespace=POSTGRES_NAMESPACE,
             )
         ]
 

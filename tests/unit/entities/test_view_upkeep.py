@@ -336,6 +336,20 @@ def test_open_transaction_delays_only_the_replacement(server: ViewCluster, reade
     assert b"cannot delete from view" in reader.exec_(b'DELETE FROM "order"').error_message
 
 
+def test_replacement_neither_adds_nor_removes_privileges(server: ViewCluster) -> None:
+    server.change("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC, pg_signal_backend")
+    node = server.admitted("a", order(2, columns=("extra", "cents", "secret")))
+    server.change('REVOKE ALL ON "order" FROM PUBLIC, pg_signal_backend')
+    server.change('GRANT SELECT (key, cents, extra) ON "order" TO pg_monitor')
+    replace(server, node, order(2, columns=("cents", "secret")))
+    assert server.published() == {}
+    assert server.select(
+        """SELECT role, name FROM unnest('{pg_monitor, pg_signal_backend}'::text[]) AS role,
+            unnest('{key, cents, secret}'::text[]) AS name
+        WHERE has_column_privilege(role, '"order"', name, 'SELECT') ORDER BY name"""
+    ) == [("pg_monitor", "cents"), ("pg_monitor", "key")]
+
+
 def test_dependent_view_is_kept_or_named_as_the_obstacle(server: ViewCluster) -> None:
     node = server.admitted("a", order(2))
     server.put(node, x=1)
