@@ -310,6 +310,9 @@ def _is_obsolete(entry: Entry, entries: Sequence[Entry], hosts: Sequence[Writing
     """Return whether an opposed view is of no use, not even to a rollback."""
     if entry.is_complete or any(host.view_id == entry.id for host in hosts):
         return False
+    # The next publication replaces the relation. Dropping it instead would lose its grants.
+    if entry.relation == entry.id and any(host.name == entry.name for host in hosts):
+        return False
     is_replaced = any(other.is_complete and other.type == entry.type for other in entries)
     return entry.version is None or is_replaced or entry.age >= RETENTION
 

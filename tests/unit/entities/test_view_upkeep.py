@@ -350,6 +350,21 @@ def test_replacement_neither_adds_nor_removes_privileges(server: ViewCluster) ->
     ) == [("pg_monitor", "cents"), ("pg_monitor", "key")]
 
 
+def test_relation_keeps_its_grants_during_a_long_fill(server: ViewCluster) -> None:
+    node = server.admitted("a", order(2))
+    server.put(node, x=1)
+    server.change('GRANT SELECT ON "order" TO PUBLIC')
+    server.change("UPDATE _mesh_store_states SET checksum = checksum + 1")
+    node = replace(server, node, order(3))
+    server.change(f"UPDATE _mesh_store_views SET used = used - {keeper.RETENTION}")
+    server.run(0.5)
+    server.change("UPDATE _mesh_store_states SET checksum = checksum - 1")
+    replace(server, node, order(3))
+    assert server.published() == {"x": 3}
+    server.until(lambda: server.versions() == 1)
+    assert server.select("""SELECT has_table_privilege('public', '"order"', 'SELECT')""")[0][0]
+
+
 def test_dependent_view_is_kept_or_named_as_the_obstacle(server: ViewCluster) -> None:
     node = server.admitted("a", order(2))
     server.put(node, x=1)
