@@ -80,7 +80,7 @@ async def fill(store: SqlStore) -> None:
             RequestRow("b", key, b"id", b"d", b"r"),
         ],
         journal=[JournalRow("b", key, stream, n, b"j") for stream in "aB" for n in (1, 9, 10)],
-        runs=[RunRow("b", key, "s", "running", 1, 2**62, "é")],
+        runs=[RunRow("b", key, "s", "running", 1, 2**62, "é\x85\u2029")],
         claim=["lease:held", "lease:free"],
     )
     await node.commit(
@@ -192,6 +192,11 @@ def test_documented_format_is_the_actual_one(tmp_path: Path, command: Command) -
         (row,) = re.findall(rf"^\| `{table.name}` \|.*\|(.*)\|$", page, re.M)
         names = [name for name in re.findall("`(.*?)`", row) if name != "null"]
         assert names == [column.name for column in table.columns]
+
+
+def test_only_line_feeds_separate_the_lines_of_an_export(source: Store) -> None:
+    text = Path("export").read_text("utf-8")
+    assert text.splitlines() == text.split("\n")[:-1]
 
 
 def test_keys_are_readable_and_no_number_exceeds_a_double(source: Store) -> None:

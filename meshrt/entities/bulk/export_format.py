@@ -36,6 +36,9 @@ _MAX_STRUCTURE: Final = 1024
 _MAX_STRINGS: Final = 128
 _STRING: Final = re.compile(rb'"(?:[^"\\]++|\\.)*+"?')
 
+# JSON allows these in a string, but tools such as Python's `splitlines` split a line at them.
+_LINE_BREAKS: Final = {code: f"\\u{code:04x}" for code in (0x85, 0x2028, 0x2029)}
+
 _DIGITS: Final = re.compile(r"-?[1-9][0-9]{15,18}")
 
 # An object becomes a tuple of pairs, which keeps the order of its members and any duplicate.
@@ -71,6 +74,11 @@ class Line(NamedTuple):
 # Values.
 
 
+def _string(text: str) -> str:
+    literal = encode_basestring(text)
+    return literal if text.isascii() else literal.translate(_LINE_BREAKS)
+
+
 def _base64(data: bytes) -> str:
     return f'"{b2a_base64(data, newline=False).decode()}"'
 
@@ -81,7 +89,7 @@ def _integer(value: int) -> str:
 
 def _name(data: bytes) -> str:
     try:
-        return encode_basestring(data.decode())
+        return _string(data.decode())
     except UnicodeError:
         return f'{{"base64":{_base64(data)}}}'
 
@@ -89,7 +97,7 @@ def _name(data: bytes) -> str:
 def _key(data: bytes) -> str:
     try:
         if data[:1] == b"s":
-            return encode_basestring(data[1:].decode())
+            return _string(data[1:].decode())
         key = decode_key(data)
     except ValueError:
         return f'{{"base64":{_base64(data)}}}'
@@ -175,7 +183,7 @@ def _read_damaged(value: Any) -> object:
 
 
 _FORMS: Final[dict[Kind, tuple[Callable[[Any], str], Callable[[Any], Any]]]] = {
-    Kind.TEXT: (encode_basestring, _read_text),
+    Kind.TEXT: (_string, _read_text),
     Kind.INTEGER: (_integer, _read_integer),
     Kind.BYTES: (_base64, _read_bytes),
     Kind.KEY: (_key, _read_key),
@@ -210,7 +218,7 @@ class Writer:
 
     def header(self, header: Header) -> bytes:
         """Return the first line."""
-        package, last_id = encode_basestring(header.package), _integer(header.last_message_id)
+        package, last_id = _string(header.package), _integer(header.last_message_id)
         return self._line(
             f'{{"format":"{FORMAT}","version":{VERSION},"package":{package},'
             f'"last_message_id":{last_id}}}\n'
