@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.schema.defaults import is_same_default, show_default
+from meshrt.schema.defaults import default_to_write, is_same_default, show_default
 from meshrt.schema.evidence import VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Field, Struct, Sum
 from meshrt.schema.renames import Rename, as_annotation, is_declared_new, short_name
@@ -118,7 +118,7 @@ class _StructComparison:
             advice = _replacement(self._new, self._use)
         elif old.default is not None:
             text = f"{subject} lost its default"
-            advice = f"restore `= {show_default(old.default)}`"
+            advice = f"restore `= {default_to_write(old.default)}`"
         elif new.default is not None:
             text = f"{subject} gained a default"
             advice = "remove the default, and write a function that creates the struct with it"
@@ -155,7 +155,8 @@ class _StructComparison:
             return
         before, after = show_default(old.default), show_default(new.default)
         text = f"default of {self._subject(new)} changed from {before} to {after}"
-        advice = f"restore `= {before}`, and set the new value wherever the struct is created"
+        advice = f"restore `= {default_to_write(old.default)}`"
+        advice += ", and set the new value wherever the struct is created"
         if before == after:
             text = f"default of {self._subject(new)} changed inside {before}"
             advice = "write the former values of all its fields in the default"
@@ -166,8 +167,9 @@ class _StructComparison:
             return
         owners = sorted(self._use.entities)
         steps = [f"run `meshc entities upgrade {name} --all`" for name in owners]
-        if self._use.workflows:
-            steps.append("let the runs finish that are older than the field")
+        # The command rewrites only states.
+        rows = ["timers"] * bool(owners) + ["runs"] * bool(self._use.workflows)
+        steps.append(f"wait for the {' and '.join(rows)} that are older than the field")
         advice += f". Or, while the old build still runs, {' and '.join(steps)}"
         report.add(new, "breaking", text, advice, evidence, is_silent=True)
 
@@ -181,7 +183,7 @@ class _StructComparison:
         elif evidence := self._discarded_values(field):
             type_ = as_annotation(field.type.text, report.old)
             advice = (
-                f"keep `{field.source_name} :: {type_} = {show_default(field.default)}` in "
+                f"keep `{field.source_name} :: {type_} = {default_to_write(field.default)}` in "
                 f"`{short_name(self._new.source_name)}`. `upgrade` need not use it"
             )
             text += ", so `upgrade` discards its values"

@@ -47,6 +47,12 @@ def show_default(constant: Constant) -> str:
     return text if len(text) <= _MAX_LENGTH else text[:_MAX_LENGTH] + "…"
 
 
+def default_to_write(constant: Constant) -> str:
+    """Return the text of a default for advice, or a placeholder if it would be truncated."""
+    text = _show(constant, _MAX_LENGTH)
+    return text if len(text) <= _MAX_LENGTH else "FORMER_DEFAULT"
+
+
 def _show(constant: Constant, depth: int) -> str:
     if not depth:
         return "…"

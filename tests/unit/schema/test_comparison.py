@@ -123,7 +123,9 @@ def test_changed_default_also_changes_the_defaults_that_omit_the_field() -> None
     ]
     advice = only_change(SHOP, "60000", "5").advice
     assert "`= 60000`" in advice
-    assert "`meshc entities upgrade Main.Cart --all`" in advice
+    assert "`meshc entities upgrade Main.Cart --all` and wait for the timers that" in advice
+    advice = only_change(edited(SHOP, "tea", "tea" * 20), "tea" * 20, "tea").advice
+    assert "`= FORMER_DEFAULT`" in advice
 
 
 def test_default_is_compared_by_its_value() -> None:
