@@ -195,7 +195,7 @@ class _StructComparison:
         """Return the evidence of a removed field in the states that an `upgrade` replaces."""
         report = self._report
         entities = self._use.entities & report.replaced.get(self._new.stored_name, set())
-        # A field that a deployed build has already removed must not block the upgrade for ever.
+        # A field that a deployed build has already removed must not block the upgrade forever.
         if not entities or not report.renames.is_plausible(Rename("removal", "", self._name)):
             return ()
         return Use(entities).evidence(WITH_KEY, self._old.wire_name, field.key)

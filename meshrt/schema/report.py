@@ -157,7 +157,8 @@ class Report:
         """Record the types that the upgrades of `entity` replace, under the rows' type `name`."""
         old_types = [m for upgrade in entity.upgrades.values() for m in upgrade.accepts.mentions]
         if old_types:
-            for type_ in self._reach(old_types) - self._reach(entity.state.accepts.mentions):
+            current = self._reach(entity.state.accepts.mentions)
+            for type_ in sorted(self._reach(old_types) - current):
                 self.replaced.setdefault(type_, set()).add(name)
 
     def _reach(self, names: Iterable[str]) -> set[str]:
