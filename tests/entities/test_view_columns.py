@@ -11,7 +11,8 @@ from tests.store.stores import Store
 from tests.support.forking import meshc
 
 _PROGRAM = Path(__file__).with_name("views.mpl")
-_COLUMNS = "key", '"group"', '"limit"', "ratio", "price", "placed", "data"
+_COLUMNS = "key", '"group"', '"limit"', "ratio", "price", "placed"
+_COMPUTED = "price * 1", 'lower("group")'
 
 
 @pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
@@ -20,7 +21,7 @@ def test_columns_are_exact_and_sort_and_compare_like_their_values(
 ) -> None:
     store = Store(tmp_path / "store.db" if kind == "sqlite" else request.getfixturevalue(kind))
     result = meshc(["run", str(_PROGRAM)], tmp_path, os.environ | {"MESH_STORE": store.setting})
-    expected = [f"{column} true true" for column in _COLUMNS]
+    expected = [f"{column} true true" for column in (*_COLUMNS, *_COMPUTED, "data")]
     assert result.stdout.splitlines() == [*expected, "2 3"], result.stderr
     if kind == "postgres":
         types = store.sql("""

@@ -83,6 +83,8 @@ fn main() do
   check("ratio", fn order -> "${order.ratio}" end)
   check("price", fn order -> "${order.price}" end)
   check("placed", fn order -> Sql.from_datetime(order.placed) end)
+  check("price * 1", fn order -> "${order.price}" end)
+  check("lower(\"group\")", fn order -> order.group end)
   check("data", fn order -> Sql.from_bytes(order.data) end)
   println("${select("WHERE is_paid", []).length()} ${select("WHERE is_paid = $1", ["0"]).length()}")
 end

@@ -224,7 +224,7 @@ class Database:
         try:
             values = _bind_values(parameters)
             exact_numbers(connection, scanned.text, values)
-            return connection.execute(scanned.text, values)
+            return self._execute(scanned.text, values)
         except InexactNumber as error:
             raise _StatementError(str(error)) from None
         except UnicodeEncodeError:
@@ -232,6 +232,9 @@ class Database:
         except sqlite3.Error:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
+
+    def _execute(self, sql: str, values: list[Any]) -> sqlite3.Cursor:
+        return self._connection.execute(sql, values)
 
     def _rows(self, scanned: Statement, parameters: Sequence[str]) -> Table:
         cursor = self._run(scanned, parameters)

@@ -38,6 +38,14 @@ class InexactNumber(Exception):
     """A column would round a parameter."""
 
 
+def as_number(value: object) -> int | float | None:
+    """Return the number that a parameter spells, or None."""
+    if type(value) is not str or not _NUMBER.fullmatch(value):
+        return None
+    integer = parse_int(value)
+    return float(value) if integer is None else integer
+
+
 def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -> None:
     """Replace each string in `values` that SQLite would convert inexactly with the correct float.
 
@@ -46,9 +54,8 @@ def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -
     """
     uses = None
     for index, text in enumerate(values):
-        if type(text) is not str or not _NUMBER.fullmatch(text) or parse_int(text) is not None:
+        if not isinstance(number := as_number(text), float):
             continue
-        number = float(text)
         fits = _fits(text, number)
         if fits and _cast_to_real(connection, text) == number:
             continue

@@ -17,7 +17,7 @@ from functools import lru_cache
 from typing import Final
 
 # Longer statements are not cached, because generated SQL tends to be large and rarely repeated.
-_MAX_CACHED_LENGTH: Final = 5_000
+MAX_CACHED_LENGTH: Final = 5_000
 
 # A literal with a doubled quote is scanned as two adjacent literals. Double-quoted identifiers are
 # scanned whole, because they may be rewritten.
@@ -94,7 +94,7 @@ class Statement:
 
 def statement(sql: str, strict: bool = False) -> Statement:
     """Scan the first statement of `sql`. If `strict`, double quotes always denote identifiers."""
-    return _read(sql, strict) if len(sql) > _MAX_CACHED_LENGTH else _read_cached(sql, strict)
+    return _read(sql, strict) if len(sql) > MAX_CACHED_LENGTH else _read_cached(sql, strict)
 
 
 def _read(sql: str, strict: bool) -> Statement:
@@ -148,6 +148,20 @@ def _read(sql: str, strict: bool) -> Statement:
 _read_cached: Final = lru_cache(500)(_read)
 
 
+def numbered_tokens(sql: str) -> list[str]:
+    """Return the tokens of a statement, with placeholders as `?1`, and a space for each gap."""
+    texts: list[str] = []
+    numbers: dict[str, int] = {}
+    highest = 0
+    for token in _TOKEN.finditer(sql):
+        text = token.group()
+        if token.lastgroup == "placeholder":
+            number = _number(text, highest, numbers)
+            highest, text = max(highest, number), f"?{number}"
+        texts.append(" " if token.lastgroup == "comment" else text)
+    return texts
+
+
 def tokens(sql: str) -> tuple[list[str], dict[int, list[int]]]:
     """Return the tokens of a statement, and the positions of each parameter by its number.
 
@@ -155,16 +169,11 @@ def tokens(sql: str) -> tuple[list[str], dict[int, list[int]]]:
     """
     words: list[str] = []
     places: dict[int, list[int]] = {}
-    numbers: dict[str, int] = {}
-    highest = 0
-    for token in _TOKEN.finditer(sql):
-        text = token.group()
-        if token.lastgroup == "placeholder":
-            number = _number(text, highest, numbers)
-            highest = max(highest, number)
-            places.setdefault(number, []).append(len(words))
+    for text in numbered_tokens(sql):
+        if text[0] == "?":
+            places.setdefault(int(text[1:]), []).append(len(words))
             words.append("?")
-        elif token.lastgroup != "comment":
+        elif text != " ":
             words.append((text[1:-1] if text[0] in '"`[' else text).lower())
     return words, places
 
