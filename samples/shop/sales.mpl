@@ -96,7 +96,7 @@ end
   fn init(_id :: String) = Contents {}
 
   # The runtime commits this row together with the state, so the list of orders is never stale.
-  @index(placed_ms)
+  @index(placed_ms, key)
   fn view(cart) -> PlacedOrder? do
     if cart.ordered do
       Some(PlacedOrder {

@@ -19,7 +19,7 @@ end deriving(Eq, Row)
     (Some(order), 0)
   end
 
-  @index(placed)
+  @index(placed, key)
   @index(group, price)
   fn view(order) = order
 end

@@ -96,7 +96,7 @@ def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo) -> None:
     )
     indexes: dict[tuple[str, ...], Span] = {}
     for index in (index for clause in view.clauses for index in clause.indexes):
-        _check_index(cx, row, index)
+        _check_index(cx, service, row, index)
         names = tuple(name for name, _ in index.fields)
         if (earlier := indexes.setdefault(names, index.span)) != index.span:
             message = f"`@index({', '.join(names)})` is repeated"
@@ -177,17 +177,21 @@ def _length_problem(name: str) -> str:
     return f"the name has {size} bytes, but the limit of PostgreSQL is {_MAX_NAME_BYTES}"
 
 
-def _check_index(cx: Context, row: StructInfo, index: tree.ViewIndex) -> None:
+def _check_index(cx: Context, service: ServiceInfo, row: StructInfo, index: tree.ViewIndex) -> None:
     if len(index.fields) > _MAX_INDEX_COLUMNS:
         message = f"an index can have at most {_MAX_INDEX_COLUMNS} columns"
         label = f"this has {len(index.fields)}"
         _report(cx, message, index.span, label, "keep the columns that select the fewest rows")
     seen: set[str] = set()
     for name, span in index.fields:
-        if name not in row.fields:
+        if name == "key" and service.is_keyless:
+            message = f"the view of `{service.name}` has no column `key`"
+            _report(cx, message, span, "this entity has no key", "remove `key`")
+        elif name == "key" and not seen:
+            help_ = "put it after the columns that the query sorts by, as in `@index(placed, key)`"
+            _report(cx, "an index cannot start with `key`", span, "it always has an index", help_)
+        elif name != "key" and name not in row.fields:
             help_ = f"the fields are {', '.join(f'`{field}`' for field in row.fields)}"
-            if name == "key":
-                help_ = "remove `key`, which always has an index"
             _report(cx, f"`{row.name}` has no field `{name}`", span, "not a column", help_)
         elif name in seen:
             message = f"the index lists `{name}` twice"

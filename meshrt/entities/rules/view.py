@@ -92,17 +92,16 @@ class View:
 
     def check(self, key: Key, row: ViewRow) -> int:
         """Return the bytes of the row's variable-length values. Raises `Panic` if it is invalid."""
-        if isinstance(key, str):
-            text_size(key, self._key_description)
+        key_size = text_size(key, self._key_description) if isinstance(key, str) else 0
         total = 0
         for position, description, check in self._checks:
             if (value := row[position]) is not None:
                 total += check(value, description)
-        if total > MAX_INDEXED_TEXT:
-            self._check_sizes(row, total)
+        if total + key_size > MAX_INDEXED_TEXT:
+            self._check_sizes(row, total, key_size)
         return total
 
-    def _check_sizes(self, row: ViewRow, total: int) -> None:
+    def _check_sizes(self, row: ViewRow, total: int, key_size: int) -> None:
         name, _, columns, indexes, _ = self.definition
         if total > MAX_STATE:
             raise Panic(
@@ -113,6 +112,7 @@ class View:
             for position, description, check in self._checks
             if row[position] is not None
         }
+        sizes["key"] = key_size
         for index in indexes:
             if (size := sum(sizes.get(column, 0) for column in index)) > MAX_INDEXED_TEXT:
                 raise Panic(

@@ -100,6 +100,14 @@ def test_value_that_a_database_cannot_store_is_rejected(
     assert message in caught.value.message
 
 
+def test_key_counts_towards_the_size_of_an_index_that_lists_it() -> None:
+    columns, indexes = [("first", "String", False)], (("first",), ("first", "key"))
+    view = View("pair", last_item, key_type="String", columns=columns, indexes=indexes, digest="")
+    assert view.check("k" * 536, ("a" * 1000,)) == 1000
+    with pytest.raises(Panic, match=r"first, key.* have 1537 bytes"):
+        view.check("k" * 537, ("a" * 1000,))
+
+
 def last_item(_me: Any, state: tuple[Any, ...]) -> Any:
     if state[-1] == "panic":
         raise Panic("no row")

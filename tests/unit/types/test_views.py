@@ -60,6 +60,8 @@ REJECTED = [
     (ROW + entity(VIEW) + entity(VIEW, name="B"), "E0086", "two views have the name `r`"),
     (ROW + entity("@index(c)", VIEW), "E0086", "the fields are `a`, `b`"),
     (ROW + entity("@index(key)", VIEW), "E0086", "always has an index"),
+    (ROW + entity("@index(a, key, key)", VIEW), "E0086", "lists `key` twice"),
+    (ROW + entity("@index(a, key)", VIEW, init=""), "E0086", "this entity has no key"),
     (ROW + entity("@index(a, b, a)", VIEW), "E0086", "lists `a` twice"),
     (ROW + entity("@index(a) @index(a)", VIEW), "E0086", "`@index(a)` is repeated"),
     (
