@@ -8,6 +8,7 @@ has a key, it has the function `keys` instead.
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
+from meshc.diagnostics.suggest import suggest
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
@@ -174,6 +175,8 @@ def _report_function(cx: Context, item: tree.ServiceDef, function: tree.Function
     help_ = "rename it to `init` if it creates the initial state, or move it out of the service"
     if item.is_entity:
         label = "`init`, `upgrade` and `view` are the only functions allowed in an entity"
+        if closest := suggest(function.name, ("upgrade", "view")):
+            help_ = f"rename it to `{closest}`, or move it out of the service"
     elif function.name == "view":
         label = "only an entity has a view, because only its state is stored"
         help_ = f"write `@entity service {item.name}`, or move this function out of the service"

@@ -71,6 +71,7 @@ REJECTED = [
     ),
     ("@index(a) fn view(n) = n", "E0086", "not a member of an entity"),
     (ROW + entity(VIEW).removeprefix("@entity "), "P0001", "only an entity has a view"),
+    (ROW + entity(VIEW.replace("view", "views")), "P0001", "rename it to `view`"),
     (viewing("DateTime.utc_now()"), "E0087", "reads the clock"),
     (viewing("Random.int(1..7)"), "E0087", "is random"),
     (viewing('File.read("a")'), "E0087", "uses the file system"),
