@@ -102,7 +102,7 @@ async def list_views(store: SqlStore, options: argparse.Namespace) -> Report:
             "filled": view.filled,
             "total": view.total,
             "waiting_for": ", ".join(node or "(no node)" for node in view.waiting_for) or None,
-            "problem": view.problem or None,
+            "problem": _view_problem(view),
         }
         for view in statuses
     ]
@@ -112,6 +112,12 @@ async def list_views(store: SqlStore, options: argparse.Namespace) -> Report:
         for key, text in view.failing
     ]
     return {"views": rows} | (limited_table("failed", failures, options.limit) if failures else {})
+
+
+def _view_problem(view: views.ViewStatus) -> str | None:
+    if view.is_complete or view.is_hosted:
+        return view.problem or None
+    return f"{views.NOT_HOSTED}. Last error: {view.problem}" if view.problem else views.NOT_HOSTED
 
 
 async def no_match(store: SqlStore, options: argparse.Namespace) -> Report:

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from meshrt.entities.store import view_catalogue
 from meshrt.entities.store.schema import SCHEMA_VERSION
 from meshrt.entities.store.tables import SqlStore
 from meshrt.entities.store.view_catalogue import Count, Entry, Failure
+
+NOT_HOSTED: Final = "no running program has this view"
 
 
 class ViewStatus(NamedTuple):
@@ -21,6 +23,7 @@ class ViewStatus(NamedTuple):
             not a node appears as "".
         failing: The first entities whose rows cannot be written.
         problem: The reason why the relation cannot be created, or "".
+        is_hosted: Whether a running program has this version of the view.
     """
 
     name: str
@@ -31,6 +34,7 @@ class ViewStatus(NamedTuple):
     waiting_for: list[str]
     failing: list[Failure]
     problem: str
+    is_hosted: bool = True
 
 
 async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
@@ -61,6 +65,7 @@ async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
                 list(dict.fromkeys(host.node for host in hosts if host.opposes(view))),
                 await view_catalogue.read_failures(store, view, limit),
                 view.problem,
+                view.id in hosted,
             )
         )
     return sorted(statuses)

@@ -192,6 +192,16 @@ async def withdraw(store: SqlStore, view: Entry, *, retires: bool = False) -> bo
     return await store.write_if((f"{sql} RETURNING 1", ()), *[(ddl, ()) for ddl in statements])
 
 
+async def record_use(store: SqlStore, id: int) -> None:
+    """Make a view the most recently used one, even within the same millisecond."""
+    sql = f"""
+        UPDATE _mesh_store_views SET used = (
+            SELECT CASE WHEN max(used) < {store.NOW} THEN {store.NOW} ELSE max(used) + 1 END
+            FROM _mesh_store_views)
+        WHERE id = $1 AND {{guard}} RETURNING 1"""
+    await store.write(sql, id)
+
+
 async def publish(store: SqlStore, view: Entry, definition: ViewDefinition) -> None:
     """Make a view complete and point the relation at it, unless `view` is outdated.
 

@@ -91,6 +91,10 @@ class Keeper:
         for entry in filter(self._opposes, entries):
             if not await catalogue.withdraw(store, entry):
                 return 0.0
+        if any(map(self._opposes, entries)):
+            # The status shows the most recently used version once all programs have stopped.
+            for view in views.values():
+                await catalogue.record_use(store, view.id)
         host.views = views
         self._forget_fills()
         self._admitted_at = self._clock.now()

@@ -168,6 +168,18 @@ def test_failing_entities_are_named_until_they_are_repaired(cluster: ViewCluster
     assert cluster.published() == cluster.expected(2)
 
 
+def test_status_shows_the_last_version_after_all_programs_have_stopped(
+    cluster: ViewCluster,
+) -> None:
+    node = cluster.admitted("a", order(2))
+    cluster.put(node, x=1, y=2)
+    node = replace(cluster, node, order(2, panics_at=[1]))
+    cluster.until(lambda: cluster.statuses()[0].failing and cluster.statuses()[0].filled == 1)
+    (status,) = cluster.statuses()
+    cluster.stop(node)
+    assert cluster.statuses() == [status._replace(is_hosted=False)]
+
+
 def test_fill_tries_a_failed_entity_again(memory: ViewCluster) -> None:
     node, bad_states = memory.admitted("a", order()), [1]
     memory.put(node, x=1)

@@ -16,6 +16,7 @@ import pytest
 import trio
 
 from meshrt.entities.admin import deletion, messages
+from meshrt.entities.admin.views import NOT_HOSTED
 from meshrt.entities.rules.checksums import is_intact, with_checksum
 from meshrt.entities.rules.placement import pin_of, shard_of, shards_of
 from meshrt.entities.rules.protocol import Request
@@ -304,7 +305,7 @@ def test_views_shows_the_progress_and_its_obstacles(program: Program) -> None:
     assert [line.split() for line in text.splitlines()] == [
         ["views:"],
         ["name", "type", "complete", "filled", "total", "waiting_for", "problem"],
-        ["order", CART, "false", "1", "3", "a", "-"],
+        ["order", CART, "false", "1", "3", "a", *NOT_HOSTED.split()],
         ["failed:"],
         ["view", "type", "key", "error"],
         ["order", CART, '"b"', "no\\0"],
