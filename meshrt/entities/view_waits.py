@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import trio
 
 from meshrt.entities import runtime
-from meshrt.entities.admin.views import ViewStatus, view_status
+from meshrt.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
+from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.rules.turn import enclosing_turn
 from meshrt.entities.store.interface import StoreError
 from meshrt.entities.store.view_catalogue import version_of
@@ -77,14 +78,19 @@ class ViewWaits:
         self._counting = trio.Lock()
 
     def prepare(self, me: Process) -> Generator[Any, Any, Err | None]:
-        """Wait until the store exists, and shows no other version of a view of this program.
+        """Wait until the store exists, and shows exactly this build's views of its entity types.
 
         This starts the entity runtime only if necessary, so a short program that imports an entity
         type can read the store of a running one.
         """
         count, hosted, due = len(runtime.TYPES), _hosted_versions(), monotonic() + self._timeout
         versions = yield from self._read(me)
-        if versions is None or not all(versions.get(version) for version in hosted):
+        complete = {
+            version
+            for version, is_complete in (versions or {}).items()
+            if is_complete and version.type in runtime.TYPES
+        }
+        if versions is None or complete != set(hosted):
             driver = runtime.current_driver()
             admission, writer = driver.admission, driver.writer
 
@@ -111,7 +117,12 @@ class ViewWaits:
         if not missing:
             names = {v.name for v in versions if v.name in words}
             if incomplete := names - {v.name for v in versions if versions[v]}:
-                return (yield from self._explain(me, min(incomplete)))
+                name = min(incomplete)
+                types = {v.type for v in versions if v.name == name}
+                if not types <= runtime.TYPES.keys():
+                    return (yield from self._explain(me, name))
+                is_cause = name in re.findall(r"\w+", text.lower())
+                return Err(_removal(name, min(types))) if is_cause else query.error
             # The view may have been published since the query failed.
             return None if names and query.is_first and monotonic() < query.due else query.error
         # The fill needs a turn of every entity, so it may be waiting for the calling handler.
@@ -160,9 +171,17 @@ def _hosted_versions() -> list[_Version]:
     ]
 
 
+def _removal(name: str, type: str) -> str:
+    view = runtime.TYPES[type].view
+    detail = "no view" if view is None else f"the view {view.definition.name}"
+    return f"this build has no view {name}. Its entity type {type_title(type)} has {detail}"
+
+
 def _progress(status: ViewStatus) -> str:
     parts = [f"{status.filled} of {status.total} entities are filled"]
-    if status.waiting_for:
+    if not status.is_hosted:
+        parts.append(NOT_HOSTED.capitalize())
+    elif status.waiting_for:
         nodes = ", ".join(node or "a program that is not a node" for node in status.waiting_for)
         parts.append(f"It waits for another build to stop on {nodes}")
     parts += [f"An entity has failed: {failure.error}" for failure in status.failing]

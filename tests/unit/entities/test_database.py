@@ -421,4 +421,18 @@ def test_query_of_a_view_that_stays_incomplete_reports_the_progress(
         short.setenv("MESH_QUERY_TIMEOUT_MS", "200")
         result_of(waiting)
     runtime.TYPES.clear()
-    assert f"{progress}no row for 1" in result_of(lambda me: value(me, "SELECT * FROM tally"))
+    error = result_of(lambda me: value(me, "SELECT * FROM tally"))
+    assert "filled. No running program has this view. An entity has failed: no row for 1" in error
+
+
+@pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
+def test_first_query_of_a_removed_view_says_that_the_build_lacks_it(
+    store: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    add, _ = define_counter_with_view("count")
+    result_of(lambda me: add(me, 1))
+    define_counter()
+    monkeypatch.setattr(runtime, "_START_DELAY", 600)
+    assert result_of(lambda me: value(me, "SELECT * FROM tally")) == (
+        "this build has no view tally. Its entity type Counter has no view"
+    )
