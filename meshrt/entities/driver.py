@@ -436,7 +436,7 @@ class Driver:
         if turn.message is None:
             # The caller may have stopped waiting. A stored message is logged with its retry.
             address = request.type, request.key
-            self.host.failures.write(address, f"{request.handler}: {text}", time.monotonic())
+            self.host.failures.write(address, f"{turn.label}: {text}", time.monotonic())
         self._processes[turn].interrupt(Reason("killed", text))
 
     def _on_exit(self, turn: Turn, timer: Timer, process: Process) -> None:

@@ -150,7 +150,7 @@ def _parent_span(turn: Turn) -> Span | None:
 
 def _start_turn_span(turn: Turn, parent: Span) -> Span:
     kind = SERVER if turn.message is None else CONSUMER
-    span = Span(parent, _name(turn.request.type, turn.request.handler), kind)
+    span = Span(parent, _name(turn.request.type, turn.label), kind)
     if turn.casts:
         # The owner itself has cast the message of a request with `after:`.
         turn.casts = [Cast(_with_context(message, span), delay) for message, delay in turn.casts]

@@ -135,7 +135,7 @@ class Activation:
         if message is None:
             if self._is_repetition(turn):
                 return False
-            if not request.number and request.handler == REWRITE and not self.state.exists:
+            if turn.is_fill and not self.state.exists:
                 # A fill has found a row of the view without a state. A tombstone deletes that row.
                 turn.changes_row = True
                 return False

@@ -264,7 +264,17 @@ class Turn:
     def titles(self) -> tuple[str, str]:
         """Return the names of the entity type and of the handler in a crash report."""
         name = self.behaviour.name
-        return type_title(name), handler_title(name, self.request.handler)
+        return type_title(name), handler_title(name, self.label)
+
+    @property
+    def is_fill(self) -> bool:
+        """Whether this turn belongs to the fill of a view."""
+        return self.request.handler == REWRITE and not self.request.number and self.message is None
+
+    @property
+    def label(self) -> str:
+        """The stored name of the handler, or for a fill its name in reports."""
+        return "(view fill)" if self.is_fill else self.request.handler
 
     def fresh_copy(self) -> Turn:
         """Return a turn for the same request that has not run yet."""

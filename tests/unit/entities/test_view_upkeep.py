@@ -185,6 +185,7 @@ def test_fill_tries_a_failed_entity_again(memory: ViewCluster) -> None:
     memory.put(node, x=1)
     node = replace(memory, node, order(2, panics_at=bad_states))
     memory.until(logged(node, "cannot show 1"))
+    assert [*node.started][-1].titles() == ("Order", "Order.(view fill)")
     bad_states.clear()
     assert memory.published() == {"x": 2}
 
