@@ -15,8 +15,10 @@ from meshc.modules.project import package_name
 from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import Check
 from meshrt.entities.schemas.tasks import complete
+from meshrt.entities.store import view_catalogue
 from meshrt.entities.store.interface import StoreError
 from meshrt.entities.store.opening import existing_store
+from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
 from meshrt.schema.history import Record, differences_from
 from meshrt.schema.model import Schema
@@ -49,6 +51,7 @@ async def _compare(setting: str | None, build: Schema, package: str) -> list[Dif
             return [Difference("breaking", text, advice)]
         check = Check(store, build, lambda _type, rows: meter.update(rows))
         verdict = await complete(check.run())
+        obstacles = await _taken_view_names(store, build)
     changes = {
         finding.difference.text: finding.difference._replace(severity="breaking", text=finding.text)
         for finding in verdict.findings
@@ -58,7 +61,23 @@ async def _compare(setting: str | None, build: Schema, package: str) -> list[Dif
     for index in live or range(len(records))[-1:]:
         for difference in differences_from(records, index, build):
             changes.setdefault(difference.text, _without_evidence(difference, records[index]))
-    return sorted(changes.values(), key=lambda change: (change.place or (), change.text))
+    return sorted(
+        [*changes.values(), *obstacles], key=lambda change: (change.place or (), change.text)
+    )
+
+
+async def _taken_view_names(store: SqlStore, build: Schema) -> list[Difference]:
+    """Return a difference for each view of the build that a foreign object keeps from starting."""
+    return [
+        Difference(
+            "breaking",
+            f"the view {entity.view.name} of {name} cannot be created: {view_catalogue.NAME_TAKEN}",
+            view_catalogue.NAME_TAKEN_ADVICE,
+            place=entity.place,
+        )
+        for name, entity in build.entities.items()
+        if entity.view is not None and await view_catalogue.is_foreign(store, entity.view.name)
+    ]
 
 
 def _without_evidence(difference: Difference, record: Record) -> Difference:

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
 from meshrt.entities.store.interface import ViewDefinition
+from meshrt.entities.store.schema import SCHEMA_VERSION
 from meshrt.entities.store.tables import SqlStore, storable
 from meshrt.entities.store.view_tables import PREFIX, dialect_of, quote, table_name
 
@@ -21,6 +22,9 @@ PAGE: Final = 2000
 
 FOREIGN: Final = 0
 """The `Entry.relation` for an object that does not belong to the store."""
+
+NAME_TAKEN: Final = "the store's database already has a table or another object of that name"
+NAME_TAKEN_ADVICE: Final = "rename that object, or the view's struct"
 
 _READ: Final = """
 SELECT id, type, name, key_type, version, complete, generation, {now} - used, problem,
@@ -158,6 +162,9 @@ async def read_hosts(store: SqlStore, member: int = 0) -> list[Writing]:
 async def is_foreign(store: SqlStore, name: str) -> bool:
     """Return whether an object that does not belong to the store has the name of a relation."""
     sql = f"SELECT {dialect_of(store).RELATION.format(name='$1')}"
+    if store.version < SCHEMA_VERSION and store.DIALECT == "sqlite":
+        # A command can read a store that has no catalogue yet.
+        sql = f"WITH _mesh_store_views (id) AS (SELECT NULL) {sql}"
     return await store.select(sql, name) == [(FOREIGN,)]
 
 

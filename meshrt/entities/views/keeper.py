@@ -36,10 +36,7 @@ _MAX_BACKOFF: Final = 30.0
 # The seconds between two pages of a table that is dropped, in which other nodes can commit.
 _DROP_INTERVAL: Final = 0.02
 
-_TAKEN: Final = (
-    "the store's database already has a table or another object of that name. Rename that object, "
-    "or the view's struct"
-)
+_TAKEN: Final = f"{catalogue.NAME_TAKEN}. {catalogue.NAME_TAKEN_ADVICE.capitalize()}"
 _LOCKED: Final = "it waits for a query or an open transaction that has read the previous version"
 
 

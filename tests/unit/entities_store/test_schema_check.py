@@ -351,6 +351,20 @@ def test_search_survives_an_outage_and_only_warn_passes_a_damaged_table(
 
 
 @only_sqlite
+def test_compat_calls_a_view_breaking_if_its_name_is_taken(
+    site: Site, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (tmp_path / "new.mpl").write_text(
+        "struct Tally do\nn :: Int\nend deriving(Row)\n"
+        "@entity service Counter do\nfn init() = 0\nfn view(n) = Tally { n }\nend\n"
+    )
+    command = ["compat", str(tmp_path / "new.mpl")]
+    assert main(command) == 0
+    site.sql("CREATE TABLE Tally (n bigint)")
+    assert main(command) == 1
+    assert "breaking: the view tally of Main.Counter cannot be created" in capsys.readouterr().out
+
+
 def test_compat_calls_breaking_exactly_what_would_stop_the_build(
     site: Site, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
