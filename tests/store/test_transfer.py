@@ -257,6 +257,8 @@ def test_import_refuses_a_changed_file_and_leaves_nothing(
         (edited(b'"key":7', b'"key":true'), "`key` is not a valid key"),
         (edited(b'"key":7', b'"key":[["base64",""]]'), "`key` is not a valid key"),
         (lines[0] + b"[1]\n", "line 2: the line is neither"),
+        (data.replace(b"\n", b"\r\n"), "line 1: a program has added CRLF line ends"),
+        (b"\xef\xbb\xbf" + data, "or a byte order mark"),
     ]
     values = b"true", b"1.0", b'"1"', b"null", b"9007199254740992", b'"9223372036854775808"'
     cases += [
@@ -345,8 +347,16 @@ def test_signal_leaves_neither_a_store_nor_a_file(
         "meshc store: interrupted: nothing was imported\n",
     )
     on_progress(monkeypatch, lambda: signal.raise_signal(signal.SIGINT))
-    assert command(source, "export", "copy")[0] == 130
+    assert command(source, "export", "copy") == (
+        130,
+        "meshc store: interrupted: no file was written\n",
+    )
     assert not store.exists() and sorted(os.listdir()) == before
+    monkeypatch.setattr(SqlStore, "header_of", lambda *_: signal.raise_signal(signal.SIGINT))
+    assert command(source, "export", "copy") == (
+        130,
+        "meshc store: interrupted: nothing was exported\n",
+    )
 
 
 def test_full_disk_leaves_neither_a_store_nor_a_file(source: Store, command: Command) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import signal
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import aclosing, contextmanager, nullcontext
@@ -12,7 +13,7 @@ from typing import BinaryIO, Final
 import trio
 
 from meshc.cli.entities.reports import Rejected, counted
-from meshc.cli.entities.terminal import Meter, all_or_nothing
+from meshc.cli.entities.terminal import Interrupted, Meter, all_or_nothing
 from meshc.cli.report import Reporter
 from meshrt.entities.bulk.contents import TABLES
 from meshrt.entities.bulk.export_format import InvalidExport, Reader, Writer
@@ -28,7 +29,11 @@ _STANDARD_STREAM: Final = "-"
 
 def export_store(options: argparse.Namespace) -> int:
     """Write a snapshot of the store, and return the exit status."""
-    store, writer, say = trio.run(_checked_store), Writer(), Reporter().status
+    try:
+        store = trio.run(_checked_store)
+    except KeyboardInterrupt:
+        raise Interrupted("interrupted: nothing was exported", signal.SIGINT) from None
+    writer, say = Writer(), Reporter().status
     outcome = (
         "the output is incomplete" if options.file == _STANDARD_STREAM else "no file was written"
     )

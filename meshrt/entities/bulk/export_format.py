@@ -285,6 +285,11 @@ class Reader:
                 "this is not the start of a file from `meshc store export`. If the file is "
                 "compressed, decompress it first"
             )
+        if line.endswith(b"\r\n") or line.startswith(b"\xef\xbb\xbf"):
+            raise self._error(
+                "a program has added CRLF line ends or a byte order mark to the file. Copy the "
+                "original again as binary data"
+            )
         match self._members(line):
             case [("format", _), ("version", int(version)), *_] if version > VERSION:
                 raise self._error(
