@@ -50,6 +50,13 @@ if TYPE_CHECKING:
 # The lazy imports of this module, for `meshrt.node.preload`.
 __mesh_preload__ = ("meshrt.entities.store.view_tables",)
 
+# The hosts and the database of a URL. The pattern is strict, so that it never takes a part of a
+# password with unescaped characters for them.
+_LOCATION: Final = re.compile(
+    r"postgres(?:ql)?://(?:[^@/?]*@)?"
+    r"((?:(?:[\w.-]++|\[[0-9a-fA-F:]+\])(?::[0-9]+)?,?)+/[\w.%-]+)(?:\?[^@]*)?"
+)
+
 _DRIVER: Final = "meshrt.entities.store.postgres_connection"
 
 # The time for which a statement waits for a lock, in milliseconds. The first applies while other
@@ -235,7 +242,8 @@ class PostgresStore(SqlStore):
     SKIP_LOCKED = "FOR UPDATE SKIP LOCKED"
 
     def __init__(self, url: str, *, read_only: bool = False) -> None:
-        super().__init__("the PostgreSQL store")
+        location = _LOCATION.fullmatch(url)
+        super().__init__("the PostgreSQL store" + (f" at {location[1]}" if location else ""))
         self.lock_timeout = SHORT_LOCK_TIMEOUT
         self._read_only = read_only
         self.url = url
