@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from functools import cache, partial
 from pathlib import Path
@@ -378,7 +379,7 @@ def test_compat_calls_breaking_exactly_what_would_stop_the_build(
     site.start(stays=True)
     assert compat()[0] == 3
     site.write(states=[cart("a", "Paid")])
-    status, text = compat("--store", f"sqlite:{tmp_path}/s.db")
+    status, text = compat("--store", os.environ["MESH_STORE"])
     assert status == 1 and "breaking: variant Main.Plan.Paid was removed (affects" in text
     assert "there is no store" in compat("--store", f"sqlite:{tmp_path}/other.db")[1]
     assert compat("--store", "s.db")[0] == 2
