@@ -58,7 +58,9 @@ def _show(constant: Constant, depth: int) -> str:
         return "…"
     label, parts = constant.label, [_show(part, depth - 1) for part in constant.parts]
     if constant.fields is not None:
-        fields = [f"{name}: {_show(part, depth - 1)}" for name, part in constant.fields.items()]
+        # A recorded schema has the fields in this order, and both checks must print the same.
+        named = sorted(constant.fields.items())
+        fields = [f"{name}: {_show(part, depth - 1)}" for name, part in named]
         return f"{label} {{ {', '.join(fields)} }}" if fields else f"{label} {{}}"
     if label == "%{}":
         parts = [f"{key} => {value}" for key, value in zip(parts[::2], parts[1::2], strict=False)]
