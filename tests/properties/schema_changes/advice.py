@@ -51,6 +51,8 @@ def follow(developer: Developer, refusal: str, *, keeps_default: bool) -> Comman
             commands.waits.extend(re.findall("timers|runs", advice.partition("wait for")[2]))
         elif text.startswith("default of"):
             _restore_default(developer, text)
+        elif text.startswith(("signal", "workflow")):
+            _restore_type_names(developer, text)
         elif text.startswith("state of entity"):
             entity = _definition(developer, text.split()[3])
             (old,) = re.findall(r"`fn upgrade\(old :: (\w+)\)`", advice)
@@ -97,6 +99,15 @@ def _write_attribute(developer: Developer, text: str, advice: str) -> None:
         target.attribute = old
     elif target.attribute not in [version.stored_name for version in versions if version]:
         target.attribute = others[0] if others else old
+
+
+def _restore_type_names(developer: Developer, text: str) -> None:
+    """Restore a signature. Only the names of its types ever change."""
+    for name in re.findall(r"\w+\.\w+", text.partition(" changed from ")[2].partition(" to ")[0]):
+        for earlier in developer.history:
+            for definition in earlier.values():
+                if definition.stored_name == name and definition.identity in developer.program:
+                    developer.program[definition.identity].attribute = name
 
 
 def _restore_default(developer: Developer, text: str) -> None:

@@ -59,7 +59,8 @@ class Behaviour(NamedTuple):
 
     Attributes:
         operations: The cases of the handler `Operate`.
-        upgrades, casts: The functions by the identity of the old state and of the handler.
+        upgrades, casts: The functions by the identity of the old state and of the handler. A
+            handler without a function ignores its arguments.
     """
 
     init: Any
@@ -161,7 +162,7 @@ end"""
         for handler in entity.members:
             # The least name stays with its parameter if the order changes.
             parameter, type_ = min(zip(handler.parameters, handler.types, strict=True))
-            text, behaviour.casts[handler.identity] = _variable("s")
+            text = "s"
             if places := [path for path, part in paths if part == type_]:
                 text, behaviour.casts[handler.identity] = self._update(
                     self._rng.choice(places), lambda _, name=parameter: _variable(name)

@@ -162,6 +162,7 @@ class Reader:
       the names of two members with the same type.
     * The previous build did not use the old key. That is a removal and a later addition.
     * A field changes both its stored name and its type.
+    * The new stored name is the argument of `@stored`, which the checks believe.
 
     The data under the old key must still be there when a later build uses that key again.
     """
@@ -176,7 +177,9 @@ class Reader:
         """Return the stored name under which the data of `definition` would be abandoned."""
         before = self._previous.get(definition.identity)
         names = {d.stored_name for earlier in self._history for d in earlier.values()}
-        return None if before is None or definition.stored_name in names else before.stored_name
+        if before is None or definition.stored_name in names or definition.attribute:
+            return None
+        return before.stored_name
 
     def read(self, type_: Type, value: Any) -> Any:
         """Return `value` with the fields that it lacks. Fails if the build loses a part of it."""
@@ -226,7 +229,8 @@ class Reader:
             for earlier in self._history
             if struct.identity in earlier
         )
-        return None if is_recorded or (old[0] != new[0] and old[1] != new[1]) else old
+        is_unrecognizable = old[0] != new[0] and (old[1] != new[1] or field.attribute)
+        return None if is_recorded or is_unrecognizable else old
 
     def check_upgrade(self, struct: Definition, value: Struct) -> None:
         """Fail if an upgrade from `struct` discards a field that the previous build declares."""

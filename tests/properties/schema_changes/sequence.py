@@ -296,10 +296,9 @@ class Sequence:
             if message.due <= self._machine.now and (entity := entities.get(message.entity)):
                 self._messages.remove(message)
                 handler = next(h for h in entity.members if code.program.key(h) == message.handler)
-                state = self._state(code, entity, message.key)
-                cast = code.behaviours[entity.identity].casts[handler.identity]
-                if (result := cast({"s": state, **message.arguments})) is not state:
-                    self._states[message.entity, message.key] = result
+                if cast := code.behaviours[entity.identity].casts.get(handler.identity):
+                    variables = {"s": self._state(code, entity, message.key), **message.arguments}
+                    self._states[message.entity, message.key] = cast(variables)
 
     def _runs_of(self, code: Code) -> list[str]:
         """Return the runs that the build can continue."""
