@@ -13,7 +13,7 @@ from tests.cluster.mesh_programs import (
     describe_all,
 )
 from tests.cluster.store_cluster import Application, Node, Store, StoreCluster, wait_until
-from tests.entities.history import Account, Export, History, export_violations
+from tests.entities.history import Account, Export, History, export_violations, has_row
 
 ACCOUNTS = [f"k{number}" for number in range(24)]
 
@@ -42,8 +42,54 @@ CREATE INDEX exports_by_token ON exports (token);
 """
 
 
-class Cluster(StoreCluster):
-    """The nodes of the bank, and their history.
+class RecordingCluster(StoreCluster):
+    """Nodes whose clients record a history."""
+
+    def __init__(
+        self,
+        resources: ExitStack,
+        folder: Path,
+        store: Store,
+        lease: float,
+        environment: dict[str, str],
+    ) -> None:
+        super().__init__(resources, folder, store, lease, environment)
+        self._loads: dict[Node, Callable[[], str]] = {}
+        self._history = History()
+        self._history.has_replica = self.pair is not None
+        self._history_file = resources.enter_context((folder / "history").open("w+"))
+        self._environment["HISTORY"] = str(folder / "history")
+
+    @property
+    def history(self) -> History:
+        """The events that the nodes have recorded so far."""
+        self._history.extend(self._history_file.read())
+        return self._history
+
+    def _has_joined(self, node: Node) -> bool:
+        return node.client in self.history.members
+
+    def joins(self) -> int:
+        """Return the number of times that a node has joined. It grows after each eviction."""
+        return sum(map(len, self.history.members.values()))
+
+    def start_load(self, node: Node, *arguments: object) -> None:
+        """Start the clients of `node`."""
+        node.set_flag("load")
+        self._loads[node] = node.send("load", *arguments)
+
+    def stop_load(self) -> None:
+        """Stop all clients, and wait until their calls have returned."""
+        loads = {node: finished for node, finished in self._loads.items() if node.is_running}
+        self._loads.clear()
+        for node in loads:
+            node.set_flag("load", False)
+        for finished in loads.values():
+            finished()
+
+
+class Cluster(RecordingCluster):
+    """The nodes of the bank, whose clients read, write and query random accounts.
 
     Attributes:
         max_entities: The value of `MESH_ENTITIES_MAX`.
@@ -61,45 +107,15 @@ class Cluster(StoreCluster):
     ) -> None:
         super().__init__(resources, folder, store, lease, environment)
         self.max_entities = int(environment.get("MESH_ENTITIES_MAX", 100_000))
-        self._loads: dict[Node, Callable[[], str]] = {}
-        self._history = History()
-        self._history_file = resources.enter_context((folder / "history").open("w+"))
         exports = folder / "exports.db"
         self._exports = resources.enter_context(closing(sqlite3.connect(exports, timeout=TIMEOUT)))
         self._exports.executescript(_EXPORTS_SCHEMA)
-        self._environment |= {"EXPORTS": str(exports), "HISTORY": str(folder / "history")}
-
-    @property
-    def history(self) -> History:
-        """The events that the nodes have recorded so far."""
-        self._history.extend(self._history_file.read())
-        return self._history
+        self._environment["EXPORTS"] = str(exports)
 
     def exports(self) -> list[Export]:
         """Return the accepted writes of the lease holders, oldest first."""
         rows = self._exports.execute("SELECT client, token FROM exports ORDER BY rowid")
         return [Export(*row) for row in rows]
-
-    def _has_joined(self, node: Node) -> bool:
-        return node.client in self.history.members
-
-    def joins(self) -> int:
-        """Return the number of times that a node has joined. It grows after each eviction."""
-        return sum(map(len, self.history.members.values()))
-
-    def start_load(self, node: Node) -> None:
-        """Start clients on `node` that read and write random accounts."""
-        node.set_flag("load")
-        self._loads[node] = node.send("load")
-
-    def stop_load(self) -> None:
-        """Stop all clients, and wait until their calls have returned."""
-        loads = {node: finished for node, finished in self._loads.items() if node.is_running}
-        self._loads.clear()
-        for node in loads:
-            node.set_flag("load", False)
-        for finished in loads.values():
-            finished()
 
     def homes(self) -> dict[str, Node]:
         """Return the running node on which each account belongs."""
@@ -153,12 +169,10 @@ class Cluster(StoreCluster):
     def _view_violations(self, accounts: dict[str, Account]) -> list[str]:
         is_complete = "SELECT 1 FROM _mesh_store_views WHERE complete = 1"
         wait_until(lambda: bool(self.rows(is_complete)), "the view is complete")
-        stored = self.rows("SELECT key, cents, count FROM balance")
-        # An account that has never changed has no state.
-        rows = {row for row in stored if row[1:] != ("1000", "0")}
+        rows = set(self.rows("SELECT key, cents, count FROM balance"))
         expected = {
             (key, str(account.cents), str(account.count))
             for key, account in accounts.items()
-            if account.count % 3 != 2 and (account.cents, account.count) != (1000, 0)
+            if has_row(account.count)
         }
         return [f"the view and the state differ in {row}" for row in sorted(rows ^ expected)]

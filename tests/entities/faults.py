@@ -25,11 +25,13 @@ class Harm(NamedTuple):
         nodes: The nodes whose calls may fail.
         keys: The accounts whose calls may fail.
         is_uncertain: Whether any other call may fail with `Unknown`.
+        withdraws_view: Whether a query may fail because the view is incomplete.
     """
 
     nodes: Collection[Node] = ()
     keys: Collection[str] = ()
     is_uncertain: bool = False
+    withdraws_view: bool = False
 
     def covers(self, call: Call) -> bool:
         """Return whether `call` is allowed to fail as it did."""
@@ -37,6 +39,7 @@ class Harm(NamedTuple):
             any(node.client == call.client for node in self.nodes)
             or call.key in self.keys
             or (self.is_uncertain and call.error == "Unknown")
+            or (self.withdraws_view and call.error == "Incomplete")
         )
 
 
@@ -319,7 +322,7 @@ def drop_commit_answer(cluster: Cluster) -> None:
         wait_until(proxy.dropped_answer.is_set, "an answer is dropped")
 
 
-def upgrade(cluster: Cluster) -> None:
+def upgrade(cluster: Cluster) -> Harm:
     """Roll to a build with a new field, back, and forward again. The field's values must remain.
 
     The rollback also removes the view, so the last upgrade adds it under load.
@@ -331,6 +334,7 @@ def upgrade(cluster: Cluster) -> None:
     write_all(cluster.nodes)
     _roll(cluster, "new")
     assert cluster.nodes[0].ask("labels").split() == [f"{text}-{key}" for key in ACCOUNTS]
+    return Harm(withdraws_view=True)
 
 
 def _roll(cluster: Cluster, build: str) -> None:

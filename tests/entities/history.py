@@ -4,8 +4,8 @@ All nodes append their events to one file. A client writes `start` before it sen
 after the call has returned, so the order of the lines agrees with real time without any clock.
 Each line begins with a monotonic time in seconds and the client, which is one run of a node:
 
-    TIME CLIENT start CALL read|write KEY
-    TIME CLIENT end CALL COUNT|ERROR
+    TIME CLIENT start CALL read|write|query KEY
+    TIME CLIENT end CALL COUNT|ERROR     a query that finds no row has `absent`
     TIME CLIENT published CALL COUNT     a subscriber received the message of a write
     TIME CLIENT began CALL               a slow turn began, which makes this call from its handler
     TIME CLIENT joined MEMBER            the node became a member of the store
@@ -13,7 +13,8 @@ Each line begins with a monotonic time in seconds and the client, which is one r
     TIME CLIENT held TOKEN               the body of the lease took a step
 
 Each account counts its writes. A write returns the new count, and a read returns the current one.
-For such a counter, linearizability (Herlihy and Wing, 1990) can be checked in one pass.
+For such a counter, linearizability (Herlihy and Wing, 1990) can be checked in one pass. A query
+reads the count from the account's row in the view, and must be as recent as a read.
 """
 
 from __future__ import annotations
@@ -28,13 +29,21 @@ from typing import NamedTuple
 OPENING_BALANCE = 1000
 
 
+def has_row(count: int) -> bool:
+    """Return whether an account with `count` writes passes the filter of the view."""
+    return count % 3 != 0
+
+
 @dataclass
 class Call:
-    """A call of an account. `count` and `error` are both None if the call never returned."""
+    """A call or a query of an account.
+
+    `count` and `error` are both None if it never returned, or if a query found no row.
+    """
 
     name: str
     client: str
-    is_write: bool
+    kind: str
     key: str
     started: float
     ended: float | None = None
@@ -45,7 +54,7 @@ class Call:
     @property
     def may_have_written(self) -> bool:
         """Whether this is a write, and no error guarantees that it had no effect."""
-        return self.is_write and self.error in (None, "Unknown")
+        return self.kind == "write" and self.error in (None, "Unknown")
 
 
 class Account(NamedTuple):
@@ -82,11 +91,12 @@ class History:
     """The events of a run.
 
     Attributes:
-        calls: All calls by name, in the order of their starts.
+        calls: All calls and queries by name, in the order of their starts.
         members: The member ids that each client has had. A second id means that it was evicted.
         evictions: The clients that another node has tried to evict, once for each attempt.
         turns: For each call from a handler, the number of times that its turn has begun.
         steps: The steps of all lease holders, in order.
+        has_replica: Whether a query may see an unanswered commit that a failover then discards.
     """
 
     def __init__(self, text: str = "") -> None:
@@ -95,6 +105,7 @@ class History:
         self.evictions: list[str] = []
         self.turns: Counter[str] = Counter()
         self.steps: list[Step] = []
+        self.has_replica = False
         self._events: list[tuple[Call, bool]] = []
         self._published: list[tuple[Call, int]] = []
         self._partial_line = ""
@@ -107,14 +118,14 @@ class History:
             time, client, *event = line.split()
             match event:
                 case ["start", name, kind, key]:
-                    call = self.calls[name] = Call(name, client, kind == "write", key, float(time))
+                    call = self.calls[name] = Call(name, client, kind, key, float(time))
                     self._events.append((call, False))
                 case ["end", name, result, *details]:
                     call = self.calls[name]
                     call.ended = float(time)
                     if result.isdigit():
                         call.count = int(result)
-                    else:
+                    elif (call.kind, result) != ("query", "absent"):
                         call.error, call.details = result, " ".join(details)
                     self._events.append((call, True))
                 case ["published", name, count]:
@@ -144,25 +155,34 @@ class History:
         least: dict[str, int] = {}
         for call, is_end in self._events:
             if not is_end:
-                least[call.name] = highest[call.key] + call.is_write
+                least[call.name] = highest[call.key] + (call.kind == "write")
                 writes[call.key] += call.may_have_written
             elif call.count is not None:
                 result = f"{call.name} returned {call.count} for {call.key}"
                 if call.count < least[call.name]:
-                    kind = "write" if call.is_write else "read"
-                    yield f"stale {kind}: {result}, expected at least {least[call.name]}"
+                    yield f"stale {call.kind}: {result}, expected at least {least[call.name]}"
                 if call.count > writes[call.key]:
                     yield f"count without a write: {result} after {writes[call.key]} writes"
-                highest[call.key] = max(highest[call.key], call.count)
+                if call.kind == "query" and not has_row(call.count):
+                    yield f"extra row: {result}"
+                if self._is_durable(call):
+                    highest[call.key] = max(highest[call.key], call.count)
+            elif call.error is None and all(
+                map(has_row, range(least[call.name], writes[call.key] + 1))
+            ):
+                yield f"missing row: {call.name} for {call.key} after {least[call.name]} writes"
+
+    def _is_durable(self, call: Call) -> bool:
+        return not (self.has_replica and call.kind == "query")
 
     def _unique_counts(self, accounts: Mapping[str, Account]) -> Iterator[str]:
         writers: dict[tuple[str, int], Call] = {}
         for call in self.calls.values():
-            if call.count is None:
+            if call.count is None or not self._is_durable(call):
                 continue
             if call.count > accounts[call.key].count:
                 yield f"count not stored: {call.name} returned {call.count} for {call.key}"
-            if call.is_write:
+            if call.kind == "write":
                 first = writers.setdefault((call.key, call.count), call)
                 if first is not call:
                     yield f"duplicate count: {first.name} and {call.name} returned {call.count}"

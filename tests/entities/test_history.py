@@ -36,6 +36,9 @@ WRITE = "a start w write k, a end w 1"
         ("a start w write k", {}),
         ("a start w write k, b published w 1", {"a": 1}),
         ("a start w write k, a end w Refused no such handler", {}),
+        (f"{WRITE}, a start q query k, a end q 1", {"a": 1}),
+        ("a start w write k, b start q query k, a end w 1, b end q absent", {"a": 1}),
+        (f"{WRITE}, a start q query k, a end q Incomplete", {"a": 1}),
     ],
 )
 def test_linearizable_history_passes(events: str, writes: dict[str, int]) -> None:
@@ -64,6 +67,14 @@ def test_linearizable_history_passes(events: str, writes: dict[str, int]) -> Non
         ("b start r read k, b end r 1, a start w write k", {"a": 1}, {"count without a write"}),
         ("a start w write k, b start r read k, b end r 1", {}, {"count not stored"}),
         (f"b start x write k, {WRITE}", {"b": 1}, {"lost write"}),
+        (f"{WRITE}, a start q query k, a end q absent", {"a": 1}, {"missing row"}),
+        ("a start q query k, a end q 0", {}, {"extra row"}),
+        (
+            f"{WRITE}, a start x write k, a end x 2, a start q query k, a end q 1",
+            {"a": 2},
+            {"stale query"},
+        ),
+        ("a start w write k, b start q query k, b end q 1", {}, {"count not stored"}),
         (WRITE, {"a": 2}, {"extra write"}),
         (WRITE, {"a": 1, "b": 1}, {"extra write"}),
         ("a start w write k, a end w Overloaded", {"a": 1}, {"extra write"}),

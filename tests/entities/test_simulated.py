@@ -35,8 +35,10 @@ def test_seeds_reach_failovers_fencing_and_retries() -> None:
         ("fence", "assert_eq failed|wrong delivery"),
         ("deduplication", "extra write"),
         ("read gate", "stale (read|write)|count not stored|count without a write"),
+        ("view update", "missing row"),
+        ("view deletion", "stale query"),
     ],
-    ids=["fence", "deduplication", "read gate"],
+    ids=["fence", "deduplication", "read gate", "view update", "view deletion"],
 )
 def test_history_check_fails_without_a_safeguard(removed: str, violation: str) -> None:
     assert re.search(violation, failure("the history is correct", removed=removed))
@@ -48,6 +50,6 @@ def test_single_faults_with_the_default_settings() -> None:
     assert [each.failure for each in results.values()] == [""] * 6
 
 
-def test_rolling_upgrade_adds_a_view_under_load_and_faults() -> None:
+def test_queries_wait_or_fail_while_upgrades_add_and_change_a_view() -> None:
     results = outcomes(str(_PROGRAMS / "views.test.mpl"), "--sim-no-shrink", "-j", "1")
-    assert [outcome.failure for outcome in results.values()] == [""]
+    assert [outcome.failure for outcome in results.values()] == [""] * 2

@@ -31,7 +31,7 @@ end deriving(Row)
 fn transfers() -> Group<(String, Int)> = Group.of("transfers")
 
 fn balance_of(book :: Book) -> Balance? do
-  if book.count % 3 == 2 do
+  if book.count % 3 == 0 do
     None
   else
     Some(Balance {
@@ -228,6 +228,17 @@ fn write(key :: String) do
   end)
 end
 
+fn query(key :: String) do
+  let name = start_call("query", key)
+  let result = case Pool.query(Entity.database(), "SELECT * FROM balance WHERE key = $1", [key]) do
+    Ok([]) -> "absent"
+    Ok(rows) -> "${Balance.from_row(rows[0]).unwrap().count}"
+    Err(text) when text.contains("the view balance is incomplete") -> "Incomplete"
+    Err(text) -> "Failed ${Json.encode(text)}"
+  end
+  record("end ${name} ${result}")
+end
+
 fn concurrently<A, B>(items :: List<A>, body :: Fun(A) -> B) -> List<B> do
   items
     .map(fn item -> Job.async(fn -> body(item) end) end)
@@ -250,10 +261,15 @@ end
 
 fn client(number :: Int) do
   while flag("load") do
+    let key = any_account()
     let _ = if number % 3 == 0 do
-      read(any_account())
+      read(key)
     else
-      write(any_account())
+      write(key)
+    end
+    # A query waits for an incomplete view, so the other writers keep up the load.
+    if number % 3 == 1 do
+      query(key)
     end
     Timer.sleep(Random.int(1..Env.get_int("CLIENT_PAUSE_MS", 40)))
   end

@@ -1,6 +1,7 @@
 # The history check of entities, stored casts, timers, groups and a lease under random faults.
 #
-# Clients on three nodes transfer money, and note each call in the format of `../history.py`.
+# Clients on three nodes transfer money and query a view. They note each call and each query in the
+# format of `../history.py`.
 
 @python("probes.install", :here) fn install_probes(removed :: String)
 @python("probes.calm_down", :here) fn calm_down()
@@ -35,7 +36,7 @@ struct Balance do
 end deriving(Eq, Row)
 
 fn balance_of(book :: Book) -> Balance? do
-  if book.count % 2 == 0 do
+  if book.count % 3 == 0 do
     None
   else
     Some(Balance {
@@ -173,11 +174,27 @@ fn concurrently(bodies :: List<Fun() -> ()>) do
   end
 end
 
+fn stored_balance(key :: String) -> Balance? ! String do
+  let rows = Pool.query(Entity.database(), "SELECT * FROM balance WHERE key = $1", [key])?
+  Ok(rows.map(fn row -> Some(Balance.from_row(row).unwrap()) end).append(None)[0])
+end
+
+fn query(key :: String) do
+  let name = "q${Random.int(0..1000000000000)}"
+  record(name, "start ${name} query ${key}")
+  let result = case stored_balance(key).unwrap() do
+    Some(balance) -> "${balance.count}"
+    None -> "absent"
+  end
+  record(name, "end ${name} ${result}")
+end
+
 fn writer() do
   while not is_calm() do
     let key = pick(keys)
     let write = pick([transfer, transfer, transfer, transfer_with_id])
     recorded("write", key, fn name -> write(key, name) end)
+    query(key)
     Timer.sleep(Random.int(1..lease_ms))
   end
 end
@@ -259,11 +276,6 @@ fn settled_books(attempts :: Int) -> List<Book> do
   end
 end
 
-fn stored_balance(key :: String) -> Balance? do
-  let rows = Pool.query(Entity.database(), "SELECT * FROM balance WHERE key = $1", [key]).unwrap()
-  rows.map(fn row -> Some(Balance.from_row(row).unwrap()) end).append(None)[0]
-end
-
 # `removed` names the safeguard that the nodes lack, or is "".
 fn check_history(removed :: String) -> (List<String>, List<Book>) do
   Sim.allow_panic("planted panic")
@@ -296,7 +308,8 @@ fn check_history(removed :: String) -> (List<String>, List<Book>) do
   if not is_delivered(books) do
     panic("wrong delivery: ${books}")
   end
-  assert_eq(Sim.on(pick(nodes), fn -> keys.map(stored_balance) end), Ok(books.map(balance_of)))
+  let rows = Sim.on(pick(nodes), fn -> keys.map(fn key -> stored_balance(key).unwrap() end) end)
+  assert_eq(rows, Ok(books.map(balance_of)))
   (events, books)
 end
 
@@ -304,6 +317,7 @@ fn check_coverage(events :: List<String>, books :: List<Book>) do
   let has_result = fn result -> events.any(fn event -> event.ends_with(result) end) end
   Sim.sometimes("a call has an unknown outcome", has_result("Unknown"))
   Sim.sometimes("a turn fails", has_result("Panicked"))
+  Sim.sometimes("a query finds no row", has_result("absent"))
   Sim.sometimes("the lease moves", has_result("held 3"))
   Sim.sometimes("a group delivers", events.any(fn event -> event.contains("published") end))
   Sim.sometimes("a timer fires", books.any(fn book -> book.rings != [] end))

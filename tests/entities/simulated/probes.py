@@ -145,12 +145,12 @@ def economize() -> None:
 
 
 def install(removed: str) -> None:
-    """Instrument the calling machine, and remove "fence", "deduplication" or "read gate"."""
+    """Instrument the calling machine, and remove the safeguard with the name `removed`."""
     from meshrt.entities import runtime
     from meshrt.entities.rules.owner import Owner
     from meshrt.entities.rules.replies import Replies
     from meshrt.entities.rules.settings import Settings
-    from meshrt.entities.store import tables
+    from meshrt.entities.store import tables, view_tables
 
     economize()
     store, lease = runtime.configured_store, Settings.from_environment().lease
@@ -174,11 +174,22 @@ def install(removed: str) -> None:
         tables.FENCE = _NO_FENCE
     elif removed == "read gate":
         Owner.defer_reply = reply_to_reads_at_once
+    elif removed == "view update":
+        steps = view_tables.SQLITE.steps
+        view_tables.SQLITE.steps = lambda view: steps(view)[1:]
+    elif removed == "view deletion":
+        steps = view_tables.SQLITE.steps
+        view_tables.SQLITE.steps = lambda view: steps(view)[:1]
 
 
-def remove_views() -> None:
-    """Make the calling machine run a build whose entity types have no views."""
+def use_build(build: str) -> None:
+    """Switch the calling machine to another build: "no view", or "negated" for `view(-state)`."""
     from meshrt.entities import runtime
 
-    for behaviour in runtime.TYPES.values():
+    (behaviour,) = (each for each in runtime.TYPES.values() if each.view is not None)
+    view, function = behaviour.view, behaviour.view.function
+    if build == "no view":
         behaviour.view = None
+    elif build == "negated":
+        view.definition = view.definition._replace(digest=build)
+        view.function = lambda me, state: function(me, -state)
