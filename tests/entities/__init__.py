@@ -54,4 +54,7 @@ These are the acceptance scenarios and their tests. A path with a directory star
 28. An unreachable node takes no shards: `test_faults.py`. It gives up those that it has:
     `./scripts/check-entities`.
 29. A wrong clock is logged, and expires no request id: `test_faults.py`.
+30. No query of a view is stale, and every row equals `view` of its state: each test in
+    `test_faults.py`, and `test_simulated.py`. There, the check fails without the view's writes.
+31. Rolling upgrades add and change a view: `test_view_upgrade.py` and `test_simulated.py`.
 """

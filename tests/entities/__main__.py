@@ -14,8 +14,9 @@ from collections.abc import Callable
 from functools import partial
 
 from tests.cluster.acceptance import beside_limit, run_command, running, say
-from tests.entities import faults, message_faults, scenarios, store_faults
+from tests.entities import faults, message_faults, scenarios, store_faults, view_upgrade
 from tests.entities.cluster import Cluster
+from tests.entities.view_upgrade import Warehouse
 from tests.support.postgres.replication import replicated_pair
 from tests.support.postgres.server import temporary_server
 
@@ -113,11 +114,24 @@ _SCENARIOS: dict[str, Callable[[Cluster, float], str]] = {
 
 
 def _run(store: str, names: list[str], scale: float) -> None:
-    if shared := [name for name in names if name != "failover"]:
+    if shared := [name for name in names if name not in ("failover", "views")]:
         _run_in_one_cluster(store, shared, scale)
     # A failover uses up its replica, so each has a cluster of its own.
     for _ in range(names.count("failover")):
         _run_in_one_cluster(store, ["failover"], scale)
+    for _ in range(names.count("views")):
+        say(f"  {'views':20}{_views(store, scale)}")
+
+
+def _views(store: str, scale: float) -> str:
+    items = max(2000, round(50_000 * scale))
+    with running(Warehouse, store, replicated_pair) as cluster:
+        report = view_upgrade.check(cluster, items)
+    return (
+        f"{items:,} entities, filled in {report.fill:.1f} s; {report.writes:,} calls, longest "
+        f"{beside_limit(report.longest, 1)}; {report.queries:,} queries after writes; "
+        f"{report.snapshots:,} snapshots equal the states, {report.refusals:,} were refused"
+    )
 
 
 def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
@@ -127,14 +141,19 @@ def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
         for name in names:
             cluster.grow(3)
             say(f"  {name:20}{_SCENARIOS[name](cluster, scale)}")
-        calls = cluster.history.calls.values()
+        events = cluster.history.calls.values()
+        calls = [call for call in events if call.kind != "query"]
+        queries = sum(call.kind == "query" and not call.error for call in events)
         answered = sum(call.count is not None for call in calls)
-        say(f"  no violation in {answered:,} answered calls and {len(calls) - answered} others")
+        say(
+            f"  no violation in {answered:,} answered calls, {len(calls) - answered} others "
+            f"and {queries:,} queries"
+        )
 
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    return run_command("entities", list(_SCENARIOS), _NEED_POSTGRES, _run, arguments)
+    return run_command("entities", [*_SCENARIOS, "views"], _NEED_POSTGRES, _run, arguments)
 
 
 if __name__ == "__main__":

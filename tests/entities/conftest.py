@@ -1,17 +1,21 @@
-"""Fixtures that run clusters of the bank program."""
+"""Fixtures that run clusters of the bank and of the warehouse."""
 
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator
 from contextlib import ExitStack
+from typing import TypeVar
 
 import pytest
 
-from tests.cluster.store_cluster import Store
+from tests.cluster.store_cluster import Store, StoreCluster
 from tests.entities.cluster import Cluster
+from tests.entities.view_upgrade import Warehouse
 from tests.support.conda_forge import Missing
 from tests.support.postgres.replication import replicated_pair
 from tests.support.postgres.server import temporary_server
+
+C = TypeVar("C", bound=StoreCluster)
 
 LEASE = 1.5
 """The lease in seconds. It outlasts a stall of one second, so that evictions stay rare."""
@@ -32,14 +36,18 @@ def pytest_runtest_call(item: pytest.Function) -> Generator[None]:
         return (yield)
     except Exception as error:
         for value in item.funcargs.values():
-            if isinstance(value, Cluster):
+            if isinstance(value, StoreCluster):
                 error.add_note(value.keep_files())
         raise
 
 
 def _start(
-    resources: ExitStack, folders: pytest.TempPathFactory, store: str, **environment: str
-) -> Cluster:
+    kind: type[C],
+    resources: ExitStack,
+    folders: pytest.TempPathFactory,
+    store: str,
+    **environment: str,
+) -> C:
     server: Store = None
     if store != "sqlite":
         pytest.importorskip("psycopg")
@@ -50,7 +58,7 @@ def _start(
             pytest.skip(f"no PostgreSQL: {reason}")
     folder = folders.mktemp("cluster")
     return resources.enter_context(
-        Cluster.running(folder, server, LEASE, **_ENVIRONMENT | environment)
+        kind.running(folder, server, LEASE, **_ENVIRONMENT | environment)
     )
 
 
@@ -58,7 +66,7 @@ def _start(
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     """Provide a cluster on SQLite, without nodes."""
     with ExitStack() as resources:
-        yield _start(resources, tmp_path_factory, "sqlite")
+        yield _start(Cluster, resources, tmp_path_factory, "sqlite")
 
 
 @pytest.fixture
@@ -66,7 +74,7 @@ def replicated_cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Clu
     """Provide a cluster on PostgreSQL with a synchronous replica, without nodes."""
     with ExitStack() as resources:
         # The commit that waits for the replica must have calls, and not be a mere heartbeat.
-        yield _start(resources, tmp_path_factory, "replicated", CLIENT_PAUSE_MS="20")
+        yield _start(Cluster, resources, tmp_path_factory, "replicated", CLIENT_PAUSE_MS="20")
 
 
 @pytest.fixture(scope="package", params=_STORES)
@@ -78,4 +86,14 @@ def shared_cluster(
     Each test starts the nodes that it needs. PostgreSQL runs in a server that tests may crash.
     """
     with ExitStack() as resources:
-        yield _start(resources, tmp_path_factory, request.param, MESH_ENTITIES_MAX="100")
+        yield _start(Cluster, resources, tmp_path_factory, request.param, MESH_ENTITIES_MAX="100")
+
+
+@pytest.fixture(params=_STORES)
+def warehouse(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Warehouse]:
+    """Provide a warehouse on each store, without nodes. PostgreSQL has a synchronous replica."""
+    store = "sqlite" if request.param == "sqlite" else "replicated"
+    with ExitStack() as resources:
+        yield _start(Warehouse, resources, tmp_path_factory, store, CLIENT_PAUSE_MS="40")

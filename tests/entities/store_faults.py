@@ -8,7 +8,7 @@ import time
 from contextlib import ExitStack
 
 from meshrt.entities.store.interface import encode_key
-from tests.cluster.store_cluster import Node, wait_until
+from tests.cluster.store_cluster import Node, StoreCluster, wait_until
 from tests.entities.cluster import ACCOUNTS, Cluster
 from tests.entities.faults import Harm, busiest_node, write_all
 from tests.support.postgres import databases
@@ -20,7 +20,7 @@ _CANCEL_WAITS = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_
 _REACTION_TIME = 0.3
 
 
-def fail_over(cluster: Cluster) -> Harm:
+def fail_over(cluster: StoreCluster) -> Harm:
     """Cut the replica off, interrupt the commits that wait for it, and promote it.
 
     A cancelled wait and a restart each make a commit visible on the primary alone. A call that is
