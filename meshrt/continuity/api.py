@@ -51,6 +51,9 @@ MAX_PAYLOAD: Final = 1_000_000
 _NO_NODE: Final = Err("the node is not started")
 _STALE: Final = Err("stale attempt")
 
+# The seconds that a request of the program may take.
+_TIMEOUT: Final = CALL_TIMEOUT / 1000
+
 # The number of keys that one query of the store returns.
 _PAGE: Final = 10_000
 
@@ -104,8 +107,8 @@ def _start_up(me: Process, node: _Node) -> Later:
     yield from await_main(me, -1)
     for name, (arity, limit) in DECLARED.works.items():
         if not arity:
-            fields = tuple(_submission("", name, "", limit))
-            yield from node.records.call(me, inf, "submit", f"startup::{name}", fields, True)
+            new = _submission("", name, "", limit)
+            yield from node.records.submit(me, inf, f"startup::{name}", new, True)
 
 
 def _submission(digest: str, work: str, payload: str, limit: int) -> Record:
@@ -160,7 +163,7 @@ def _size_error(key: str, description: str, text: str) -> Any:
 
 
 def _decide(me: Process, key: str, new: Record) -> Later:
-    reply = yield from _call(me, "submit", key, tuple(new), False)
+    reply = yield from _request(lambda records: records.submit(me, _TIMEOUT, key, new, False))
     if isinstance(reply, Err):
         return reply
     outcome, record, owner = reply
@@ -199,10 +202,14 @@ def authority_status() -> Any:
 
 def _call(me: Process, handler: str, key: str, *arguments: Any) -> Later:
     """Call a handler of the record `key` for the program. Returns an `entity.Reply` or `Err`."""
+    return _request(lambda records: records.call(me, _TIMEOUT, handler, key, *arguments))
+
+
+def _request(send: Callable[[Records], Later]) -> Later:
     if (node := _current()) is None:
         return _NO_NODE
     try:
-        reply = yield from node.records.call(me, CALL_TIMEOUT / 1000, handler, key, *arguments)
+        reply = yield from send(node.records)
     except EntityCallFailed as failure:
         return Err(_text(failure))
     return reply if reply[2] else _NO_NODE
@@ -273,7 +280,7 @@ async def _records_as_json(key: str, limit: int) -> str:
 def _show(me: Process, key: str) -> Later:
     assert _node.value is not None
     records = _node.value.records
-    _, record, owner = yield from records.call(me, CALL_TIMEOUT / 1000, "status", key)
+    _, record, owner = yield from records.call(me, _TIMEOUT, "status", key)
     if record is None:
         return {"record": None}
     public = _public(key, record, owner)

@@ -19,6 +19,7 @@ from meshrt.continuity.record import LOST, NO_CONNECTION, RUNNING, Record
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.protocol import UNAVAILABLE
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import current_turn, defer_effect
 from meshrt.entities.runtime import current_driver
@@ -101,6 +102,20 @@ class Records:
                     raise
             yield from me.sleep(_PAUSE)
         return "", None, ""
+
+    def submit(
+        self, me: Process, seconds: float, key: str, new: Record, is_startup: bool
+    ) -> Generator[Any, Any, Reply]:
+        """Submit the record `new` with `call`. Work that this node has is never "undefined"."""
+        deadline, type_ = monotonic() + seconds, TYPE_PREFIX + workflow_name(new.work, is_startup)
+        while True:
+            reply = yield from self.call(me, seconds, "submit", key, tuple(new), is_startup)
+            if reply[0] != "undefined" or type_ not in self.driver.host.types:
+                return reply
+            # The owner's view is older than this node's admission.
+            if (seconds := deadline - monotonic() - _PAUSE / 1000) <= 0:
+                raise EntityCallFailed("Continuity.submit", UNAVAILABLE, "it timed out")
+            yield from me.sleep(_PAUSE)
 
 
 def workflow_name(work: str, is_startup: bool) -> str:

@@ -8,12 +8,13 @@ from typing import Any
 
 import pytest
 
-from meshrt.continuity import runs
+from meshrt.continuity import entity, runs
 from meshrt.continuity.entity import CHECK_INTERVAL, Records
 from meshrt.continuity.held_keys import HeldKeys
 from meshrt.continuity.record import COMPLETED, LOST, REJECTED, RUNNING, WAITING, Record
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
+from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.turn import current_turn
 from meshrt.entities.store.tables import SqlStore
 from meshrt.entities.testing import advance, restart
@@ -80,7 +81,7 @@ class Node:
             self.runs.gate.send(None)
 
     def submit(self, work: Record = WORK, key: str = "photo", is_startup: bool = False) -> Steps:
-        yield from self.records.call(self.me, inf, "submit", key, tuple(work), is_startup)
+        yield from self.records.submit(self.me, inf, key, work, is_startup)
 
     def record(self, key: str = "photo") -> Steps:
         return (yield from self.records.call(self.me, inf, "status", key))[1]
@@ -119,6 +120,28 @@ def test_work_waits_until_the_node_is_ready_or_the_delay_has_passed(
         yield from node.await_phase(COMPLETED)
         assert len(started) == 1
         assert not (yield from node.select("SELECT key FROM _mesh_store_runs"))
+
+    check(main)
+
+
+@pytest.mark.parametrize("is_startup", [True, False])
+def test_submission_outlasts_a_view_from_before_the_admission_of_the_submitter(
+    monkeypatch: pytest.MonkeyPatch, is_startup: bool
+) -> None:
+    started = declare(lambda _me: None, arity=0 if is_startup else 1)
+    monkeypatch.setattr(entity, "_PAUSE", 1)
+
+    def main(me: Process) -> Steps:
+        node, answers = Node(me), iter([False] * 2)
+        monkeypatch.setattr(entity, "_is_hosted", lambda _record: False)
+        other = WORK._replace(work="other")
+        assert (yield from node.records.submit(me, inf, "a", other, is_startup))[0] == "undefined"
+        with pytest.raises(EntityCallFailed):
+            yield from node.records.submit(me, 0.01, "b", WORK, is_startup)
+        monkeypatch.setattr(entity, "_is_hosted", lambda _record: next(answers, True))
+        yield from node.submit(is_startup=is_startup)
+        yield from node.await_phase(COMPLETED)
+        assert len(started) == 1
 
     check(main)
 
