@@ -138,7 +138,8 @@ class Membership:
 def _isolated_members(members: Sequence[Member], claims: Mapping[str, Claim]) -> frozenset[int]:
     """Return the members outside of the largest group of connected members.
 
-    Among groups of equal size, the one with the most claims wins, so that the choice is stable.
+    Members with types count first, because the others may never be admitted. Among groups of equal
+    size, the one with the most claims wins, so that the choice is stable.
     """
     if not any(member.unreachable for member in members):
         return frozenset()
@@ -158,8 +159,9 @@ def _isolated_members(members: Sequence[Member], claims: Mapping[str, Claim]) ->
         return frozenset()
     owned = Counter(claim.owner for claim in claims.values())
 
-    def rank(group: list[Member]) -> tuple[int, int, str]:
+    def rank(group: list[Member]) -> tuple[int, int, int, str]:
+        host_count = sum(bool(member.types) for member in group)
         claim_count = sum(owned[member.id] for member in group)
-        return -len(group), -claim_count, min(member.node for member in group)
+        return -host_count, -len(group), -claim_count, min(member.node for member in group)
 
     return frozenset(member.id for group in sorted(groups, key=rank)[1:] for member in group)

@@ -73,3 +73,15 @@ def test_default_timeout_restarts_only_while_a_step_makes_progress() -> None:
     cluster.run(1.1)
     assert patient.status == UNAVAILABLE
     cluster.close()
+
+
+def test_unreachable_candidates_do_not_isolate_a_host() -> None:
+    cluster = Cluster(TYPE)
+    host = cluster.start("a")
+    cluster.owner_of(BOX)
+    for name in "bc":
+        cluster.start(name, steps=[Gate()])
+        cluster.disconnect(name, "a")
+    cluster.run(2)
+    assert len(host.host.membership.isolated) == 2 and not host.host.membership.is_isolated
+    cluster.close()
