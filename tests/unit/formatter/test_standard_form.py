@@ -378,6 +378,8 @@ def test_entity_decorator_is_on_the_line_of_its_service() -> None:
             "@step(rate: 5, # a⏎retries: 1) fn f() = 1",
             "@step(⏎  rate: 5,  # a⏎  retries: 1⏎)⏎fn f() = 1⏎",
         ),
+        ("@⏎step(rate: 5)⏎fn f() = 1", "@step(rate: 5) fn f() = 1⏎"),
+        ("@ # a⏎step(rate: 5) fn f() = 1", "@  # a⏎  step(rate: 5)⏎fn f() = 1⏎"),
         ("@step # a⏎fn f() = 1", "@step  # a⏎fn f() = 1⏎"),
         ("@step(rate: 5)⏎# a⏎fn f() = 1", "@step(rate: 5)⏎# a⏎fn f() = 1⏎"),
         ('@step⏎@python("a")⏎fn f() -> Int', '@step @python("a") fn f() -> Int⏎'),
