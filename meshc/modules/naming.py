@@ -41,9 +41,10 @@ def stored_name_of(module: str | None, definition: Stored) -> str:
 
 def default_stored_name(module: str, definition: Stored) -> str:
     """Return the stored name that a definition of `module` has without `@stored`."""
-    if isinstance(definition, tree.FunctionDef) or getattr(definition, "is_entity", False):
-        # A new module of the same name adds the package, and stored data must remain reachable.
-        module = without_package(module)
+    match definition:
+        case tree.FunctionDef() | tree.ServiceDef(is_entity=True):
+            # A new module of the same name adds the package, and stored data must remain reachable.
+            module = without_package(module)
     return f"{module}.{definition.name}"
 
 

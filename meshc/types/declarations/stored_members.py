@@ -15,12 +15,13 @@ _Member = tree.StructField | tree.Variant | tree.Handler
 def check_stored_members(cx: Context) -> None:
     """Report each field, variant or handler that has the stored name of an earlier one."""
     for item in cx.scope.tree.items:
-        if isinstance(item, tree.StructDef):
-            _check(cx, "fields", item.fields, str)
-        elif isinstance(item, tree.SumDef):
-            _check(cx, "variants", item.variants, str)
-        elif isinstance(item, tree.ServiceDef):
-            _check(cx, "handlers", item.handlers, client_name)
+        match item:
+            case tree.StructDef():
+                _check(cx, "fields", item.fields, str)
+            case tree.SumDef():
+                _check(cx, "variants", item.variants, str)
+            case tree.ServiceDef():
+                _check(cx, "handlers", item.handlers, client_name)
 
 
 def _check(
