@@ -178,9 +178,9 @@ def test_types_with_the_same_name_are_printed_with_their_modules() -> None:
 
 
 def test_signatures_are_printed_in_canonical_form() -> None:
-    plain, literal = TCon("P", (), "Main"), TCon("P", (), "Main", True)
-    assert show_signature(TFun((plain, INT), UNIT)) == "(Main.P, Int)"
-    assert show_signature(TFun((literal, INT), UNIT)) == "(Main.P, Int)"
+    for qualified in (False, True):
+        renamed = TCon("P", (), "Main", qualified, stored_name="Old.Q")
+        assert show_signature(TFun((renamed, INT), UNIT)) == "(Old.Q, Int)"
     a, b = TVar(1), TVar(1)
     assert show_signature(Scheme((a, b), TFun((b, a, b), UNIT))) == "(A, B, A)"
 
