@@ -81,6 +81,7 @@ async def load_project(
     allow_recursion(_DEPTH)
     install(program.codes)
     _initialize(list(program.codes))
+    RETIRED_FIELDS.clear()
     # `meshc store verify` reports a damaged table itself.
     with suppress(StoreFailure):
         RETIRED_FIELDS.update(await complete(read_retired_fields(store, current_schema())))

@@ -62,6 +62,7 @@ import msgpack
 from meshrt.calendar.civil import from_microseconds, in_range, to_microseconds
 from meshrt.calendar.precise_instant import PreciseInstant
 from meshrt.node.wire.messages import PidTriple, ProtocolError
+from meshrt.process.core.run_state import per_run
 from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values import entity_error as entity_error  # Registers the type for decoding.
@@ -99,11 +100,12 @@ MAX_ATOMS: Final = 65_536
 """The maximum number of new atoms that peers may create. Atoms are never freed."""
 INT_MAX: Final = 2**63 - 1
 
-RETIRED_FIELDS: Final[set[tuple[str, str]]] = set()
+RETIRED_FIELDS: Final[set[tuple[str, str]]] = per_run(set())
 """The optional fields that earlier builds have stored and this build has removed.
 
 Each is the stored name of a struct and the key of a field: `("Main.Cart", "note#Qm3x_a")`. Such a
-key is an unknown field even if the struct now has a field of that name with another type.
+key is an unknown field even if the struct now has a field of that name with another type. The set
+belongs to a run, because the next run may use another store.
 """
 
 _unpack: Callable[..., Any] = msgpack.unpackb

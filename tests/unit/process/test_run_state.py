@@ -34,6 +34,7 @@ PROCESS_WIDE = {
     "observe.metrics": {"REGISTRY"},
     "observe.runtime_metrics": {"COLLECTORS", "DECLARED", "REFRESHERS"},
     "process.behaviours.definitions": {"_NAMES"},
+    "process.behaviours.service": {"_source_names"},
     "sql.instrument": {"INSTRUMENTS"},
     "web.client.instrument": {"INSTRUMENTS"},
     "web.http.routes": {"_NO_PARAMETERS"},
