@@ -8,6 +8,9 @@ SQLite reports no type for an expression. So the rewritten query chooses when it
     sum(cents) > CASE WHEN typeof(sum(cents)) IN ('integer', 'real') THEN ?2 ELSE ?1 END
 
 Here `?2` is `?1` as a number. Comparisons with columns stay unchanged, so they still use indexes.
+
+A boolean is the number 1 or 0, and not even a column converts `'true'` to it. So a parameter that
+spells a boolean gets the same choice beside any value.
 """
 
 from __future__ import annotations
@@ -36,6 +39,8 @@ _SEPARATORS: Final = frozenset(
     )
 )
 
+_BOOLEANS: Final = {"true": 1, "false": 0}
+
 _NAME: Final = re.compile(r'[^\W\d]|["`\[]')
 
 
@@ -59,16 +64,27 @@ def with_typed_comparisons(sql: str, values: list[Any]) -> str:
         for position, value in enumerate(values, 1)
         if (number := as_number(value)) is not None
     }
+    booleans = {
+        position: _BOOLEANS[value]
+        for position, value in enumerate(values, 1)
+        if type(value) is str and value in _BOOLEANS
+    }
+    numbers |= booleans
     if not numbers:
         return sql
     rewrite = _rewrite if len(sql) > MAX_CACHED_LENGTH else _rewrite_cached
-    sql, positions = rewrite(sql, tuple(numbers), len(values))
+    sql, positions = rewrite(sql, tuple(numbers), tuple(booleans), len(values))
     values += [numbers[position] for position in positions]
     return sql
 
 
-def _rewrite(sql: str, numeric: tuple[int, ...], count: int) -> tuple[str, list[int]]:
-    """Rewrite the comparisons of the `numeric` parameters, and return those that need a number."""
+def _rewrite(
+    sql: str, numeric: tuple[int, ...], boolean: tuple[int, ...], count: int
+) -> tuple[str, list[int]]:
+    """Rewrite the comparisons of the `numeric` parameters, and return those that need a number.
+
+    The `boolean` parameters are among the `numeric` ones.
+    """
     tokens = numbered_tokens(sql)
     sequences = _parse(tokens)
     computed, placeholders = _computed_names(sequences), {f"?{position}" for position in numeric}
@@ -78,16 +94,21 @@ def _rewrite(sql: str, numeric: tuple[int, ...], count: int) -> tuple[str, list[
             for parameter, other in ((first, second), (second, first)):
                 if len(parameter) != 1 or parameter[0].word not in placeholders or not other:
                     continue
-                name = _column_name(other)
-                if name and name not in computed and (has_affinity or other is first):
+                name, text = _column_name(other), parameter[0].word
+                is_column = name and name not in computed and (has_affinity or other is first)
+                if is_column and int(text[1:]) not in boolean:
                     continue
-                text = parameter[0].word
                 number = added.setdefault(int(text[1:]), count + len(added) + 1)
                 value = "".join(tokens[other[0].start : other[-1].stop])
                 output[parameter[0].start] = (
                     f" CASE WHEN typeof({value}) IN ('integer', 'real') THEN ?{number} "
                     f"ELSE {text} END "
                 )
+                if is_column and "".join(tokens[first[-1].stop : second[0].start]).strip() == "=":
+                    # An index cannot search for a value that depends on the row.
+                    condition = f" ({value} IN ({text}, ?{number}) AND "
+                    output[first[0].start] = condition + output[first[0].start]
+                    output[second[-1].stop - 1] += ") "
     return "".join(output) if added else sql, list(added)
 
 

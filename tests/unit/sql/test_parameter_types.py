@@ -79,3 +79,22 @@ def test_parameter_stays_text_beside_text(
 )
 def test_comparison_with_a_column_uses_its_index(database: sqlite3.Connection, sql: str) -> None:
     assert rows(database, f"EXPLAIN QUERY PLAN {sql}", "7")[0][-1].startswith("SEARCH")
+
+
+@pytest.mark.parametrize("text", ["true", "false"])
+def test_boolean_is_a_number_beside_a_number_and_can_use_an_index(text: str) -> None:
+    with closing(sqlite3.connect(":memory:")) as database:
+        database.executescript("""
+            CREATE TABLE t (key TEXT PRIMARY KEY, done BOOLEAN);
+            CREATE INDEX by_done ON t (done);
+            INSERT INTO t VALUES ('true', 0), ('false', 1), ('1', NULL), ('0', 1)""")
+        for condition in (
+            *("done = ?", "NOT ?=t.done", "done <> ?", "done IS ?", "done IN (?)"),
+            *("(key < 'g') = ?", "(done, 1) = (?, 1)", "CASE WHEN done = ? THEN 1 END"),
+        ):
+            sql = f"SELECT key FROM t WHERE {condition} ORDER BY key"
+            assert rows(database, sql, text) == rows(database, sql.replace("?", f" {text} ")), sql
+        assert rows(database, "SELECT key FROM t WHERE key = ?", text) == [(text,)]
+        for column in ("key", "done"):
+            plan = rows(database, f"EXPLAIN QUERY PLAN SELECT * FROM t WHERE {column} = ?", text)
+            assert plan[0][-1].startswith("SEARCH")
