@@ -6,6 +6,7 @@ disk, so a power failure can still lose that of the other functions.
 `replacing` and `write_atomically` are for caches and executables. They replace whatever has the
 name, and never follow a link. `overwrite` and `overwriting` are for a user's files. They change
 only the contents and follow links, so `meshc` first checks the path with `meshc.confinement`.
+`creating_private` follows links too.
 """
 
 from __future__ import annotations
@@ -78,11 +79,12 @@ def write_atomically(path: str, data: bytes, mode: int = 0o666, *, use_umask: bo
 def creating_private(path: str, *, may_replace: bool) -> Iterator[BufferedWriter]:
     """Yield a file that only its owner can read, and store it durably when the block completes.
 
-    An exception leaves `path` unchanged. A device or a FIFO receives the data directly.
+    An exception leaves `path` unchanged. If it is a symbolic link, its target is replaced. A device
+    or a FIFO receives the data directly.
 
     Raises:
         FileExistsError: `may_replace` is false, and `path` exists before or after the block.
-        OSError: The file cannot be written.
+        OSError: The file cannot be written, or `path` is a link that another user has planted.
     """
     if _is_special(path):
         with open(path, "wb") as stream:
@@ -90,6 +92,7 @@ def creating_private(path: str, *, may_replace: bool) -> Iterator[BufferedWriter
         return
     if not may_replace and os.path.lexists(path):
         raise _error(errno.EEXIST, path)
+    path, _ = _follow_links(path)
     with replacing(path) as temporary:
         with _create(temporary, 0o600) as file:
             yield file

@@ -301,6 +301,8 @@ def test_import_needs_a_store_without_data_or_members(
         ("lease:other", 1, 0),
     ]
     assert "already has data" in refusal()
+    store.sql("DELETE FROM _mesh_store")
+    assert "creates the tables itself, so set MESH_STORE to a new file" in refusal()
 
 
 def test_export_is_a_snapshot_that_delays_no_commit(
@@ -379,6 +381,19 @@ def test_export_is_private_and_replaces_a_file_only_on_request(
     assert command(source, "export", "other", "--force")[0] == 0
     assert os.stat("other").st_mode & 0o777 == 0o600
     assert "the store itself" in command(source, "export", "source.db", "--force")[1]
+
+
+def test_export_writes_to_the_target_of_a_link_and_to_a_descriptor(
+    source: Store, command: Command
+) -> None:
+    os.symlink("target", "link")
+    for _ in ("the target is missing", "it exists"):
+        assert "link exists" in command(source, "export", "link")[1]
+        assert command(source, "export", "link", "--force")[0] == 0
+        assert os.path.islink("link") and Path("target").read_bytes() == Path("export").read_bytes()
+    with open("redirected", "w+b") as file:
+        assert command(source, "export", f"/dev/fd/{file.fileno()}")[0] == 0
+        assert file.read() == Path("export").read_bytes()
 
 
 def test_import_creates_the_default_store(

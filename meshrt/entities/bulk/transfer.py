@@ -34,6 +34,8 @@ ON CONFLICT (name) DO UPDATE SET
     epoch = CASE WHEN claim.epoch < $2 THEN $2 ELSE claim.epoch END,
     released = CASE WHEN $3 = 0 THEN 0 ELSE claim.released END"""
 
+_REMEDY: Final = "set MESH_STORE to a new file or an empty database"
+
 
 def _transaction(store: SqlStore) -> Transaction:
     if isinstance(store, SqliteStore):
@@ -99,6 +101,11 @@ def import_rows(
     """
     with closing(_transaction(store)) as transaction:
         transaction.begin_writing()
+        if not transaction.query(HEADER):
+            raise StoreFailure(
+                f"{store.name} has the tables of a store, but _mesh_store has no row, as in a copy "
+                f"without data. An import creates the tables itself, so {_REMEDY}"
+            )
         # The first check keeps the locks away from a store that is in use.
         _require_empty(transaction, reader.header.package)
         transaction.exclude_writers()
@@ -118,22 +125,21 @@ def import_rows(
 
 def _require_empty(transaction: Transaction, package: str) -> None:
     name, recorded = transaction.store.name, _package(transaction)
-    remedy = "set MESH_STORE to a new file or an empty database"
     for table in _DATA:
         if transaction.query(f"SELECT 1 FROM {table.sql_name} LIMIT 1"):
             raise StoreFailure(
                 f"{name} already has data (in {table.sql_name}). An import neither merges nor "
-                f"replaces data, so {remedy}"
+                f"replaces data, so {_REMEDY}"
             )
     if names := members(transaction):
         raise StoreFailure(
             f"{name} is in use ({', '.join(names)}). Stop all programs that use it. If they have "
-            f"crashed, {remedy}"
+            f"crashed, {_REMEDY}"
         )
     if recorded and package and recorded != package:
         raise StoreFailure(
             f"{name} belongs to the package {recorded!r}, but the export is from {package!r}. "
-            f"To import it, {remedy}"
+            f"To import it, {_REMEDY}"
         )
 
 
