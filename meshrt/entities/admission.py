@@ -54,6 +54,9 @@ class Admission:
     """The admission of `host` by `steps`, in their order.
 
     `revision()` returns a number that changes whenever the program loads further definitions.
+
+    Attributes:
+        completed_at: The monotonic time at which the last admission was completed, or `-inf`.
     """
 
     def __init__(
@@ -68,7 +71,7 @@ class Admission:
         self._types: Mapping[str, Behaviour] = {}
         self._remaining: list[Step] = []
         self._round: Round | None = None
-        self._round_at = self._restarted_at = -inf
+        self.completed_at = self._round_at = self._restarted_at = -inf
         host.client.may_send = self.is_complete
 
     def add(self, step: Step) -> None:
@@ -111,4 +114,5 @@ class Admission:
         self._round_at = -inf
         if not self._remaining:
             self._admitted_id, self._admitted_revision = self._running
+            self.completed_at = now()
             host.on_admitted(tuple(sorted(self._types)), now())

@@ -276,7 +276,8 @@ class Dispatcher:
             return False
         if not (host.held or host.membership.me.node or driver.writer.is_refused):
             # The member is still joining, so it does not know the runs of earlier programs yet.
-            is_patient = monotonic() < driver.started_at + _JOIN_LEASES * host.settings.lease
+            since = max(driver.started_at, driver.admission.completed_at)
+            is_patient = monotonic() < since + _JOIN_LEASES * host.settings.lease
             return is_patient and not scheduler.draining
         if not self._is_open:
             return False

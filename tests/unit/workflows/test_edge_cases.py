@@ -10,12 +10,14 @@ from meshrt.entities import runtime
 from meshrt.entities.rules.serialization import decode_term, encode_term
 from meshrt.entities.rules.turn import serialize
 from meshrt.process import Process
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic, Some
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client
 from meshrt.workflows.definition import TailCall, define_step, define_workflow
+from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.registry import Workflow
 from tests.unit.entities.driving import Steps, result_of
 
@@ -45,6 +47,23 @@ def test_await_that_recovers_after_its_timeout_returns_the_result() -> None:
     parent = define_workflow("Main.parent", body, "()", "()")
     result_of(main)
     assert passes == [Ok(7), Ok(7)]
+
+
+def test_program_waits_for_its_shards_after_a_long_admission(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    define_workflow("Main.flow", lambda _me: 7, "()", "Int")
+
+    def main(me: Process) -> Steps:
+        driver, dispatcher = runtime.current_driver(), current_dispatcher()
+        yield from me.trio(driver.until, driver.admission.is_complete)
+        with monkeypatch.context() as patch:
+            patch.setattr(entity_hooks, "is_testing", False)
+            patch.setattr(driver, "started_at", driver.started_at - 3600)
+            patch.setattr(driver.host, "held", {})
+            return dispatcher.is_busy()
+
+    assert result_of(main)
 
 
 def test_error_with_a_lone_surrogate_is_recorded() -> None:
