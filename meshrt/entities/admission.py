@@ -79,7 +79,7 @@ class Admission:
         self._steps.append(step)
 
     def repeat(self) -> None:
-        """Admit the member again. It keeps its shards, but commits no turn meanwhile."""
+        """Admit the member again. It keeps its shards, but commits no turn until then."""
         self._admitted_id, self._running = -1, (-1, -1)
 
     def is_complete(self) -> bool:

@@ -22,7 +22,7 @@ ANY_TEXT: Final = "*"
 
 
 class InvalidSchema(Exception):
-    """A text is not a schema that this release can read. The message states the reason."""
+    """A string is not a schema that this release can read. The message states the reason."""
 
 
 class Place(NamedTuple):

@@ -1,6 +1,6 @@
 """The schemas of the running program's modules.
 
-Generated code registers a text, which is parsed only if the program opens a store.
+Generated code registers a JSON string, which is parsed only if the program opens a store.
 """
 
 from __future__ import annotations

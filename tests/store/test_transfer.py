@@ -257,7 +257,7 @@ def test_import_refuses_a_changed_file_and_leaves_nothing(
         (edited(b'"key":7', b'"key":true'), "`key` is not a valid key"),
         (edited(b'"key":7', b'"key":[["base64",""]]'), "`key` is not a valid key"),
         (lines[0] + b"[1]\n", "line 2: the line is neither"),
-        (data.replace(b"\n", b"\r\n"), "line 1: a program has added CRLF line ends"),
+        (data.replace(b"\n", b"\r\n"), "line 1: a program has added CRLF newlines"),
         (b"\xef\xbb\xbf" + data, "or a byte order mark"),
     ]
     values = b"true", b"1.0", b'"1"', b"null", b"9007199254740992", b'"9223372036854775808"'

@@ -178,7 +178,7 @@ def _stored_or_index_hint(p: _ErrorContext) -> str | None:
     if p.expects("FN") and p.at > p.start + 1:
         return f"`@{word}` must be followed by {DECORATED[word]}"
     if p.name == "=" and _C["type"] in before:
-        return "an alias has no stored name; data records the type that it stands for"
+        return "an alias has no stored name; data records the type that it represents"
     return None
 
 

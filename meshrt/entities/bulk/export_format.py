@@ -287,7 +287,7 @@ class Reader:
             )
         if line.endswith(b"\r\n") or line.startswith(b"\xef\xbb\xbf"):
             raise self._error(
-                "a program has added CRLF line ends or a byte order mark to the file. Copy the "
+                "a program has added CRLF newlines or a byte order mark to the file. Copy the "
                 "original again as binary data"
             )
         match self._members(line):

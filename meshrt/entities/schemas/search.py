@@ -241,5 +241,5 @@ class Search:
 
 
 def _part_of(evidence: Evidence) -> str:
-    """Return a text that occurs in each term with `evidence` of a value."""
+    """Return a string that occurs in each term with `evidence` of a value."""
     return evidence.name if evidence.kind == WITHOUT_KEY else evidence.detail or evidence.name

@@ -27,7 +27,7 @@ KEYS = range(3)
 
 Variables = dict[str, Any]
 Expression = tuple[str, Callable[[Variables], Any]]
-"""A text, and the function that evaluates it."""
+"""Source code, and the function that evaluates it."""
 
 
 class Step(NamedTuple):
