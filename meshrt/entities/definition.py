@@ -49,6 +49,9 @@ from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
+# A node that has a schema repeats its check after an eviction.
+__mesh_preload__ = ("meshrt.entities.schemas.start_up", "meshrt.entities.schemas.refusal")
+
 if TYPE_CHECKING:
     from meshrt.entities.rules.view import View
 

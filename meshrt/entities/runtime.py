@@ -21,7 +21,7 @@ from meshrt.entities.memory import measure_entities
 from meshrt.entities.metrics import host_samples, store_samples
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
-from meshrt.entities.schemas.start_up import SchemaStep
+from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.loader import EVALUATING_LETS
 from meshrt.observe import health

@@ -10,5 +10,6 @@ renames      the heuristics that recognize a renamed definition
 report       collects differences, and the uses of each type
 declarations compares the structs and sum types
 comparison   compares two schemas
+record       a schema that a store has recorded
 history      compares a build with all schemas that a store has recorded
 """

@@ -13,20 +13,8 @@ from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Schema
+from meshrt.schema.record import Record
 from meshrt.schema.renames import Rename
-
-
-class Record(NamedTuple):
-    """A schema that a store has recorded.
-
-    Attributes:
-        is_live: Whether a running member has this schema.
-        absent: The evidence that an earlier check has not found, since the record was last used.
-    """
-
-    schema: Schema
-    is_live: bool = False
-    absent: frozenset[Evidence] = frozenset()
 
 
 class Conflict(NamedTuple):

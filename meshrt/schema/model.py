@@ -2,6 +2,9 @@
 
 Every dict is keyed by stored names. The compiler prints signatures, wire names and keys with the
 functions that generate code, so two of them are equal exactly if the runtime treats them as equal.
+
+No code modifies a definition. The classes are nevertheless not frozen, because every program with
+an entity imports them, and each generated method slows that down.
 """
 
 from __future__ import annotations
@@ -33,7 +36,7 @@ class Place(NamedTuple):
     column: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(repr=False)
 class Type:
     """A type expression. Its size is bounded even if the type is exponentially large as a tree.
 
@@ -48,7 +51,7 @@ class Type:
     keys: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(repr=False)
 class Constant:
     """A default value, in a form that depends on neither formatting nor source names.
 
@@ -64,7 +67,7 @@ class Constant:
     fields: dict[str, Constant] | None = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Definition:
     """The attributes that all parts of a schema share.
 
@@ -84,7 +87,7 @@ class Definition:
         return self.explicit_name or self.source_name
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Field(Definition):
     """A field of a struct. `key` is its serialized name. A required one has no `default`."""
 
@@ -93,7 +96,7 @@ class Field(Definition):
     default: Constant | None = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Struct(Definition):
     """A struct. `wire_name` includes the digest of the required fields: `Main.Item#x0Zq-a`."""
 
@@ -101,7 +104,7 @@ class Struct(Definition):
     fields: dict[str, Field] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Endpoint(Definition):
     """A definition that accepts values by position, such as a handler, a workflow or a signal.
 
@@ -114,34 +117,34 @@ class Endpoint(Definition):
     """
 
     signature: str
-    accepts: Type = Type()
+    accepts: Type = field(default_factory=Type)
     returns: Type | None = None
     parameters: tuple[str, ...] = ()
     is_used: bool = True
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Variant(Endpoint):
     """A variant. `wire_name` includes the digest of its payload: `Paid#x0Zq-a`."""
 
     wire_name: str
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Sum(Definition):
     """A sum type."""
 
     variants: dict[str, Variant] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Service(Definition):
     """A service. `handlers` is keyed by the names in requests, such as `add_item`."""
 
     handlers: dict[str, Endpoint] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(repr=False)
 class ViewSchema:
     """The view of an entity type: the name of its relation, and the digest of its definition."""
 
@@ -149,7 +152,7 @@ class ViewSchema:
     digest: str
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Entity(Service):
     """An entity type.
 
@@ -169,7 +172,7 @@ Addresses = dict[str, dict[str, Endpoint]]
 """The uses of typed names, groups or signals, by their text and then by their signature."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(repr=False, kw_only=True)
 class Schema:
     """The schema of a build or of one module.
 

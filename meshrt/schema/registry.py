@@ -6,8 +6,10 @@ Generated code registers a JSON string, which is parsed only if the program open
 from __future__ import annotations
 
 from functools import lru_cache
+from typing import TYPE_CHECKING
 
-from meshrt.schema.model import Schema, merge
+if TYPE_CHECKING:
+    from meshrt.schema.model import Schema
 
 SCHEMA_TEXTS: dict[str, str] = {}
 """The JSON text of each module's schema, by the module's Python name, in order of definition."""
@@ -30,4 +32,6 @@ def current_schema() -> Schema:
 
 @lru_cache(maxsize=1)
 def _merged(texts: tuple[str, ...]) -> Schema:
+    from meshrt.schema.model import Schema, merge
+
     return merge(map(Schema.from_json, texts))

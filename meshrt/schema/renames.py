@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Mapping
+from difflib import SequenceMatcher
 from typing import Literal, NamedTuple, TypeVar
 
 from meshrt.schema.model import Definition, Endpoint, Entity, Schema, Struct, Sum
@@ -16,8 +17,6 @@ D = TypeVar("D", bound=Definition)
 Kind = Literal["entity", "workflow", "step", "type", "field", "variant", "handler", "removal"]
 TypeRenames = dict[str, str]
 """The new stored name of each struct or sum type that appears renamed, by its old one."""
-
-__mesh_preload__ = ("difflib",)
 
 _PUNCTUATION = re.compile(r"([\s(),<>]+)")
 _MIN_TYPO_SIMILARITY = 0.8
@@ -85,8 +84,6 @@ def may_succeed(old: Definition, new: Definition) -> bool:
         return True
     if is_declared_new(new):
         return False
-    from difflib import SequenceMatcher
-
     # A misspelled attribute would lose the data that it was meant to keep.
     names = short_name(old.stored_name), short_name(new.explicit_name)
     similarity = SequenceMatcher(None, *names).ratio()

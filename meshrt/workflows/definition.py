@@ -13,8 +13,8 @@ from typing import Any
 
 from meshrt.entities import runtime
 from meshrt.entities.rules.source_names import SOURCE_NAMES
+from meshrt.entities.schemas.step import BEFORE_SEARCH
 from meshrt.process.core.process import Process
-from meshrt.workflows import evidence as evidence  # Lets the check at start-up search runs.
 from meshrt.workflows import limiters, records
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.execution import EXECUTIONS
@@ -23,6 +23,17 @@ from meshrt.workflows.registry import TailCall as TailCall
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.record import TYPE_PREFIX
 from meshrt.workflows.steps import call_plainly
+
+__mesh_preload__ = ("meshrt.workflows.evidence",)
+
+
+def _add_sources() -> None:
+    from meshrt.workflows.evidence import add_sources
+
+    add_sources()
+
+
+BEFORE_SEARCH.append(_add_sources)
 
 
 def define_workflow(

@@ -74,13 +74,16 @@ def _facts_of(operation: Operation | None) -> list[Fact]:
 
 
 _source: Final = partial(Source, has_runs=True)
-SOURCES.extend(
-    [
-        *(
-            _source(table, _IS_REQUEST, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
-            for table in MESSAGE_TABLES
-        ),
-        _source(STATES, _IS_UNFINISHED, frozenset({RUN, STEP, SIGNAL}), _read_record),
-        _source(_JOURNAL, _IS_UNFINISHED, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
-    ]
+_SOURCES: Final = (
+    *(
+        _source(table, _IS_REQUEST, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
+        for table in MESSAGE_TABLES
+    ),
+    _source(STATES, _IS_UNFINISHED, frozenset({RUN, STEP, SIGNAL}), _read_record),
+    _source(_JOURNAL, _IS_UNFINISHED, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
 )
+
+
+def add_sources() -> None:
+    """Let the search read the rows of runs. A repetition has no effect."""
+    SOURCES.extend([source for source in _SOURCES if source not in SOURCES])

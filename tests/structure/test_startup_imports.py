@@ -104,6 +104,26 @@ def test_warm_start_with_actors_imports_neither_compiler_nor_cluster(tmp_path: P
     assert not any(name.startswith("meshrt.node") for name in loaded)
 
 
+@pytest.mark.slow
+def test_start_with_an_unchanged_schema_imports_no_comparison(tmp_path: Path) -> None:
+    program = """
+@entity service Till do
+  fn init() = 0
+  call Get() :: Int do |n| (n, n) end
+end
+@workflow fn audit() = 0
+fn main() = println("${Till.get()}")
+"""
+    loaded = loaded_by_warm_run(program, tmp_path)
+    assert "meshrt.entities.schemas.start_up" in loaded
+    assert not loaded & {"meshrt.schema.comparison", "meshrt.entities.schemas.search"}
+
+
+def test_leases_import_no_schema() -> None:
+    code = "import sys, meshrt.entities.lease_driver; exit('meshrt.schema.model' in sys.modules)"
+    subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
+
+
 def test_cluster_state_machine_does_not_import_the_transport() -> None:
     code = "import sys, meshrt.node.state.cluster; print(*sys.modules)"
     done = subprocess.run(

@@ -13,16 +13,17 @@ from meshc.cli.report import Reporter
 from meshc.discovery import discover
 from meshc.modules.project import package_name
 from meshrt.entities.admin.package import recorded_package
-from meshrt.entities.schemas.check import Check
+from meshrt.entities.schemas.check import start_check
 from meshrt.entities.schemas.tasks import complete
 from meshrt.entities.store import view_catalogue
 from meshrt.entities.store.interface import StoreError
 from meshrt.entities.store.opening import existing_store
 from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
-from meshrt.schema.history import Record, differences_from
+from meshrt.schema.history import differences_from
 from meshrt.schema.model import Schema
-from meshrt.workflows import evidence as evidence  # Lets the check search runs.
+from meshrt.schema.record import Record
+from meshrt.workflows.evidence import add_sources
 
 
 def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool) -> int:
@@ -41,6 +42,7 @@ def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool)
 
 async def _compare(setting: str | None, build: Schema, package: str) -> list[Difference]:
     """Return the differences. Exactly those that would stop the build are breaking."""
+    add_sources()
     meter = Meter("checked {} rows")
     async with aclosing(await existing_store(setting, read_only=True)) as store:
         # The first schema has no package name.
@@ -49,7 +51,7 @@ async def _compare(setting: str | None, build: Schema, package: str) -> list[Dif
             text = f"{store.name} belongs to the package {owner!r}, but the build is {package!r}"
             advice = f"if the package was renamed, run `meshc entities set-package {package}`"
             return [Difference("breaking", text, advice)]
-        check = Check(store, build, lambda _type, rows: meter.update(rows))
+        check = await complete(start_check(store, build, lambda _type, rows: meter.update(rows)))
         verdict = await complete(check.run())
         obstacles = await _taken_view_names(store, build)
     changes = {

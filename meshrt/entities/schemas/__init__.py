@@ -6,7 +6,9 @@
     search      the search for evidence in the stored rows
     unrecorded  the check of data that no record describes
     check       the check, which only reads
-    start_up    the step of the admission, which refuses or records the build
+    refusal     the message for a refused build
+    start_up    refuses or records the build
+    step        the step of the admission
 
 docs/internals/schemas.md describes the design.
 """

@@ -71,21 +71,19 @@ class Verdict(NamedTuple):
 
 
 class Check:
-    """The check of `build`. `progress(type, rows)` is called while it reads rows.
+    """The check of `build` against `history`, which the caller reads.
 
-    Attributes:
-        history: The store's records, as the last `run` has read them.
+    `progress(type, rows)` is called while the check reads rows.
     """
 
     def __init__(
-        self, store: SqlStore, build: Schema, progress: Callable[[str, int], None]
+        self, store: SqlStore, build: Schema, history: History, progress: Callable[[str, int], None]
     ) -> None:
         self._store = store
         self._build = build
         self._digest = build.digest
         self._search = Search(store, build, progress)
-        self.history = History(store)
-        self.history.schemas[self._digest] = build
+        self.history = history
         self._compared: object = None
         self._conflicts: list[Conflict] = []
         self._examples: dict[Evidence, Address] = {}
@@ -96,7 +94,6 @@ class Check:
     def run(self) -> Task[Verdict]:
         """Compare the build with the store. A repetition reuses the earlier searches."""
         history = self.history
-        yield from history.read()
         yield from self._compare()
         verdict = Verdict([], {}, retired_fields(history.records(), self._build, self._conflicts))
         yield from self._judge(self._conflicts, history.readable, verdict)
@@ -166,6 +163,16 @@ class Check:
         )
         if not (verdict.findings or self._search.failures):
             verdict.absent.update((digest, {mark}) for digest in damaged)
+
+
+def start_check(
+    store: SqlStore, build: Schema, progress: Callable[[str, int], None]
+) -> Task[Check]:
+    """Read the records of `store`, and return the check of `build` against them."""
+    history = History(store)
+    history.schemas[build.digest] = build
+    yield from history.read()
+    return Check(store, build, history, progress)
 
 
 def read_retired_fields(store: SqlStore, build: Schema) -> Task[set[tuple[str, str]]]:

@@ -14,8 +14,8 @@ from meshrt.entities.rules.checksums import MISMATCH, schema_checksum
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.store.tables import SqlStore, Statement
 from meshrt.schema.evidence import Evidence, evidence_from_json, evidence_to_json
-from meshrt.schema.history import Record
 from meshrt.schema.model import InvalidSchema, Schema
+from meshrt.schema.record import Record
 
 # The first version of the store's own schema that has the table.
 _FIRST_VERSION: Final = 4
@@ -45,7 +45,7 @@ class Entry(NamedTuple):
 
     Attributes:
         used: A number that is greater for a schema with which a member was admitted later.
-        absent: As in `history.Record`.
+        absent: As in `Record`.
         members: The number of members that have the schema.
     """
 

@@ -17,8 +17,9 @@ from meshrt.entities.admission import BuildRefused, Candidate, Round
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.schemas import search, start_up
-from meshrt.entities.schemas.start_up import SchemaStep, admit
+from meshrt.entities.schemas import search, step
+from meshrt.entities.schemas.start_up import admit
+from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.schemas.tasks import Rounds, Task, complete
 from meshrt.entities.store.interface import (
     REWRITE,
@@ -37,7 +38,7 @@ from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.entities.store.tables import SqlStore
 from meshrt.node.wire.terms import LIST, RETIRED_FIELDS, STRUCT, VARIANT
 from meshrt.schema.model import Schema
-from meshrt.workflows import evidence as evidence  # Lets the check search runs.
+from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import COMPLETED, WAITING, Record, signal_name
@@ -168,6 +169,7 @@ def site(
 ) -> Iterator[Site]:
     """Provide an empty store whose searches take several pages."""
     monkeypatch.setattr(search, "_END_OF_PAGE", search._END_OF_PAGE.replace("2000", "2"))
+    add_sources()
     is_sqlite = request.param == "sqlite"
     url = f"sqlite:{tmp_path}/s.db" if is_sqlite else request.getfixturevalue("postgres")
     monkeypatch.setenv("MESH_STORE", url)
@@ -254,16 +256,17 @@ def test_live_record_is_searched_again_by_the_next_start(site: Site) -> None:
 def test_repeated_admission_does_not_check_a_running_member_again(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(start_up, "current_schema", partial(build, *NO_PAID))
-    step, candidate = SchemaStep(site.store), Candidate(1, "", {}, site.log.append)
-    finish(step(candidate))
+    monkeypatch.setattr(step, "SCHEMA_TEXTS", {"mesh.main": ""})
+    monkeypatch.setattr(step, "current_schema", partial(build, *NO_PAID))
+    begin, candidate = SchemaStep(site.store), Candidate(1, "", {}, site.log.append)
+    finish(begin(candidate))
     site.start()
     site.write(states=[cart("a", "Paid")])
-    finish(step(candidate))
+    finish(begin(candidate))
     with pytest.raises(BuildRefused):
-        finish(step(candidate._replace(member=2)))
+        finish(begin(candidate._replace(member=2)))
     monkeypatch.setenv("MESH_SCHEMA_CHECK", "warn")
-    finish(step(candidate._replace(member=2)))
+    finish(begin(candidate._replace(member=2)))
 
 
 def test_only_unfinished_runs_are_evidence(site: Site) -> None:
