@@ -23,6 +23,7 @@ from meshc.cli.entities.inspection import (
 from meshc.cli.entities.reports import Rejected, Report, counted, key_value, message_row
 from meshc.cli.entities.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages, package
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import encode_key
 from meshrt.entities.store.tables import SqlStore
@@ -32,6 +33,15 @@ _INTERNAL_WARNING: Final = (
     "Workflows depend on the types that start with `@`, so runs may wait forever after this "
     "change. To stop a run, use `meshc workflows cancel`."
 )
+_RUNS_WARNING: Final = (
+    "A deleted run skips its compensations, and other runs that depend on it may wait forever. To "
+    "stop a run but keep its id, use `meshc workflows cancel`."
+)
+_IDS_KEPT: Final = (
+    "The replies to requests with an `id:` are kept until they expire. Until then, a repeated "
+    "request returns its old reply and has no effect. --forget-ids removes them."
+)
+_IDS_FORGOTTEN: Final = "A repeated request with an `id:` will take effect again."
 
 
 async def retry(store: SqlStore, options: argparse.Namespace) -> Report:
@@ -81,7 +91,10 @@ async def _select_messages(
             {"type": type, "handler": handler, "status": status, "messages": count}
             for (type, handler, status), count in sorted(kinds.items())
         ]
-    if options.action == "discard" and any(is_internal(type) for type, _, _ in kinds):
+    # A start or a signal is the program's request, and not a part of a run.
+    if options.action == "discard" and any(
+        is_internal(type) and handler not in ("start", "signal") for type, handler, _ in kinds
+    ):
         preview["warning"] = _INTERNAL_WARNING
     return ids, preview | {"selected": len(ids)} | ({} if ids else await no_match(store, options))
 
@@ -102,14 +115,15 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
         "casts_to_keep": selection.casts,
     }
     if total and not options.json:
-        preview["note"] = "The replies to requests with an `id:` are kept until they expire."
+        preview["note"] = _IDS_FORGOTTEN if options.forget_ids else _IDS_KEPT
         if selection.casts:
             preview["note"] += (
                 " A cast that runs after the deletion creates its entity again. To prevent that, "
                 "first run `meshc entities discard` with --status any."
             )
     if total and is_internal(options.type):
-        preview["warning"] = _INTERNAL_WARNING
+        is_run = options.type.startswith(WORKFLOW_PREFIX)
+        preview["warning"] = _RUNS_WARNING if is_run else _INTERNAL_WARNING
     report = show(preview, options)
     # Without a question, there is no time in which a change could surprise the user.
     timeout, keeps_changed = options.timeout_ms / 1000, not options.yes
@@ -121,6 +135,11 @@ async def delete(store: SqlStore, options: argparse.Namespace) -> Report:
                 await work.run(progress)
             finally:
                 meter.count = work.deleted
+    if options.forget_ids and not options.dry_run:
+        if not total:
+            await confirm(store, preview, f"Forget the ids of {options.type}?", options)
+        keys = [key for key in selection.checksums if key not in work.skip_reasons]
+        await deletion.forget_ids(store, selection.criteria, keys)
     report["deleted"] = work.deleted
     if work.skip_reasons or options.json:
         failures = islice(work.skip_reasons.items(), options.limit)
@@ -145,7 +164,8 @@ async def _select_entities(store: SqlStore, options: argparse.Namespace) -> dele
         if options.key is None:
             text = f"the store has no {options.type} without a key. Pass a KEY, a filter or --all"
         raise await not_found(store, options.type, text)
-    if not selection.checksums:
+    # The replies can outlast all other rows of the type.
+    if not (selection.checksums or options.forget_ids):
         await require_type(store, options.type)
     return selection
 

@@ -97,6 +97,11 @@ def _add_selection(action: Parser, name: str) -> None:
             help="select the states of this type",
         )
         action.add_argument("--all", action="store_true", help="select all entities of TYPE")
+        action.add_argument(
+            "--forget-ids",
+            action="store_true",
+            help="also remove the replies to requests with an `id:`, so that they can run again",
+        )
 
 
 def _add_message_filters(action: Parser, name: str) -> None:

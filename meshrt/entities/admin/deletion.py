@@ -60,6 +60,9 @@ _ENTITIES: Final = """
 SELECT key, state_type, length(state) AS size, checksum FROM _mesh_store_states
 WHERE type = $1 AND state IS NOT NULL"""
 
+_HAS_NO_STATE: Final = """NOT EXISTS (
+SELECT 1 FROM _mesh_store_states WHERE type = $1 AND key = request.key AND state IS NOT NULL)"""
+
 _CHANGED: Final = "it has changed since it was selected"
 _BACKLOG: Final = "older casts are waiting for it. Discard them, or raise --timeout-ms"
 _NO_ANSWER: Final = "its owner has not deleted it in time. Run the command again"
@@ -139,6 +142,23 @@ async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progre
                 selection.timers += 1
         progress(len(selection.checksums))
     return selection
+
+
+async def forget_ids(store: SqlStore, criteria: Filter, keys: Sequence[bytes]) -> None:
+    """Remove the replies to requests with an `id:` for the deleted `keys`.
+
+    If `criteria` selects a whole type, this includes the keys that had no state.
+    """
+    scopes = [keys[start : start + BATCH] for start in range(0, len(keys), BATCH)]
+    for scope in [()] if criteria == Filter(criteria.type) else scopes:
+        parameters = Parameters([criteria.type])
+        condition = f"key IN ({parameters.add(*scope)})" if scope else _HAS_NO_STATE
+        sql = f"""
+            DELETE FROM _mesh_store_requests WHERE {{guard}} AND type = $1 AND (key, id) IN (
+                SELECT key, id FROM _mesh_store_requests AS request
+                WHERE type = $1 AND {condition} LIMIT {BATCH}) RETURNING 1"""
+        while await store.write(sql, *parameters):
+            await yield_lock()
 
 
 class Deletion:
