@@ -50,7 +50,11 @@ from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # A node that has a schema repeats its check after an eviction.
-__mesh_preload__ = ("meshrt.entities.schemas.start_up", "meshrt.entities.schemas.refusal")
+__mesh_preload__ = (
+    "meshrt.entities.schemas.start_up",
+    "meshrt.entities.schemas.refusal",
+    "meshrt.entities.schemas.unhosted",
+)
 
 if TYPE_CHECKING:
     from meshrt.entities.rules.view import View

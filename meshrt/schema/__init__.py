@@ -8,6 +8,7 @@ difference   one difference between two schemas
 defaults     the comparison and the display of default values
 renames      the heuristics that recognize a renamed definition
 report       collects differences, and the uses of each type
+moves        the heuristic that recognizes a field that was moved to another struct
 declarations compares the structs and sum types
 comparison   compares two schemas
 record       a schema that a store has recorded

@@ -16,11 +16,12 @@ The arguments of calls and steps are stored only as digests.
 from __future__ import annotations
 
 from collections.abc import Callable
+from itertools import permutations
 
 from meshrt.schema.declarations import compare_declarations
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, SIGNAL, STATE, STEP, Evidence
-from meshrt.schema.model import ANY_TEXT, Addresses, Entity, Schema, Service
+from meshrt.schema.model import ANY_TEXT, Addresses, Endpoint, Entity, Schema, Service
 from meshrt.schema.renames import Rename, as_annotation
 from meshrt.schema.report import Report, Use
 
@@ -46,10 +47,7 @@ class _Comparison:
         self._report = report
         self._old, self._new, self._renames = report.old, report.new, report.renames
         self._workflow_successors = self._renames.successors(
-            self._old.workflows,
-            self._new.workflows,
-            self._renames.is_similar_workflow,
-            lambda name: Rename("workflow", name),
+            "workflow", self._old.workflows, self._new.workflows, self._renames.is_similar_workflow
         )
         continued = self._old.workflows.keys() & self._new.workflows.keys()
         self._journals = Use(workflows=frozenset({*continued, *self._workflow_successors}))
@@ -68,16 +66,16 @@ class _Comparison:
 
     def _entities(self) -> None:
         report, old, new = self._report, self._old.entities, self._new.entities
-        successors = self._renames.successors(
-            old, new, self._renames.is_similar_entity, lambda name: Rename("entity", name)
-        )
+        successors = self._renames.successors("entity", old, new, self._renames.is_similar_entity)
         for name, before in old.items():
             subject, rows = f"entity {before.source_name}", Use(entities=frozenset({name}))
             after = new.get(successors.get(name, name))
             if after is not None:
                 if name in successors:
-                    evidence = rows.evidence(ENTITY)
-                    report.add_rename("entity", subject, before, after, evidence, is_silent=True)
+                    evidence, others = rows.evidence(ENTITY), successors.others.get(name, ())
+                    report.add_rename(
+                        "entity", subject, before, after, evidence, is_silent=True, others=others
+                    )
                 subject = f"entity {after.source_name}"
                 self._handlers(name, subject, before, after, rows, self._journals)
                 self._key(subject, before, after, rows)
@@ -88,7 +86,8 @@ class _Comparison:
                 report.add(self._new.services[name], "breaking", text, "restore `@entity`")
             else:
                 advice = f'keep it while it is in use. If it was renamed, write `@stored("{name}")`'
-                report.add(before, "breaking", f"{subject} was removed", advice)
+                text, stranded = f"{subject} was removed", rows.evidence(ENTITY)
+                report.add(before, "breaking", text, advice, stranded=stranded)
         for name, after in new.items():
             if name not in (*old, *successors.values(), *self._old.services):
                 report.add(after, "safe", f"entity {after.source_name} was added")
@@ -115,25 +114,27 @@ class _Comparison:
     ) -> None:
         report = self._report
         successors = self._renames.successors(
-            old.handlers,
-            new.handlers,
-            self._renames.has_same_signature,
-            lambda handler: Rename("handler", handler, name),
+            "handler", old.handlers, new.handlers, self._renames.has_same_signature, name
         )
         for key, before in old.handlers.items():
             subject = f"handler {new.handlers.get(key, before).source_name} of {owner}"
             arguments = rows if before.returns is None else _NOT_STORED
             evidence = arguments.evidence(MESSAGE, key, before.signature)
+            calls = replies.evidence(STEP, f"{name}.{key}", before.signature)
             after = new.handlers.get(successors.get(key, key))
             if after is None:
                 advice = "keep the handler until no node uses it"
                 advice += " and no stored cast or timer is left" if evidence else ""
-                report.add(before, "breaking", f"{subject} was removed", advice, evidence)
+                text = f"{subject} was removed"
+                report.add(before, "breaking", text, advice, evidence, stranded=calls)
                 continue
             if key in successors:
-                report.add_rename("handler", subject, before, after, evidence)
+                others = successors.others.get(key, ())
+                report.add_rename(
+                    "handler", subject, before, after, evidence, others=others, stranded=calls
+                )
             advice = "keep the handler as it was, and add one with another name"
-            if report.compare_endpoints(subject, before, after, advice, evidence):
+            if report.compare_endpoints(subject, before, after, advice, evidence, calls):
                 report.follow(before, after, arguments, replies)
         for key, after in new.handlers.items():
             if key not in old.handlers and key not in successors.values():
@@ -227,40 +228,53 @@ class _Comparison:
         for name, before in old.items():
             subject = f"workflow {new.get(name, before).source_name}"
             runs = Use(workflows=frozenset({name}))
+            uses = self._journals.evidence(STEP, name)
             after = new.get(successors.get(name, name))
             if after is None:
-                report.add(before, "breaking", f"{subject} was removed", _keep_for_runs(name))
+                text, stranded = f"{subject} was removed", runs.evidence(RUN) + uses
+                report.add(before, "breaking", text, _keep_for_runs(name), stranded=stranded)
                 continue
             if name in successors:
-                evidence = runs.evidence(RUN)
-                report.add_rename("workflow", subject, before, after, evidence, is_silent=True)
+                evidence, others = runs.evidence(RUN), successors.others.get(name, ())
+                report.add_rename(
+                    "workflow",
+                    subject,
+                    before,
+                    after,
+                    evidence,
+                    is_silent=True,
+                    others=others,
+                    stranded=uses,
+                )
             advice = "keep the workflow until its runs have finished, and add one with another name"
             evidence = runs.evidence(RUN, "", before.signature)
-            if report.compare_endpoints(subject, before, after, advice, evidence):
+            starts = self._journals.evidence(STEP, name, before.signature)
+            if report.compare_endpoints(subject, before, after, advice, evidence, starts):
                 report.follow(before, after, runs, self._journals)
         for name, after in new.items():
             if name not in old and name not in successors.values():
                 report.add(after, "safe", f"workflow {after.source_name} was added")
 
     def _steps(self) -> None:
-        """Compare the steps. Replay detects a changed or removed one, so that has no evidence."""
+        """Compare the steps. Replay detects a changed or removed one, which stops no build."""
         report, old, new = self._report, self._old.steps, self._new.steps
-        successors = self._renames.successors(
-            old, new, self._renames.has_same_signature, lambda name: Rename("step", name)
-        )
+        successors = self._renames.successors("step", old, new, self._renames.has_same_signature)
         for name, before in old.items():
             subject = f"step {new.get(name, before).source_name}"
+            calls = self._journals.evidence(STEP, name, before.signature)
             after = new.get(successors.get(name, name))
             if after is None:
-                report.add(before, "breaking", f"{subject} was removed", _keep_for_runs(name))
+                text = f"{subject} was removed"
+                report.add(before, "breaking", text, _keep_for_runs(name), stranded=calls)
                 continue
             if name in successors:
                 evidence = self._journals.evidence(STEP, name)
-                report.add_rename("step", subject, before, after, evidence)
+                others = successors.others.get(name, ())
+                report.add_rename("step", subject, before, after, evidence, others=others)
             advice = (
                 "keep the step for unfinished runs, and call a new one under `Workflow.patched`"
             )
-            if report.compare_endpoints(subject, before, after, advice):
+            if report.compare_endpoints(subject, before, after, advice, stranded=calls):
                 report.follow(before, after, _NOT_STORED, self._journals)
         for name, after in new.items():
             if name in old or name in successors.values():
@@ -276,6 +290,7 @@ class _Comparison:
 
     def _addresses(self, kind: str, old: Addresses, new: Addresses, use: Use) -> None:
         report = self._report
+        successors = self._signal_successors() if kind == "signal" else {}
         for text in {**old, **new}:
             subject = f'{kind} "{text}"'
             before, added = old.get(text, {}), dict(new.get(text, {}))
@@ -284,16 +299,43 @@ class _Comparison:
                 evidence = self._unread_signals(text, signature, use)
                 same = (e for e in added.values() if self._renames.has_same_signature(first, e))
                 second = next(iter(added.values()) if is_retyped else same, None)
+                if text in successors:
+                    self._renamed_signal(text, signature, successors[text])
+                    continue
                 if second is None:
                     change = f"{subject} of type {signature} was removed"
-                    report.add(first, "breaking", change, "keep it while it is in use", evidence)
+                    advice = "keep it while it is in use"
+                    runs = use.evidence(SIGNAL, "" if ANY_TEXT in text else text, signature)
+                    report.add(first, "breaking", change, advice, evidence, stranded=runs)
                     continue
                 del added[second.signature]
                 advice = f"keep the {kind} as it was, and add one with another text"
                 if report.compare_endpoints(subject, first, second, advice, evidence):
                     report.follow(first, second, use, use)
-            for signature, second in added.items():
+            for signature, second in () if text in successors.values() else added.items():
                 report.add(second, "safe", f"{subject} of type {signature} was added")
+
+    def _signal_successors(self) -> dict[str, str]:
+        """Pair the names of signals that appear renamed. Each must be a literal with one type."""
+        old, new = (
+            {
+                text: Endpoint(source_name=text, signature=next(iter(uses)))
+                for text, uses in signals.items()
+                if ANY_TEXT not in text and (len(uses) == 1 or text in others)
+            }
+            for signals, others in permutations((self._old.signals, self._new.signals))
+        )
+        return self._renames.successors("signal", old, new, self._renames.has_same_signature)
+
+    def _renamed_signal(self, before: str, signature: str, after: str) -> None:
+        text = f'signal "{before}" appears to be renamed to "{after}"'
+        advice = (
+            f'keep `Signal.of("{before}")` while unfinished runs need it, and receive "{after}" '
+            "only under `Workflow.patched`"
+        )
+        evidence = self._journals.evidence(SIGNAL, before, signature)
+        (signal,) = self._new.signals[after].values()
+        self._report.add(signal, "breaking", text, advice, evidence, is_suspicion=True)
 
     def _unread_signals(self, text: str, signature: str, use: Use) -> tuple[Evidence, ...]:
         """Return the evidence of signals that the new build would receive with another type."""

@@ -5,10 +5,15 @@ from __future__ import annotations
 from meshrt.schema.defaults import default_to_write, is_same_default, show_default
 from meshrt.schema.evidence import VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Field, Struct, Sum
+from meshrt.schema.moves import apparent_move
 from meshrt.schema.renames import Rename, as_annotation, is_declared_new, short_name
-from meshrt.schema.report import Report, Use
+from meshrt.schema.report import Report, Use, reach
 
 _IN_KEY = "inside a map key or set member"
+_REQUIRED_FIELDS = (
+    "A stored struct can only be read with the same fields without defaults, even if it has a "
+    "value for every field"
+)
 
 
 def compare_declarations(report: Report) -> None:
@@ -17,30 +22,36 @@ def compare_declarations(report: Report) -> None:
         old, new = report.old.declaration(before), report.new.declaration(after)
         assert old is not None and new is not None
         if isinstance(old, Struct) and isinstance(new, Struct):
-            _StructComparison(report, before, old, new, use).run()
+            _StructComparison(report, (before, after), old, new, use).run()
         elif isinstance(old, Sum) and isinstance(new, Sum):
             _compare_variants(report, before, old, new, use)
         else:
             kind = "struct" if isinstance(new, Struct) else "sum type"
             text = f"type {new.source_name} became a {kind}"
-            report.add(new, "breaking", text, _replacement(new, use), use.any_value(old))
+            report.add(new, "breaking", text, _replacement(report, new, use), use.any_value(old))
 
 
-def _replacement(declaration: Struct | Sum, use: Use) -> str:
+def _replacement(report: Report, declaration: Struct | Sum, use: Use) -> str:
     """Return the advice for a change that needs a second type."""
     name = short_name(declaration.source_name)
     advice = f"keep `{name}` as it was, and declare the new form as another type"
-    if use.entities:
-        return f"{advice}. Convert stored states with `fn upgrade(old :: OldState)`"
-    return f"{advice}. Use that in new handlers, functions, steps or workflows"
+    states = [
+        (entity.source_name, as_annotation(entity.state.signature, report.old))
+        for key, entity in sorted(report.old.entities.items())
+        if key in use.entities
+        and declaration.stored_name in reach(report.old, entity.state.accepts.mentions)
+    ]
+    if not states:
+        return f"{advice}. Use that in new handlers, functions, steps or workflows"
+    if any(state != name for _, state in states):
+        advice += ". Do the same with each type that contains it"
+    upgrades = [f"`fn upgrade(old :: {state})` in {entity}" for entity, state in states]
+    return f"{advice}. Convert stored states with {' and '.join(upgrades)}"
 
 
 def _compare_variants(report: Report, name: str, old: Sum, new: Sum, use: Use) -> None:
     successors = report.renames.successors(
-        old.variants,
-        new.variants,
-        report.renames.has_same_signature,
-        lambda variant: Rename("variant", variant, name),
+        "variant", old.variants, new.variants, report.renames.has_same_signature, name
     )
     for key, before in old.variants.items():
         subject = f"variant {new.source_name}.{new.variants.get(key, before).source_name}"
@@ -49,7 +60,8 @@ def _compare_variants(report: Report, name: str, old: Sum, new: Sum, use: Use) -
             advice = "keep the variant as it was, and add one with another name"
             report.compare_endpoints(subject, before, new.variants[key], advice, evidence)
         elif key in successors:
-            report.add_rename("variant", subject, before, new.variants[successors[key]], evidence)
+            after, others = new.variants[successors[key]], successors.others.get(key, ())
+            report.add_rename("variant", subject, before, after, evidence, others=others)
         else:
             advice = "keep the variant until no node sends it and no stored value has it"
             report.add(before, "breaking", f"{subject} was removed", advice, evidence)
@@ -60,9 +72,12 @@ def _compare_variants(report: Report, name: str, old: Sum, new: Sum, use: Use) -
 
 
 class _StructComparison:
-    def __init__(self, report: Report, name: str, old: Struct, new: Struct, use: Use) -> None:
+    def __init__(
+        self, report: Report, names: tuple[str, str], old: Struct, new: Struct, use: Use
+    ) -> None:
         self._report = report
-        self._name = name
+        self._names = names
+        self._name = names[0]
         self._old = old
         self._new = new
         self._use = use
@@ -72,10 +87,11 @@ class _StructComparison:
     def run(self) -> None:
         old, new, renames = self._old.fields, self._new.fields, self._report.renames
         successors = renames.successors(
+            "field",
             old,
             new,
             lambda before, after: renames.align(before.type.text, after.type.text) is not None,
-            lambda name: self._rename(new[name]),
+            self._name,
         )
         for name, before in old.items():
             if name in new:
@@ -85,9 +101,9 @@ class _StructComparison:
                 after = new[successors[name]]
                 is_silent = before.default is not None and after.default is not None
                 evidence = self._with_key(before) if is_silent else self._any_value
-                subject = self._subject(before)
+                subject, others = self._subject(before), successors.others.get(name, ())
                 self._report.add_rename(
-                    "field", subject, before, after, evidence, is_silent=is_silent
+                    "field", subject, before, after, evidence, is_silent=is_silent, others=others
                 )
             else:
                 self._removed(before)
@@ -98,8 +114,8 @@ class _StructComparison:
     def _subject(self, field: Field) -> str:
         return f"field {self._new.source_name}.{field.source_name}"
 
-    def _rename(self, field: Field) -> Rename:
-        return Rename("field", field.key, self._name)
+    def _is_plausible(self, old: Field, new: Field) -> bool:
+        return self._report.renames.is_plausible(Rename.of_fields(self._name, old, new))
 
     def _with_key(self, field: Field) -> tuple[Evidence, ...]:
         return self._use.evidence(WITH_KEY, self._old.wire_name, field.key)
@@ -115,23 +131,29 @@ class _StructComparison:
         renamed = report.renames.align(old.type.text, new.type.text)
         if renamed is None:
             text = f"{subject} changed from {old.type.text} to {new.type.text}"
-            advice = _replacement(self._new, self._use)
+            advice = _replacement(report, self._new, self._use)
         elif old.default is not None:
             text = f"{subject} lost its default"
-            advice = f"restore `= {default_to_write(old.default)}`"
+            advice = f"restore `= {default_to_write(old.default)}`. {self._other_route()}"
         elif new.default is not None:
             text = f"{subject} gained a default"
             advice = "remove the default, and write a function that creates the struct with it"
+            advice += f". {self._other_route()}"
         else:
             report.blame(renamed, self._any_value)
             return
         report.add(new, "breaking", text, advice, self._any_value)
 
+    def _other_route(self) -> str:
+        """Return why a change of the required fields is breaking, and how to make it anyway."""
+        route = _replacement(self._report, self._new, self._use)
+        return f"{_REQUIRED_FIELDS}. To make the change, {route}"
+
     def _retyped(self, old: Field, new: Field) -> None:
         """Compare two optional fields with the same name and different types."""
         report = self._report
         text = f"{self._subject(new)} changed from {old.type.text} to {new.type.text}"
-        if is_declared_new(new) or not report.renames.is_plausible(self._rename(new)):
+        if is_declared_new(new) or not self._is_plausible(old, new):
             if self._use.is_key:
                 self._removed(old)
             # An old node knows the name, so it rejects the new field instead of keeping it.
@@ -175,8 +197,9 @@ class _StructComparison:
 
     def _removed(self, field: Field) -> None:
         report, text = self._report, f"{self._subject(field)} was removed"
-        advice = _replacement(self._new, self._use)
+        advice = _replacement(report, self._new, self._use)
         if field.default is None:
+            advice += f". {_REQUIRED_FIELDS}"
             report.add(field, "breaking", f"{text}, and had no default", advice, self._any_value)
         elif self._use.is_key:
             report.add(field, "breaking", f"{text} {_IN_KEY}", advice, self._with_key(field))
@@ -188,15 +211,35 @@ class _StructComparison:
             )
             text += ", so `upgrade` discards its values"
             report.add(field, "breaking", text, advice, evidence, is_silent=True, is_suspicion=True)
-        else:
+        elif not self._moved(field):
             report.add(field, "safe", f"{text}, and had a default")
+
+    def _moved(self, field: Field) -> bool:
+        """Report an apparent move of a removed optional field, and return whether there is one."""
+        evidence = self._with_key(field)
+        if not evidence or not self._is_plausible(field, field):
+            return False
+        if (move := apparent_move(self._report, self._names, field)) is None:
+            return False
+        name, added = move.source.source_name, move.added.source_name
+        text = f"field {move.origin.source_name}.{name} appears to have moved to "
+        text += move.target.source_name
+        advice = (
+            f"keep `{field.source_name}` in `{short_name(self._new.source_name)}`, and copy the "
+            "value in a handler or in `upgrade`. To abandon the old values, write "
+            f'`@stored("{added}")` on the new field `{added}`'
+        )
+        self._report.add(
+            move.added, "breaking", text, advice, evidence, is_silent=True, is_suspicion=True
+        )
+        return True
 
     def _discarded_values(self, field: Field) -> tuple[Evidence, ...]:
         """Return the evidence of a removed field in the states that an `upgrade` replaces."""
         report = self._report
         entities = self._use.entities & report.replaced.get(self._new.stored_name, set())
         # A field that a deployed build has already removed must not block the upgrade forever.
-        if not entities or not report.renames.is_plausible(Rename("removal", "", self._name)):
+        if not entities or not self._is_plausible(field, field):
             return ()
         return Use(entities).evidence(WITH_KEY, self._old.wire_name, field.key)
 

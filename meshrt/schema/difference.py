@@ -24,6 +24,8 @@ class Difference(NamedTuple):
             reads them. One of them is enough. It is empty if stored data is unaffected.
         is_silent: Whether that data would be misread or ignored without an error.
         is_suspicion: Whether the difference is a guess from names, such as an apparent rename.
+        stranded: The kinds of data that the new build would leave behind, or for which it would
+            block a run. Unlike `evidence`, they do not stop the build.
     """
 
     severity: Severity
@@ -33,3 +35,4 @@ class Difference(NamedTuple):
     evidence: tuple[Evidence, ...] = ()
     is_silent: bool = False
     is_suspicion: bool = False
+    stranded: tuple[Evidence, ...] = ()

@@ -22,7 +22,10 @@ MESSAGE: Final = "message"
 RUN: Final = "run"
 """An unfinished run with the signature `detail`, such as `(Int) -> Bool`, or any if that is ""."""
 STEP: Final = "step"
-"""An operation for the step `name` in an unfinished run."""
+"""An operation of an unfinished run, with the signature `detail` or any if that is "".
+
+`name` is a step, another workflow, or an entity type and its handler, joined by a dot.
+"""
 SIGNAL: Final = "signal"
 """A signal of type `detail` in an unfinished run. Its name is `name`, or any if that is ""."""
 STRUCT: Final = "struct"

@@ -13,8 +13,8 @@ from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Schema
-from meshrt.schema.record import Record
-from meshrt.schema.renames import Rename
+from meshrt.schema.record import FORCED_DEFAULT, UNRELATED, Record
+from meshrt.schema.renames import Part, Rename, is_declared_new
 
 
 class Conflict(NamedTuple):
@@ -42,12 +42,21 @@ def conflicts(records: Sequence[Record], build: Schema) -> list[Conflict]:
     return [conflict for index in indexes for conflict in conflicts_with(records, index, build)]
 
 
-def conflicts_with(records: Sequence[Record], index: int, build: Schema) -> list[Conflict]:
-    """Return the conflicts of `build` with the record `index`."""
+def conflicts_with(
+    records: Sequence[Record], index: int, build: Schema, marks: set[Evidence] | None = None
+) -> list[Conflict]:
+    """Return the conflicts of `build` with the record `index`. See `differences_from`."""
     result, record = [], records[index]
     absent = frozenset() if record.is_live else record.absent
-    for difference in differences_from(records, index, build):
-        if evidence := tuple(item for item in difference.evidence if item not in absent):
+    # The default of a forced build was never the meaning of the values that lack the field.
+    forced = {(mark.name, mark.detail) for mark in record.absent if mark.kind == FORCED_DEFAULT}
+    for difference in differences_from(records, index, build, marks):
+        if evidence := tuple(
+            item
+            for item in difference.evidence
+            if item not in absent
+            and not (item.kind == WITHOUT_KEY and (item.name, item.detail) in forced)
+        ):
             is_certain = (
                 record.is_live
                 and (difference.is_silent or difference.is_suspicion)
@@ -57,12 +66,16 @@ def conflicts_with(records: Sequence[Record], index: int, build: Schema) -> list
     return result
 
 
-def differences_from(records: Sequence[Record], index: int, build: Schema) -> list[Difference]:
+def differences_from(
+    records: Sequence[Record], index: int, build: Schema, marks: set[Evidence] | None = None
+) -> list[Difference]:
     """Return all differences from the record `index` to `build`.
 
-    Unlike `differences`, this reports no apparent rename that the other records refute.
+    Unlike `differences`, this reports no apparent rename that the other records refute. A rollback
+    changes the order of the records, so `marks` receives the refutations that must be stored.
     """
-    return differences(records[index].schema, build, partial(_is_plausible, records, index))
+    is_plausible = partial(_is_plausible, records, index, set() if marks is None else marks)
+    return differences(records[index].schema, build, is_plausible)
 
 
 def retired_fields(
@@ -107,16 +120,56 @@ def _can_appear(evidence: Evidence, records: Sequence[Record]) -> bool:
     )
 
 
-def _is_plausible(records: Sequence[Record], index: int, rename: Rename) -> bool:
-    """Return whether the history allows that the build has renamed a part of the record `index`."""
-    if any(rename.has_new_name(record.schema) for record in records):
+def _is_plausible(
+    records: Sequence[Record], index: int, marks: set[Evidence], rename: Rename
+) -> bool:
+    """Return whether the history allows that the build has renamed a part of the record `index`.
+
+    A record with the new name does not refute that. Its build may have started before there was
+    any data under the old name.
+    """
+    if rename.old == rename.new:
+        return not _was_removed(records, index, rename)
+    first, second = sorted(map(str, (rename.old, rename.new)))
+    mark = Evidence(UNRELATED, first, second)
+    if any(mark in record.absent for record in records):
         return False
-    schema = records[index].schema
-    # If a later version of the same program has removed a member, a new member is unrelated to it.
-    return records[index].is_live or not any(
-        rename.has_parent(later.schema) and _share_rows(schema, later.schema)
-        for later in records[index + 1 :]
+    schemas = [record.schema for record in records if not record.is_forced]
+    olds, news = ([part.find(schema) for schema in schemas] for part in (rename.old, rename.new))
+    if any(old and new for old, new in zip(olds, news, strict=True)):
+        return False
+    if any(map(is_declared_new, filter(None, news))):
+        return False
+    # A rollback over a definition that was declared new, or over a start despite this conflict.
+    if any(news) and (not any(olds) or any(map(is_declared_new, filter(None, olds)))):
+        return False
+    if _was_removed(records, index, rename) or any(map(rename.is_explained_by, schemas)):
+        marks.add(mark)
+        return False
+    return True
+
+
+def _was_removed(records: Sequence[Record], index: int, rename: Rename) -> bool:
+    """Return whether a version of the same program with neither member separates the two."""
+    if not rename.old.parent:
+        # A build without a top-level definition may be another program, or a part of this one.
+        return False
+    # In a rollback, the gap is between a record with the new name and the record `index`.
+    earlier = records[:index]
+    first = next((at for at, r in enumerate(earlier) if rename.new.find(r.schema)), index)
+    gaps = [*earlier[first:]] if rename.old != rename.new else []
+    gaps += () if records[index].is_live else records[index + 1 :]
+    return any(
+        not record.is_forced
+        and _has_neither(record.schema, rename.old, rename.new)
+        and _share_rows(records[index].schema, record.schema)
+        for record in gaps
     )
+
+
+def _has_neither(schema: Schema, old: Part, new: Part) -> bool:
+    has_parent = old.siblings(schema) is not None or new.siblings(schema) is not None
+    return has_parent and not (old.find(schema) or new.find(schema))
 
 
 def _share_rows(first: Schema, second: Schema) -> bool:

@@ -74,11 +74,13 @@ class Definition:
     Attributes:
         source_name: The name in the source, which has its module if the definition is top-level.
         explicit_name: The argument of `@stored`, or "" if there is no such attribute.
+        index: The position of a field, a variant or a handler among its siblings.
         place: The position in the source. Only `meshc compat` sets it.
     """
 
     source_name: str = ""
     explicit_name: str = ""
+    index: int = 0
     place: Place | None = field(default=None, compare=False, metadata=LOCAL)
 
     @property

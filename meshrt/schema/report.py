@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from meshrt.schema.difference import Difference, Severity
@@ -77,10 +77,12 @@ class Report:
         *,
         is_silent: bool = False,
         is_suspicion: bool = False,
+        stranded: tuple[Evidence, ...] = (),
     ) -> None:
         """Report a difference at the place of `definition`."""
+        flags = is_silent, is_suspicion
         self._differences.append(
-            Difference(severity, text, advice, definition.place, evidence, is_silent, is_suspicion)
+            Difference(severity, text, advice, definition.place, evidence, *flags, stranded)
         )
 
     def add_rename(
@@ -92,16 +94,30 @@ class Report:
         evidence: tuple[Evidence, ...],
         *,
         is_silent: bool = False,
+        others: Sequence[Definition] = (),
+        stranded: tuple[Evidence, ...] = (),
     ) -> None:
-        """Report that `subject`, which describes `old`, appears to have become `new`."""
+        """Report that `subject`, which describes `old`, appears to have become `new`.
+
+        `others` are the less likely successors.
+        """
         if old.source_name == new.source_name:
             change = f"changed its stored name from {old.stored_name} to {new.stored_name}"
         elif short_name(old.source_name) == short_name(new.source_name):
             change = f"appears to have moved to {new.source_name}"
         else:
             change = f"appears to be renamed to {new.source_name}"
-        text, advice = f"{subject} {change}", rename_advice(old, new, kind)
-        self.add(new, "breaking", text, advice, evidence, is_silent=is_silent, is_suspicion=True)
+        text, advice = f"{subject} {change}", rename_advice(old, new, kind, others)
+        self.add(
+            new,
+            "breaking",
+            text,
+            advice,
+            evidence,
+            is_silent=is_silent,
+            is_suspicion=True,
+            stranded=stranded,
+        )
 
     def blame(self, renamed: TypeRenames, evidence: Iterable[Evidence]) -> None:
         """Attribute a changed signature to renamed types, each of which is reported once."""
@@ -115,6 +131,7 @@ class Report:
         new: Endpoint,
         advice: str,
         evidence: tuple[Evidence, ...] = (),
+        stranded: tuple[Evidence, ...] = (),
     ) -> bool:
         """Report a changed signature, with `advice`, or a changed order of the parameters.
 
@@ -123,7 +140,7 @@ class Report:
         renamed = self.renames.align(old.signature, new.signature)
         if renamed is None:
             text = f"{subject} changed from {old.signature} to {new.signature}"
-            self.add(new, "breaking", text, advice, evidence)
+            self.add(new, "breaking", text, advice, evidence, stranded=stranded)
             return False
         self.blame(renamed, evidence)
         if moved := _moved_names(old, new):
@@ -131,7 +148,7 @@ class Report:
             text = f"{subject} changed the position of {moved}"
             order = ", ".join(name or "_" for name in old.parameters)
             advice = f"restore the order `({order})`"
-            self.add(new, "breaking", text, advice, evidence, is_silent=True)
+            self.add(new, "breaking", text, advice, evidence, is_silent=True, stranded=stranded)
         return True
 
     def follow(self, old: Endpoint, new: Endpoint, accepted: Use, returned: Use) -> None:
@@ -157,21 +174,9 @@ class Report:
         """Record the types that the upgrades of `entity` replace, under the rows' type `name`."""
         old_types = [m for upgrade in entity.upgrades.values() for m in upgrade.accepts.mentions]
         if old_types:
-            current = self._reach(entity.state.accepts.mentions)
-            for type_ in sorted(self._reach(old_types) - current):
+            current = reach(self.new, entity.state.accepts.mentions)
+            for type_ in sorted(reach(self.new, old_types) - current):
                 self.replaced.setdefault(type_, set()).add(name)
-
-    def _reach(self, names: Iterable[str]) -> set[str]:
-        """Return the types of `new` that values of the types `names` can contain."""
-        pending, reached = list(names), set()
-        while pending:
-            name = pending.pop()
-            if name not in reached and (declaration := self.new.declaration(name)):
-                reached.add(name)
-                pending += [
-                    m for part in _member_types(declaration).values() for m in part.mentions
-                ]
-        return reached
 
     def finish(self) -> list[Difference]:
         """Return the differences, sorted by their places and texts."""
@@ -191,6 +196,17 @@ class Report:
             renamed = self.renames.align(type_.text, after[name].text) if name in after else None
             if renamed is not None:
                 yield type_, after[name], renamed
+
+
+def reach(schema: Schema, names: Iterable[str]) -> set[str]:
+    """Return the types of `schema` that values of the types `names` can contain."""
+    pending, reached = list(names), set()
+    while pending:
+        name = pending.pop()
+        if name not in reached and (declaration := schema.declaration(name)):
+            reached.add(name)
+            pending += [m for part in _member_types(declaration).values() for m in part.mentions]
+    return reached
 
 
 def _member_types(declaration: Struct | Sum) -> dict[str, Type]:

@@ -69,8 +69,13 @@ def _signal(name: str) -> Fact:
 
 
 def _facts_of(operation: Operation | None) -> list[Fact]:
-    kind = operation and {journal.STEP: STEP, journal.RECEIVE: SIGNAL}.get(operation.kind)
-    return [(kind, operation.name, operation.types)] if operation and kind else []
+    if operation is None:
+        return []
+    if operation.kind == journal.RECEIVE:
+        return [(SIGNAL, operation.name, operation.types)]
+    if operation.kind in (journal.STEP, journal.CALL):
+        return [(STEP, operation.name, operation.types)]
+    return [(STEP, operation.target[0], operation.types)] if operation.target else []
 
 
 _source: Final = partial(Source, has_runs=True)

@@ -13,13 +13,16 @@ from meshc.cli.report import Reporter
 from meshc.discovery import discover
 from meshc.modules.project import package_name
 from meshrt.entities.admin.package import recorded_package
-from meshrt.entities.schemas.check import start_check
-from meshrt.entities.schemas.tasks import complete
+from meshrt.entities.schemas.check import Check, describe, start_check
+from meshrt.entities.schemas.search import any_data
+from meshrt.entities.schemas.tasks import Task, complete
+from meshrt.entities.schemas.unhosted import unhosted_types
 from meshrt.entities.store import view_catalogue
 from meshrt.entities.store.interface import StoreError
 from meshrt.entities.store.opening import existing_store
 from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
+from meshrt.schema.evidence import RUN, SIGNAL, STEP, WITHOUT_KEY, Evidence
 from meshrt.schema.history import differences_from
 from meshrt.schema.model import Schema
 from meshrt.schema.record import Record
@@ -52,20 +55,9 @@ async def _compare(setting: str | None, build: Schema, package: str) -> list[Dif
             advice = f"if the package was renamed, run `meshc entities set-package {package}`"
             return [Difference("breaking", text, advice)]
         check = await complete(start_check(store, build, lambda _type, rows: meter.update(rows)))
-        verdict = await complete(check.run())
-        obstacles = await _taken_view_names(store, build)
-    changes = {
-        finding.difference.text: finding.difference._replace(severity="breaking", text=finding.text)
-        for finding in verdict.findings
-    }
-    records = check.history.records()
-    live = [index for index, record in enumerate(records) if record.is_live]
-    for index in live or range(len(records))[-1:]:
-        for difference in differences_from(records, index, build):
-            changes.setdefault(difference.text, _without_evidence(difference, records[index]))
-    return sorted(
-        [*changes.values(), *obstacles], key=lambda change: (change.place or (), change.text)
-    )
+        changes = await complete(_classify(store, check, build))
+        changes += await _taken_view_names(store, build)
+    return sorted(changes, key=lambda change: (change.place or (), change.text))
 
 
 async def _taken_view_names(store: SqlStore, build: Schema) -> list[Difference]:
@@ -82,12 +74,67 @@ async def _taken_view_names(store: SqlStore, build: Schema) -> list[Difference]:
     ]
 
 
+def _classify(store: SqlStore, check: Check, build: Schema) -> Task[list[Difference]]:
+    """Return the conflicts, and the other differences with the data that they would strand."""
+    verdict = yield from check.run()
+    changes = {
+        finding.difference.text: finding.difference._replace(severity="breaking", text=finding.text)
+        for finding in verdict.findings
+    }
+    records = check.history.records()
+    current = [index for index, record in enumerate(records) if record.is_live]
+    current = current or [*range(len(records))[-1:]]
+    others = [
+        (index, _with_runs(difference, records[index], build) if index in current else difference)
+        for index in sorted(range(len(records)), key=lambda index: index not in current)
+        for difference in differences_from(records, index, build)
+        if difference.text not in changes
+    ]
+    unhosted = yield from unhosted_types(store, check.history, build)
+    orphans = [any_data(type_) for type_ in unhosted]
+    stranded = {item for index, change in others for item in _stranded(change, index in current)}
+    examples = yield from check.search.find(stranded.union(orphans))
+    for index, change in others:
+        example = next(filter(None, map(examples.get, _stranded(change, index in current))), None)
+        if example:
+            text = f"{change.text} (affects at least {describe(example)})"
+            changes.setdefault(change.text, change._replace(severity="staged", text=text))
+        elif index in current:
+            changes.setdefault(change.text, _without_evidence(change, records[index]))
+    reported = {item for change in changes.values() for item in change.evidence + change.stranded}
+    for item in orphans:
+        if item not in reported and (example := examples.get(item)):
+            text = f"the build does not host the type of {describe(example)}"
+            advice = "if the type was renamed, keep its old name with `@stored`"
+            changes[text] = Difference("staged", text, advice)
+    for type_, error in check.search.failures.items():
+        text = f"the rows of {type_} cannot be checked"
+        changes.setdefault(text, Difference("staged", text, error))
+    return list(changes.values())
+
+
+def _stranded(difference: Difference, is_current: bool) -> list[Evidence]:
+    """Return the stranded data. For an earlier record, only that in the runs of the build."""
+    return [item for item in difference.stranded if is_current or item.kind in (STEP, SIGNAL)]
+
+
+def _with_runs(difference: Difference, record: Record, build: Schema) -> Difference:
+    """Attribute a change without any evidence to all runs, whose journals digest arguments."""
+    if difference.severity != "breaking" or difference.evidence or difference.stranded:
+        return difference
+    workflows = tuple(sorted(record.schema.workflows.keys() & build.workflows.keys()))
+    return difference._replace(stranded=(Evidence(RUN, workflows=workflows),))
+
+
 def _without_evidence(difference: Difference, record: Record) -> Difference:
-    """Reclassify a difference that does not stop the build."""
+    """Reclassify a difference for which the store has no data."""
     if difference.severity != "breaking":
         return difference
-    if record.is_live:
+    # A running node that omits the field would have made a changed default a conflict.
+    is_default = {item.kind for item in difference.evidence} == {WITHOUT_KEY}
+    if record.is_live and not is_default:
         text = f"{difference.text}, and a running node has the old definition"
-        return difference._replace(severity="staged", text=text)
+        advice = "no stored data is affected yet. Stop using the old definition before the upgrade"
+        return difference._replace(severity="staged", text=text, advice=advice)
     text = f"{difference.text}, but the build reads no data with the old definition"
     return Difference("safe", text, place=difference.place)

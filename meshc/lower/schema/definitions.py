@@ -99,12 +99,13 @@ class Definitions:
     def _handlers(self, service: Service) -> dict[str, model.Endpoint]:
         info, table = self._module.interface.services[service.definition.name], self._table
         handlers = {}
-        for handler in service.handlers:
+        for index, handler in enumerate(service.handlers):
             node = handler.definition
             type_ = _function_type(info.clients[handler.client.name].type)
             replies = node.kind == "call"
             handlers[client_name(handler.stored_name)] = model.Endpoint(
                 **table.naming(self._module.source, node),
+                index=index,
                 signature=show_handler(type_, replies=replies, is_keyless=info.is_keyless),
                 accepts=table.convert(type_.params if info.is_keyless else type_.params[1:]),
                 returns=table.convert([type_.result]) if replies else None,

@@ -134,11 +134,12 @@ class TypeTable:
 
     def _struct(self, info: StructInfo) -> model.Struct:
         shapes, fields = optional_shapes(info), {}
-        for node in info.definition.fields:
+        for index, node in enumerate(info.definition.fields):
             name = _stored_name(node)
             default = info.default_values.get(node.name, ("None", (), None))
             fields[name] = model.Field(
                 **self.naming(info.source, node),
+                index=index,
                 type=self._member(info, info.fields[node.name]),
                 key=wire_name(name, shapes.get(node.name, "")),
                 default=_constant(default) if node.name in shapes else None,
@@ -149,11 +150,12 @@ class TypeTable:
     def _sum(self, info: SumInfo) -> model.Sum:
         assert info.source is not None and info.definition is not None
         variants = {}
-        for node in info.definition.variants:
+        for index, node in enumerate(info.definition.variants):
             name = _stored_name(node)
             payload = self._member(info, TTuple(info.variants[node.name].payload))
             variants[name] = model.Variant(
                 **self.naming(info.source, node),
+                index=index,
                 signature=payload.text,
                 accepts=payload,
                 parameters=tuple(field or "" for field, _ in node.fields),

@@ -5,6 +5,7 @@
     facts       the structs and variants in a serialized term
     search      the search for evidence in the stored rows
     unrecorded  the check of data that no record describes
+    unhosted    the data of types that the build does not host
     check       the check, which only reads
     refusal     the message for a refused build
     start_up    refuses or records the build

@@ -12,15 +12,16 @@ from typing import Final, NamedTuple
 from meshrt.entities.rules.failure_log import key_text
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import Entry, History
-from meshrt.entities.schemas.search import Search
+from meshrt.entities.schemas.search import MESSAGE_TABLES, SOURCES, Search, limited_to, types_of
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import check_unrecorded, hosted_types
 from meshrt.entities.store.interface import Address
 from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
-from meshrt.schema.evidence import Evidence
+from meshrt.schema.evidence import MESSAGE, WITHOUT_KEY, Evidence
 from meshrt.schema.history import Conflict, conflicts_with, retired_fields
 from meshrt.schema.model import Schema
+from meshrt.schema.record import FORCED, FORCED_DEFAULT
 from meshrt.system.redaction import abbreviate
 
 # The kind of the mark in `absent` of a damaged record. Its name is the digest of a build that has
@@ -49,12 +50,24 @@ class Finding(NamedTuple):
         if self.example is None:
             reason = ", and a running node has the old definition" if self.is_live else ""
             return self.difference.text + reason
-        type_, key = self.example
-        name = (
-            f"{type_.removeprefix(WORKFLOW_PREFIX)} {abbreviate(key_text(key), _MAX_KEY)}".rstrip()
-        )
-        owner = "the run" if type_.startswith(WORKFLOW_PREFIX) else "the entity"
-        return f"{self.difference.text} (affects at least {owner} {name})"
+        owner = describe(self.example)
+        if {item.kind for item in self.difference.evidence} == {MESSAGE}:
+            owner = f"a stored cast or timer for {owner}"
+        return f"{self.difference.text} (affects at least {owner})"
+
+
+def describe(address: Address) -> str:
+    """Return the description of an entity or a run in a message."""
+    type_, key = address
+    name = f"{type_.removeprefix(WORKFLOW_PREFIX)} {abbreviate(key_text(key), _MAX_KEY)}".rstrip()
+    return f"the run {name}" if type_.startswith(WORKFLOW_PREFIX) else f"the entity {name}"
+
+
+class Location(NamedTuple):
+    """The stored messages of an entity type, or its other rows."""
+
+    type: str
+    is_message: bool
 
 
 class Verdict(NamedTuple):
@@ -62,6 +75,7 @@ class Verdict(NamedTuple):
 
     Attributes:
         absent: The evidence that a record's builds have not written, by the record's digest.
+            The build's own digest has the marks for its record.
         retired: The `RETIRED_FIELDS` of the build.
     """
 
@@ -82,10 +96,11 @@ class Check:
         self._store = store
         self._build = build
         self._digest = build.digest
-        self._search = Search(store, build, progress)
+        self.search = Search(store, build, progress)
         self.history = history
         self._compared: object = None
         self._conflicts: list[Conflict] = []
+        self._marks: set[Evidence] = set()
         self._examples: dict[Evidence, Address] = {}
         # For each use of a record and each item that was searched for: whether it is absent.
         self._searched: dict[tuple[str, int, Evidence], bool] = {}
@@ -98,10 +113,30 @@ class Check:
         verdict = Verdict([], {}, retired_fields(history.records(), self._build, self._conflicts))
         yield from self._judge(self._conflicts, history.readable, verdict)
         yield from self._check_unrecorded(verdict)
-        for type_, error in self._search.failures.items():
+        for type_, error in self.search.failures.items():
             text = f"the rows of {type_} cannot be checked"
             verdict.findings.append(Finding(Difference("breaking", text, error)))
+        marks = _forced_marks(verdict.findings) or self._marks
+        verdict.absent.setdefault(self._digest, set()).update(marks)
         return verdict
+
+    def locate(self, findings: Sequence[Finding]) -> Task[dict[Location, list[Evidence]]]:
+        """Return all places with the data of `findings`, each with the evidence that it has."""
+        items = {
+            limited_to(item, type_)
+            for finding in findings
+            if finding.example
+            for item in finding.difference.evidence
+            for type_ in types_of(item)
+        }
+        places: dict[Location, list[Evidence]] = {}
+        for is_message in (True, False):
+            sources = [item for item in SOURCES if (item.table in MESSAGE_TABLES) == is_message]
+            results = yield from self.search.find(items, sources)
+            for item in sorted(results):
+                if example := results[item]:
+                    places.setdefault(Location(example[0], is_message), []).append(item)
+        return places
 
     def _compare(self) -> Task[None]:
         """Update `_conflicts`. Another member with the same build does not change them."""
@@ -109,10 +144,10 @@ class Check:
         inputs = [(entry.digest, entry.absent, entry.members > 0) for entry in entries]
         if inputs == self._compared:
             return
-        self._compared, self._conflicts = inputs, []
+        self._compared, self._conflicts, self._marks = inputs, [], set()
         for index in reversed(range(len(records))):
             if entries[index].digest != self._digest:
-                self._conflicts += conflicts_with(records, index, self._build)
+                self._conflicts += conflicts_with(records, index, self._build, self._marks)
                 yield 0.0
 
     def _judge(
@@ -125,7 +160,7 @@ class Check:
             for item in conflict.evidence
             if (*entries[conflict.record][:2], item) not in self._searched
         ]
-        results = yield from self._search.find({item for _, item in pending} - {*self._examples})
+        results = yield from self.search.find({item for _, item in pending} - {*self._examples})
         self._examples.update((item, example) for item, example in results.items() if example)
         for entry, item in pending:
             # A member that ran when the search began may have changed rows that it has passed.
@@ -136,7 +171,16 @@ class Check:
             digest, used = entries[record][:2]
             example = next(filter(None, map(self._examples.get, evidence)), None)
             if example or is_certain:
-                findings.setdefault(difference.text, Finding(difference, example, is_certain))
+                first = findings.setdefault(
+                    difference.text, Finding(difference, example, is_certain)
+                )
+                # Records with the same difference can have different evidence.
+                merged = tuple(sorted({*first.difference.evidence, *evidence}))
+                findings[difference.text] = Finding(
+                    first.difference._replace(evidence=merged),
+                    first.example or example,
+                    first.is_live,
+                )
             absent = verdict.absent.setdefault(digest, set())
             absent.update(item for item in evidence if self._searched[digest, used, item])
         verdict.findings.extend(findings.values())
@@ -151,9 +195,12 @@ class Check:
         if self._unrecorded is None:
             # A damaged record may have described any type.
             records = [] if damaged else history.records()
-            recorded = {type_ for record in records for type_ in hosted_types(record.schema)}
+            recorded, forced = (
+                {t for r in records if r.is_forced == is_forced for t in hosted_types(r.schema)}
+                for is_forced in (False, True)
+            )
             self._unrecorded = yield from check_unrecorded(
-                self._store, self._search, self._build, recorded, verdict.retired
+                self._store, self.search, self._build, recorded, forced, verdict.retired
             )
         texts = {finding.difference.text for finding in verdict.findings}
         verdict.findings.extend(
@@ -161,8 +208,18 @@ class Check:
             for problem in self._unrecorded.items()
             if problem[0].text not in texts
         )
-        if not (verdict.findings or self._search.failures):
+        if not (verdict.findings or self.search.failures):
             verdict.absent.update((digest, {mark}) for digest in damaged)
+
+
+def _forced_marks(findings: Sequence[Finding]) -> set[Evidence]:
+    """Return the marks of a build that starts despite `findings`."""
+    return {Evidence(FORCED) for _ in findings} | {
+        Evidence(FORCED_DEFAULT, item.name, item.detail)
+        for finding in findings
+        for item in finding.difference.evidence
+        if item.kind == WITHOUT_KEY
+    }
 
 
 def start_check(

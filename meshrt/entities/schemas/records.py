@@ -15,7 +15,7 @@ from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.store.tables import SqlStore, Statement
 from meshrt.schema.evidence import Evidence, evidence_from_json, evidence_to_json
 from meshrt.schema.model import InvalidSchema, Schema
-from meshrt.schema.record import Record
+from meshrt.schema.record import UNRELATED, Record
 
 # The first version of the store's own schema that has the table.
 _FIRST_VERSION: Final = 4
@@ -33,9 +33,10 @@ _SWAP: Final = """
 UPDATE _mesh_store SET schemas_version = $1 + 1
 WHERE schemas_version = $1 AND {guard} RETURNING 1"""
 _RECORD: Final = """
-INSERT INTO _mesh_store_schemas SELECT $1, $2, $3, '[]', $4 WHERE {guard}
+INSERT INTO _mesh_store_schemas SELECT $1, $2, $3, $5, $4 WHERE {guard}
 ON CONFLICT (digest) DO UPDATE SET
-    schema = excluded.schema, used = excluded.used, absent = '[]', checksum = excluded.checksum"""
+    schema = excluded.schema, used = excluded.used, absent = excluded.absent,
+    checksum = excluded.checksum"""
 _MARK_MEMBER: Final = "UPDATE _mesh_store_members SET schema_digest = $2 WHERE id = $1 AND {guard}"
 _MARK_ABSENT: Final = "UPDATE _mesh_store_schemas SET absent = $2 WHERE digest = $1 AND {guard}"
 
@@ -132,12 +133,20 @@ class History:
     ) -> Task[bool]:
         """Record that `member` uses `build`, and add `absent` to the entries with those digests.
 
+        The entry of `build` keeps only its marks of the kind `UNRELATED`.
         Returns false, and changes nothing, if the table has changed since `read`.
         """
         digest, text = build.digest, build.to_json()
         used = max((entry.used for entry in self.entries), default=0) + 1
+        remaining = set(absent.get(digest, ())).union(
+            mark
+            for entry in self.entries
+            for mark in sorted(entry.absent)
+            if entry.digest == digest and mark.kind == UNRELATED
+        )
+        checksum = schema_checksum(digest, text)
         statements: list[Statement] = [
-            (_RECORD, (digest, text, used, schema_checksum(digest, text))),
+            (_RECORD, (digest, text, used, checksum, evidence_to_json(remaining))),
             (_MARK_MEMBER, (member, digest)),
         ]
         statements += [
@@ -159,5 +168,5 @@ def _parse_absent(text: str) -> frozenset[Evidence]:
     try:
         return evidence_from_json(text)
     except InvalidSchema:
-        # The list only saves searches.
+        # Without the list, the check searches more and refutes fewer renames.
         return frozenset()

@@ -3,30 +3,60 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from meshrt.entities.admission import Candidate
-from meshrt.entities.schemas.check import Finding
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+from meshrt.entities.schemas.check import Finding, Location
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.entities.store.tables import SqlStore
+from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
 from meshrt.system.settings import SCHEMA_CHECK, STORE
 
 
 def refusal_lines(
-    store: SqlStore, candidate: Candidate, findings: Sequence[Finding]
+    store: SqlStore,
+    candidate: Candidate,
+    findings: Sequence[Finding],
+    locations: Mapping[Location, Sequence[Evidence]],
 ) -> Iterator[str]:
-    """Yield the lines of the message for a refused build."""
+    """Yield the lines of the message for a refused build. See `Check.locate`."""
     yield f"this build cannot start, because it conflicts with the data in {store.name}:"
     for finding in findings:
         yield f"  * {finding.text}"
         yield f"    help: {finding.difference.advice}"
-    if types := sorted({finding.example[0] for finding in findings if finding.example}):
-        yield "If the data of these types is no longer needed, delete it:"
-    for type_ in map(shlex.quote, types):
-        yield f"  meshc entities discard {type_} --status any"
-        yield f"  meshc entities delete {type_} --all"
+    if locations:
+        yield "If that data is no longer needed, remove it:"
+    for location, evidence in locations.items():
+        for command in _removal(location, evidence):
+            yield f"  {shlex.join(['meshc', 'entities', *command])}"
+    types = [type_ for type_, is_message in locations if not is_message]
+    if runs := [type_ for type_ in types if type_.startswith(WORKFLOW_PREFIX)]:
+        yield "That skips the compensations of runs. To run them, cancel while the old build runs:"
+    for type_ in runs:
+        yield f"  meshc workflows cancel {shlex.quote(type_.removeprefix(WORKFLOW_PREFIX))} --all"
     if isinstance(store, SqliteStore) and not (candidate.node and STORE.is_set()):
         files = [store.path + suffix for suffix in ("", "-wal", "-shm")]
         yield "During development, you can start with an empty store. This deletes all of its data:"
         yield f"  {shlex.join(['rm', '-f', *files])}"
-    yield f"In an emergency, {SCHEMA_CHECK}=warn starts the build anyway."
+    elif not isinstance(store, SqliteStore):
+        yield f"During development, you can set {STORE} to a new database: `CREATE DATABASE NAME`."
+    # After a silent conflict, the build would read wrong values without an error.
+    if not any(finding.difference.is_silent for finding in findings):
+        yield f"In an emergency, {SCHEMA_CHECK}=warn starts the build anyway."
+
+
+def _removal(location: Location, evidence: Sequence[Evidence]) -> list[list[str]]:
+    """Return the arguments of the commands that remove the rows with `evidence`."""
+    type_, is_message = location
+    kinds, names = {item.kind for item in evidence}, sorted({item.name for item in evidence})
+    is_workflow = type_.startswith(WORKFLOW_PREFIX)
+    if not is_message:
+        filters = [["--state-type", name] for name in names] if kinds == {STATE} else [["--all"]]
+        return [["delete", type_, *words, "--forget-ids"] for words in filters]
+    if is_workflow:
+        # The timers of the runs must stay.
+        names = ["start"] * (kinds != {SIGNAL}) + ["signal"] * (kinds != {RUN})
+    elif kinds != {MESSAGE}:
+        return [["discard", type_, "--status", "any"]]
+    return [["discard", type_, "--handler", name, "--status", "any"] for name in names]

@@ -7,6 +7,7 @@ the rows that cannot match. It ignores a row with a wrong checksum, which no bui
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any, Final, NamedTuple
 
@@ -24,7 +25,7 @@ from meshrt.entities.store.interface import (
     StoreFailure,
 )
 from meshrt.entities.store.tables import STATE_COLUMNS, SqlStore
-from meshrt.schema.evidence import ENTITY, MESSAGE, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
+from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Schema
 
 # The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.
@@ -128,6 +129,18 @@ def types_of(evidence: Evidence) -> list[str]:
     return [*evidence.entities, *(WORKFLOW_PREFIX + name for name in evidence.workflows)]
 
 
+def limited_to(evidence: Evidence, type_: str) -> Evidence:
+    """Return `evidence` in the rows of only one entity type."""
+    if type_.startswith(WORKFLOW_PREFIX):
+        return replace(evidence, entities=(), workflows=(type_.removeprefix(WORKFLOW_PREFIX),))
+    return replace(evidence, entities=(type_,), workflows=())
+
+
+def any_data(type_: str) -> Evidence:
+    """Return the evidence of any state, stored message or unfinished run of an entity type."""
+    return limited_to(Evidence(RUN if type_.startswith(WORKFLOW_PREFIX) else ENTITY), type_)
+
+
 class Search:
     """The searches of one check of `build`. `progress(type, rows)` is called after each page.
 
@@ -144,7 +157,9 @@ class Search:
         self._rows = 0
         self.failures: dict[str, str] = {}
 
-    def find(self, evidence: Collection[Evidence]) -> Task[dict[Evidence, Address | None]]:
+    def find(
+        self, evidence: Collection[Evidence], sources: Sequence[Source] = SOURCES
+    ) -> Task[dict[Evidence, Address | None]]:
         """Return an entity with each item of `evidence`, and leave out those that no row has.
 
         The value is None if the item is not known to be absent although the build would not meet
@@ -162,7 +177,7 @@ class Search:
                     results[item] = address
                     pending.remove(item)
 
-            yield from self.scan(type_, pending, reader, visit)
+            yield from self.scan(type_, pending, reader, visit, sources)
             for item in pending:
                 if type_ in self.failures or any(is_instance(fact, item) for fact in reader.seen):
                     results[item] = None
@@ -174,13 +189,14 @@ class Search:
         evidence: Collection[Evidence],
         reader: TermReader,
         visit: Callable[[Fact, Address], None],
+        sources: Sequence[Source] = SOURCES,
     ) -> Task[None]:
         """Call `visit` with the facts in the rows of a type that may have any of `evidence`.
 
         Of the rows of a page with equal facts, only the first is visited. `visit`
         may remove items from `evidence`.
         """
-        for source in SOURCES:
+        for source in sources:
             if source.has_runs != type_.startswith(WORKFLOW_PREFIX):
                 continue
             after: Sequence[Any] = ()

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Final
 
 from meshrt.entities.admission import BuildRefused, Candidate
 from meshrt.entities.schemas.records import History
-from meshrt.entities.schemas.step import BEFORE_SEARCH
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.store.tables import SqlStore
 from meshrt.node.wire.terms import RETIRED_FIELDS
@@ -22,19 +21,29 @@ _FIRST_DELAY: Final = 0.002
 _MAX_DELAY: Final = 0.05
 
 
-def admit(store: SqlStore, build: Schema, candidate: Candidate, *, only_warns: bool) -> Task[None]:
+def admit(
+    store: SqlStore,
+    build: Schema,
+    candidate: Candidate,
+    *,
+    only_warns: bool,
+    before_search: Sequence[Callable[[], None]] = (),
+) -> Task[None]:
     """Check `build`, and record it as the schema of `candidate`. Raises `BuildRefused`.
 
-    With `only_warns`, the findings are logged instead.
+    With `only_warns`, the findings are logged instead. `before_search` is `step.BEFORE_SEARCH`.
     """
     history, digest = History(store), build.digest
     history.schemas[digest] = build
     yield from history.read()
     # With only the build's own record, there is nothing to compare.
     is_alone = [entry.digest for entry in history.entries] == [digest]
-    if is_alone and (yield from history.add(build, candidate.member, {})):
+    is_settled = is_alone and not history.records()[0].is_forced
+    if is_settled and (yield from history.add(build, candidate.member, {})):
         RETIRED_FIELDS.clear()
     else:
+        for add_sources in before_search:
+            add_sources()
         yield from _check(store, build, history, candidate, only_warns)
 
 
@@ -43,16 +52,18 @@ def _check(
 ) -> Task[None]:
     from meshrt.entities.schemas.check import Check
     from meshrt.entities.schemas.refusal import refusal_lines
+    from meshrt.entities.schemas.unhosted import abandoned_types
 
-    for add_sources in BEFORE_SEARCH:
-        add_sources()
     check, delay = Check(store, build, history, _progress_logger(candidate.log)), _FIRST_DELAY
     while True:
         verdict = yield from check.run()
         for digest, reason in history.damaged.items():
             candidate.log(f"the recorded schema {digest} is ignored: {reason}")
         if verdict.findings and not only_warns:
-            raise BuildRefused("\n".join(refusal_lines(store, candidate, verdict.findings)))
+            locations = yield from check.locate(verdict.findings)
+            lines = refusal_lines(store, candidate, verdict.findings, locations)
+            raise BuildRefused("\n".join(lines))
+        abandoned = yield from abandoned_types(store, history, build)
         if (yield from history.add(build, candidate.member, verdict.absent)):
             break
         yield delay
@@ -60,6 +71,11 @@ def _check(
         yield from history.read()
     for finding in verdict.findings:
         candidate.log(f"this build starts despite a conflict with the store: {finding.text}")
+    if abandoned:
+        candidate.log(
+            f"the store has data of {', '.join(abandoned)}, which the previous build hosted and "
+            "this build does not. If that is a rename, keep the old name with `@stored`"
+        )
     RETIRED_FIELDS.intersection_update(verdict.retired)
     RETIRED_FIELDS.update(verdict.retired)
 

@@ -36,5 +36,7 @@ class SchemaStep:
         if (candidate.member, build) == self._admitted:
             return
         only_warns = SCHEMA_CHECK.text() == "warn"
-        yield from admit(self._store, build, candidate, only_warns=only_warns)
+        yield from admit(
+            self._store, build, candidate, only_warns=only_warns, before_search=BEFORE_SEARCH
+        )
         self._admitted = candidate.member, build

@@ -12,12 +12,12 @@ from typing import Final, NamedTuple
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader
-from meshrt.entities.schemas.search import Search
+from meshrt.entities.schemas.search import Search, any_data, limited_to
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.store.interface import NEVER, Address
 from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
-from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, STRUCT, VARIANT, Evidence
+from meshrt.schema.evidence import MESSAGE, RUN, STATE, STRUCT, VARIANT, Evidence
 from meshrt.schema.model import Definition, Endpoint, Entity, Schema
 from meshrt.schema.renames import rename_advice, short_name
 
@@ -42,39 +42,52 @@ def hosted_types(schema: Schema) -> dict[str, Entity | Endpoint]:
     return {**schema.entities, **workflows}
 
 
+def stored_types(store: SqlStore) -> Task[set[str]]:
+    """Return the entity types that have states or stored messages. This reads only indexes."""
+    stored = {row.type for row in (yield partial(store.select_records, _TypeRow, _STATE_TYPES))}
+    stored.update(queue.type for queue in (yield partial(store.due_queues, NEVER)))
+    return stored
+
+
 def check_unrecorded(
     store: SqlStore,
     search: Search,
     build: Schema,
     recorded: Collection[str],
+    forced: Collection[str],
     retired: Collection[tuple[str, str]],
 ) -> Task[dict[Difference, Address]]:
     """Return the problems in the rows of the types that are not `recorded`, each with an example.
 
+    `forced` are the types of the records that were admitted despite a conflict.
     `retired` has the `RETIRED_FIELDS` of the build.
     """
     hosted = hosted_types(build)
-    problems: dict[Difference, Address] = {}
     if not (new_types := sorted(hosted.keys() - recorded)):
-        return problems
-    stored = {row.type for row in (yield partial(store.select_records, _TypeRow, _STATE_TYPES))}
-    stored.update(queue.type for queue in (yield partial(store.due_queues, NEVER)))
+        return {}
+    stored = yield from stored_types(store)
     orphans = sorted(stored.difference(recorded, hosted))
+    problems: dict[Difference, tuple[Address, set[Evidence]]] = {}
     for type_ in new_types:
         definition = hosted[type_]
 
         def visit(fact: Fact, address: Address, owner: Entity | Endpoint = definition) -> None:
             if problem := _row_problem(fact, owner) or _value_problem(fact, build, retired):
-                problems.setdefault(problem, address)
+                kind, name, detail = fact
+                item = Evidence(kind, name, "" if kind == STRUCT else str(detail))
+                problems.setdefault(problem, (address, set()))[1].add(limited_to(item, address[0]))
 
         if type_ in stored:
             yield from search.scan(type_, _EVERYTHING, TermReader(build), visit)
-        elif not definition.explicit_name:
+        if (type_ not in stored or type_ in forced) and not definition.explicit_name:
             for orphan in [orphan for orphan in orphans if _is_namesake(orphan, type_)]:
-                move = _move(orphan, definition)
-                if example := (yield from search.find(move.evidence)).get(move.evidence[0]):
-                    problems[move] = example
-    return problems
+                item = any_data(orphan)
+                if example := (yield from search.find([item])).get(item):
+                    problems[_move(orphan, definition)] = example, {item}
+    return {
+        problem._replace(evidence=tuple(sorted(evidence))): example
+        for problem, (example, evidence) in problems.items()
+    }
 
 
 def _is_namesake(first: str, second: str) -> bool:
@@ -84,13 +97,10 @@ def _is_namesake(first: str, second: str) -> bool:
 
 def _move(old_type: str, new: Definition) -> Difference:
     name = old_type.removeprefix(WORKFLOW_PREFIX)
-    if isinstance(new, Entity):
-        kind, evidence = "entity", Evidence(ENTITY, entities=(name,))
-    else:
-        kind, evidence = "workflow", Evidence(RUN, workflows=(name,))
+    kind = "entity" if isinstance(new, Entity) else "workflow"
     text = f"{kind} {name} appears to have moved to {new.source_name}"
     advice = rename_advice(Definition(source_name=name), new, kind)
-    return Difference("breaking", text, advice, new.place, (evidence,))
+    return Difference("breaking", text, advice, new.place, is_silent=True)
 
 
 def _row_problem(fact: Fact, owner: Entity | Endpoint) -> Difference | None:

@@ -386,8 +386,7 @@ WORKFLOW_CHANGES = [
     (
         ('"approval"', '"consent"'),
         [
-            'breaking: signal "approval" of type Main.Verdict was removed',
-            'safe: signal "consent" of type Main.Verdict was added',
+            'breaking: signal "approval" appears to be renamed to "consent"',
         ],
     ),
     (

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Iterator
 from functools import cache, partial
 from pathlib import Path
@@ -27,6 +28,7 @@ from meshrt.entities.store.interface import (
     JournalRow,
     Member,
     Message,
+    RequestRow,
     RunRow,
     StateRow,
     StoreFailure,
@@ -75,7 +77,9 @@ TYPE, RUNS = "Main.Shop", "@workflow Main.order"
 NO_PAID = "  Paid\n", ""
 NEW_DEFAULT = '"none"', '"empty"'
 NO_NOTE = '  note :: String = "none"\n', ""
+MEMO = "note ::", "memo ::"
 INT_NOTE = 'String = "none"', "Int = 0"
+MORE_PARAMETERS = "order(cents :: Int)", "order(cents :: Int, n :: Int)"
 RENAMED = "service Shop", "service Market"
 NO_HANDLER = "  cast Add(item :: Item) do |cart| cart end\n", ""
 
@@ -163,6 +167,13 @@ class Site:
         return len(reads)
 
 
+def write_run(site: Site, key: str, status: str, *rows: tuple[str, bytes], **fields: Any) -> None:
+    record = Record("u", "(Int)", "Bool", b"", (), "", 0, status, **fields)
+    row = state(RUNS, key, "WorkflowRun", encode_term(record.to_state()))
+    entries = [with_checksum(JournalRow(*row[:2], name, 1, data)) for name, data in rows]
+    site.write(states=[row], runs=[RunRow(*row[:3], status, 0, 0, "")], journal=entries)
+
+
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
 def site(
     request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -230,6 +241,82 @@ def test_defaults_and_retired_fields(site: Site) -> None:
     assert {("Main.Cart", build().structs["Main.Cart"].fields["note"].key)} == RETIRED_FIELDS
 
 
+@only_sqlite
+def test_rollbacks_over_a_removal_are_remembered(site: Site) -> None:
+    site.start()
+    site.write(states=[cart("a", note="x")])
+    assert [site.start(*edits) for edits in (NO_NOTE, MEMO, (), MEMO, (), MEMO)] == [""] * 6
+
+
+@only_sqlite
+def test_start_despite_a_conflict_settles_nothing(site: Site) -> None:
+    site.write(states=[cart("c", "Paid", note="x")])
+    assert site.start(*NO_PAID, only_warns=True) == "" != site.start(*NO_PAID)
+    site.start()
+    memo = {
+        **struct("Main.Cart", items={LIST: []}),
+        build(*MEMO).structs["Main.Cart"].fields["memo"].key: "y",
+    }
+    for edits, row in (
+        (MEMO, state(TYPE, "a", "Main.Cart", msgpack.packb(memo))),
+        (NEW_DEFAULT, cart("b")),
+    ):
+        site.write(states=[row])
+        assert site.start(*edits, only_warns=True) == ""
+        refusal = site.start(*edits)
+        assert refusal and "=warn" not in refusal
+        assert site.start() == "" and site.start(*edits) == refusal
+
+
+def test_advice_removes_exactly_the_conflicting_rows_and_their_ids(site: Site) -> None:
+    def follow(*edits: str) -> list[str]:
+        lines = site.start(*edits).splitlines()
+        commands = [shlex.split(line)[1:] for line in lines if line.startswith("  meshc entities")]
+        site.sql("DELETE FROM _mesh_store_members")
+        assert [main([*command, "--yes"]) for command in commands] == [0] * len(commands)
+        trio.run(site.store.join, site._writer)
+        assert site.start(*edits) == "" == site.start()
+        return [command[1] for command in commands]
+
+    site.start()
+    timer = message(TYPE, "a", "add", "(Main.Item)", item("Paid"), due=10**15)
+    ids = [with_checksum(RequestRow(TYPE, encode_key(key), b"id", b"", b"", 0)) for key in "ab"]
+    site.write(states=[cart("a", "Paid")], messages=[timer], requests=ids)
+    assert "a stored cast or timer for the entity" in site.start(*NO_HANDLER)
+    assert follow(*NO_HANDLER) == ["discard"] and site.sql("SELECT 1 FROM _mesh_store_requests")
+    site.write(messages=[timer])
+    assert follow(*NO_PAID) == ["discard", "delete"]
+    assert not site.sql("SELECT 1 FROM _mesh_store_requests")
+    write_run(site, "a", WAITING)
+    assert "meshc workflows cancel Main.order --all" in site.start(*MORE_PARAMETERS)
+    assert follow(*MORE_PARAMETERS) == ["delete"]
+
+
+@only_sqlite
+def test_data_that_a_build_leaves_behind_is_staged_and_logged(
+    site: Site, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def compat(*edits: str) -> tuple[int, str]:
+        (tmp_path / "new.mpl").write_text(edited(SHOP, *edits))
+        return main(["compat", str(tmp_path / "new.mpl")]), capsys.readouterr().out
+
+    step = "charge(cents :: Int)", "charge(cents :: Float)", "charge(cents)", "charge(1.0)"
+    no_shop = "@entity ", "", "_key :: String", ""
+    site.start()
+    assert compat(*step)[0] == compat(*no_shop)[0] == 0
+    site.write(states=[cart("a", note="x")])
+    operation = Operation(journal.STEP, "Main.charge", "(Int) -> Main.Plan")
+    write_run(site, "r", WAITING, operation=tuple(operation))
+    for _ in range(2):
+        for edits, example in ((step, 'run Main.order "r"'), (no_shop, 'entity Main.Shop "a"')):
+            status, text = compat(*edits)
+            assert status == 3 and example in text
+        assert site.start(*step, *no_shop) == ""
+    assert len(site.log) == 1 and "has data of Main.Shop" in site.log[0]
+    site.start(stays=True)
+    assert compat(*NEW_DEFAULT)[0] == 0
+
+
 def test_second_of_two_conflicting_builds_that_start_at_once_is_refused(site: Site) -> None:
     rounds, write_if = Rounds(site.task(*RENAMED)), site.store.write_if
 
@@ -270,14 +357,10 @@ def test_repeated_admission_does_not_check_a_running_member_again(
 
 
 def test_only_unfinished_runs_are_evidence(site: Site) -> None:
-    def write_run(key: str, status: str, *rows: tuple[str, bytes], **fields: Any) -> None:
-        record = Record("u", "(Int)", "Bool", b"", (), "", 0, status, **fields)
-        row = state(RUNS, key, "WorkflowRun", encode_term(record.to_state()))
-        entries = [with_checksum(JournalRow(*row[:2], name, 1, data)) for name, data in rows]
-        site.write(states=[row], runs=[RunRow(*row[:3], status, 0, 0, "")], journal=entries)
+    run = partial(write_run, site)
 
     def refusals() -> list[bool]:
-        changes = NO_PAID, ("order(cents :: Int)", "order(cents :: Int, n :: Int)")
+        changes = NO_PAID, MORE_PARAMETERS
         results = [site.start(*edits) for edits in (*changes, ("Signal<Item>", "Signal<Int>"))]
         site.sql("DELETE FROM _mesh_store_schemas")
         for table in ("states", "messages", "journal", "runs"):
@@ -289,12 +372,12 @@ def test_only_unfinished_runs_are_evidence(site: Site) -> None:
     step = Operation(journal.STEP, "Main.charge")
     entry = "u", Entry(step, journal.RETURNED, msgpack.packb(plan("Paid")), 0, 0).encode()
     site.start()
-    write_run("a", COMPLETED, entry, signals=((name, 1),))
+    run("a", COMPLETED, entry, signals=((name, 1),))
     assert refusals() == [False, False, False]
-    write_run("a", WAITING, entry)
+    run("a", WAITING, entry)
     assert 'the run Main.order "a"' in site.start("charge", "bill")
     assert refusals() == [True, True, False]
-    write_run("a", WAITING, (f"u {name}", paid), signals=((name, 1),))
+    run("a", WAITING, (f"u {name}", paid), signals=((name, 1),))
     assert refusals() == [True, True, True]
     site.write(messages=[message(RUNS, "a", "signal", "", [name, paid])])
     assert refusals() == [True, False, True]

@@ -92,6 +92,7 @@ def test_evidence_names_the_rows_that_can_contain_a_type() -> None:
         (("fn checkout", "fn buy"), kinds.RUN, "", "", True),
         (("audit() = 0", "audit() = 0.0"), kinds.RUN, "", "() -> Int", False),
         (("fn ship", "fn post"), kinds.STEP, "Main.ship", "", False),
+        (('"approval"', '"consent"'), kinds.SIGNAL, "approval", "Main.Verdict", False),
         (("Signal<Verdict>", "Signal<Int>"), kinds.SIGNAL, "approval", "Main.Verdict", False),
         (
             (*field("Contents", "id :: Int"), "Contents {}", "Contents { id: 1 }"),
@@ -207,6 +208,27 @@ def test_own_stored_name_declares_a_definition_new_but_a_misspelled_one_does_not
     assert (retyped.severity, retyped.evidence) == ("staged", ())
 
 
+@pytest.mark.parametrize(
+    ("fields", "first", "second"),
+    [
+        ("voucher :: Int? = None\n  bonus", "voucher", "bonus"),
+        ("bonus :: Int? = None\n  coupon_id", "coupon_id", "bonus"),
+    ],
+)
+def test_rename_prefers_a_similar_name_and_then_the_same_position(
+    fields: str, first: str, second: str
+) -> None:
+    rename = differences(contract(SHOP), contract(edited(SHOP, "coupon ::", f"{fields} ::")))
+    (advice,) = [change.advice for change in rename if change.is_suspicion]
+    assert advice.startswith(f'write `@stored("coupon")` on `{first}` (or on `{second}`,')
+
+
+def test_changed_required_fields_have_a_reason_and_a_route() -> None:
+    advice = only_change(SHOP, "name :: String", 'name :: String = ""').advice
+    assert "even if it has a value for every field" in advice
+    assert advice.endswith("`fn upgrade(old :: Contents)` in Main.Cart")
+
+
 def counter(name: str, *handlers: str, state: str = "0") -> str:
     casts = "".join(f"  cast {handler}() do |n| n end\n" for handler in handlers)
     return f"@entity service {name} do\n  fn init(_key :: String) = {state}\n{casts}end\n"
@@ -225,6 +247,19 @@ def job(name: str, step: str) -> str:
         (
             "struct A do n :: Int end\n" + counter("Likes", "Like", state="A { n: 0 }"),
             "struct B do n :: Int end\n" + counter("Stock", "Sell", state="B { n: 0 }"),
+            False,
+        ),
+        (SHOP, edited(SHOP, "Cart", "Basket", "_key :: String", "_key :: Int"), True),
+        (counter("Like", "Add"), counter("Likes", "Add").replace("String", "Int"), True),
+        (counter("Likes", "Add"), counter("Stock", "Add").replace("String", "Int"), False),
+        (
+            job("mail", "deliver"),
+            job("notify", "deliver").replace("(id ::", "(_n :: Int, id ::"),
+            True,
+        ),
+        (
+            job("mail", "deliver"),
+            job("crop", "resize").replace("(id ::", "(_n :: Int, id ::"),
             False,
         ),
         (job("mail", "deliver"), job("notify", "deliver"), True),

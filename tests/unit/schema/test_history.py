@@ -16,6 +16,7 @@ def build(field: str = "", entity: str = "User", handler: str = "Visit") -> Sche
 
 
 NUMBER, TEXT = "tip :: Int = 0", 'tip :: String = ""'
+FEE = "fee :: Int = 0"
 
 
 def texts(records: list[Record], new: Schema) -> list[str]:
@@ -37,9 +38,8 @@ def test_name_of_a_removed_field_can_be_used_again() -> None:
 
 def test_another_program_does_not_hide_a_rename() -> None:
     other = Record(build(entity="Admin", handler="Ban"))
-    assert texts([Record(build(NUMBER)), other], build("fee :: Int = 0")) == [
-        "field Main.Profile.tip appears to be renamed to fee"
-    ]
+    renamed = texts([Record(build(NUMBER)), other], build("fee :: Int = 0"))
+    assert "field Main.Profile.tip appears to be renamed to fee" in renamed
     assert texts([Record(build()), Record(Schema())], build(entity="Member")) == [
         "entity Main.User appears to be renamed to Main.Member"
     ]
@@ -47,9 +47,46 @@ def test_another_program_does_not_hide_a_rename() -> None:
 
 def test_refuted_rename_of_a_handler_still_endangers_its_messages() -> None:
     old, new = build(), build(handler="Enter")
-    assert texts([Record(new), Record(old)], new) == [
+    assert texts([Record(old), Record(build(handler="Wait"))], new)[1:] == [
         "handler Visit of entity Main.User was removed"
     ]
+
+
+def test_record_with_the_new_name_does_not_refute_a_rename() -> None:
+    old = Record(build(NUMBER))
+    for new in (build(FEE), build(TEXT), build(NUMBER, entity="Member")):
+        assert texts([Record(new), old], new) == texts([old], new) != []
+
+
+def test_record_with_both_names_or_an_own_stored_name_refutes_a_rename() -> None:
+    old, both = Record(build(NUMBER)), Record(build(f"{NUMBER}\n  {FEE}"))
+    assert texts([old, both], build(FEE)) == []
+    declared = Record(build(f'@stored("fee") {FEE}'))
+    assert texts([old, declared], build(FEE)) == texts([old, declared], old.schema) == []
+    assert texts([declared], old.schema) != []
+
+
+def test_stored_name_of_a_member_needs_a_reason() -> None:
+    old, tax = Record(build(NUMBER)), Record(build("tax :: Int = 0\n  flag :: Bool = true"))
+    typo = build(f'@stored("pti") {FEE}')
+    assert texts([old], typo) == texts([Record(typo), old], typo) != []
+    both = Record(build(f"{NUMBER}\n  tax :: Int = 0"))
+    for field in (f'@stored("tip2") {NUMBER}', f'@stored("tip") {FEE}'):
+        assert texts([both, tax], build(field)) == []
+
+
+def test_moved_field_is_a_conflict_until_it_is_copied_or_declared_new() -> None:
+    def nested(inner: str = NUMBER, outer: str = "") -> Schema:
+        return build(f"{outer}\n  wallet :: Wallet = Wallet {{}}\nend\nstruct Wallet do\n  {inner}")
+
+    flat, moved = Record(build(NUMBER)), "field Main.{}.tip appears to have moved to Main.{}"
+    assert texts([flat], nested()) == [moved.format("Profile", "Wallet")]
+    for new in (flat.schema, nested("flag :: Bool = true", NUMBER)):
+        assert texts([Record(nested())], new) == [moved.format("Wallet", "Profile")]
+    for between in (nested(outer=NUMBER), nested(f'@stored("tip") {NUMBER}'), build()):
+        records = [flat, Record(between)]
+        assert texts(records, nested()) == texts([*records, Record(nested())], flat.schema) == []
+    assert texts([flat], nested(TEXT)) == []
 
 
 def test_each_field_that_may_have_been_renamed_is_a_conflict() -> None:

@@ -1,0 +1,50 @@
+"""The data of entity types and workflows that a build does not host. It never stops the build."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Final
+
+from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+from meshrt.entities.schemas.records import History
+from meshrt.entities.schemas.tasks import Task
+from meshrt.entities.schemas.unrecorded import hosted_types, stored_types
+from meshrt.entities.store.interface import INTERNAL_PREFIX
+from meshrt.entities.store.tables import SqlStore
+from meshrt.schema.model import Schema
+
+# The limit bounds the time if there are many tombstones.
+_HAS_STATE: Final = """
+SELECT 1 FROM (SELECT deleted FROM _mesh_store_states WHERE type = $1 LIMIT 1000) AS first_rows
+WHERE deleted = 0 LIMIT 1"""
+
+
+def unhosted_types(store: SqlStore, history: History, build: Schema) -> Task[list[str]]:
+    """Return the programs' types that have rows, and that neither `build` nor a member hosts."""
+    types = (yield from stored_types(store)) - _hosted(history, build)
+    return [
+        type_
+        for type_ in sorted(types)
+        if not type_.removeprefix(WORKFLOW_PREFIX).startswith(INTERNAL_PREFIX)
+    ]
+
+
+def abandoned_types(store: SqlStore, history: History, build: Schema) -> Task[list[str]]:
+    """Return the names of the types with states that only the program's previous build hosted."""
+    schemas = [record.schema for record in reversed(history.records())]
+    previous = next((schema for schema in schemas if _names(schema) & _names(build)), build)
+    abandoned = []
+    for type_ in sorted(hosted_types(previous).keys() - _hosted(history, build)):
+        if (yield partial(store.select, _HAS_STATE, type_)):
+            abandoned.append(type_.removeprefix(WORKFLOW_PREFIX))
+    return abandoned
+
+
+def _hosted(history: History, build: Schema) -> set[str]:
+    schemas = [build, *(record.schema for record in history.records() if record.is_live)]
+    return {type_ for schema in schemas for type_ in hosted_types(schema)}
+
+
+def _names(schema: Schema) -> set[str]:
+    """Return the names by which the builds of one program are recognized."""
+    return {*hosted_types(schema), *schema.steps, *schema.structs, *schema.sums}
