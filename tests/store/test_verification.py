@@ -120,6 +120,7 @@ def damage_runs(ledger: Ledger) -> None:
     change(f"DELETE FROM ~journal WHERE {signals}", "r4", ("journal", "0 values of the signal"))
     change("DELETE FROM ~runs", "r5", ("runs", "the row is missing"))
     change("UPDATE ~runs SET state = 'completed'", "r6", ("runs", "but the record of the run has"))
+    change("DELETE FROM ~messages", "r9", ("messages", "the timer is missing"))
     orphans = [("journal", "it belongs to no run")] * 2
     change("DELETE FROM ~states", "r7", ("runs", "there is no record"), *orphans)
     select = f"SELECT stream FROM ~journal WHERE key = {ledger.literal(b'sr8')} AND {signals}"
@@ -196,6 +197,9 @@ def test_views_of_an_empty_store_are_incomplete_after_an_import(ledger: Ledger) 
 def test_verify_continues_after_a_corrupt_page(ledger: Ledger) -> None:
     result = ledger.store.meshc("store", "verify", LEDGER)
     assert result.returncode == 0 and result.stdout.endswith("): no problems\n")
+    Path("renamed.mpl").write_text(LEDGER.read_text().replace("Account", "Wallet"))
+    (finding,) = ledger.store.verify(Path("renamed.mpl"))["findings"]
+    assert finding["table"] == "start-up" and "appears to be renamed" in finding["reason"]
     ledger.change("UPDATE ~requests SET checksum = 1", "a3")
     ledger.store.sql("UPDATE ~views SET version = 'other'")
     with closing(sqlite3.connect(ledger.store.path)) as database:

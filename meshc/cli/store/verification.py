@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 from typing import Any, Final
 
 import trio
@@ -19,13 +19,17 @@ from meshrt.entities.bulk import views
 from meshrt.entities.bulk.transfer import snapshot_of
 from meshrt.entities.bulk.verification import Finding, Verifier
 from meshrt.entities.runtime import TYPES
-from meshrt.entities.store.interface import INTERNAL_PREFIX
+from meshrt.entities.schemas.check import start_check
+from meshrt.entities.schemas.tasks import complete
+from meshrt.entities.store.interface import INTERNAL_PREFIX, StoreFailure
 from meshrt.entities.store.opening import existing_store
 from meshrt.entities.store.tables import SqlStore
+from meshrt.schema.registry import current_schema
 from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.workflows.admin.integrity import RunVerifier
+from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules.record import TYPE_PREFIX, is_clustered_work
 
 _REASONS: Final = {
@@ -40,7 +44,7 @@ class _ReaderGone(BaseException):
 
 def verify_store(options: argparse.Namespace) -> int:
     """Check the store against a build, and return the exit status."""
-    store, project = trio.run(_load, options)
+    store, project, conflicts = trio.run(_load, options)
     count = 0
 
     def report(finding: Finding) -> None:
@@ -56,6 +60,8 @@ def verify_store(options: argparse.Namespace) -> int:
         verifier = RunVerifier(snapshot, TYPES, project.impure_upgrades, timeout, meter.update)
         try:
             verifier.run(report)
+            for conflict in conflicts:
+                report(conflict)
         except _ReaderGone:
             return 1
     summary = _summary(verifier)
@@ -67,11 +73,25 @@ def verify_store(options: argparse.Namespace) -> int:
     return 1 if count else 0
 
 
-async def _load(options: argparse.Namespace) -> tuple[SqlStore, Project]:
+async def _load(options: argparse.Namespace) -> tuple[SqlStore, Project, list[Finding]]:
     async with aclosing(await existing_store(settings.STORE.get(), read_only=True)) as store:
-        return store, await load_project(
-            store, options.project, json=options.json, reads_states=True
-        )
+        project = await load_project(store, options.project, json=options.json, reads_states=True)
+        return store, project, await _conflicts(store)
+
+
+async def _conflicts(store: SqlStore) -> list[Finding]:
+    """Return the conflicts for which the loaded build would not start."""
+    add_sources()
+    meter, findings = Meter("checked {} rows"), []
+    # The verifier reports damage itself, with more detail.
+    with suppress(StoreFailure):
+        task = start_check(store, current_schema(), lambda _type, rows: meter.update(rows))
+        findings = (await complete((await complete(task)).run())).findings
+    return [
+        Finding("start-up", None, "", f"{finding.text}. Help: {finding.difference.advice}")
+        for finding in findings
+        if finding.example or finding.is_live
+    ]
 
 
 def _fields(finding: Finding) -> Report:

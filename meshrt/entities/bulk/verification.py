@@ -62,12 +62,16 @@ SELECT type, key, stream, start FROM _mesh_store_trims AS trimmed WHERE EXISTS (
     SELECT 1 FROM _mesh_store_journal WHERE type = trimmed.type AND key = trimmed.key
     AND stream = trimmed.stream AND position < trimmed.start) LIMIT 1000"""
 
+_TIMER: Final = """
+SELECT 1 FROM _mesh_store_messages WHERE type = $1 AND key = $2 AND timer IS NOT NULL LIMIT 1"""
+
 
 class Finding(NamedTuple):
     """A damaged, unreadable or missing row.
 
     Attributes:
-        table: The name of the table in an export, `view NAME`, or "" for the database.
+        table: The name of the table in an export, `view NAME`, `start-up` for a conflict of
+            the build, or "" for the database.
         address: The entity to which the row belongs, or None.
         row: The rest of the row's primary key, such as "id 7", or "".
     """
@@ -151,6 +155,12 @@ class Verifier:
             yield Finding(RUNS.name, entity.address, "", "there is no record of this run")
         for stream, _ in groupby(entity.journal, lambda row: row.stream):
             yield Finding(JOURNAL.name, entity.address, f"stream {stream}", "it belongs to no run")
+
+    def lacks_timer(self, address: Address) -> bool:
+        """Return whether an entity is known to have no named timer."""
+        with suppress(StoreFailure):
+            return not self._snapshot.query(_TIMER, *address)
+        return False
 
     def arguments_problem(self, message: Message) -> str:
         """Return the reason why a value that is serialized within the arguments is unreadable."""

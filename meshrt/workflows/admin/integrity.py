@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import groupby
 from operator import attrgetter
 
-from meshrt.entities.bulk.contents import JOURNAL, RUNS, STATES
+from meshrt.entities.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
 from meshrt.entities.bulk.verification import Finding, StoredEntity, Verifier, term_problem
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.store.interface import Address, JournalRow, Message
@@ -67,6 +67,9 @@ class RunVerifier(Verifier):
         elif (indexed := entity.run[3:]) != record.indexed:
             reason = f"it has {indexed}, but the record of the run has {record.indexed}"
             yield Finding(RUNS.name, address, "", reason)
+        if record.needs_timer and self.lacks_timer(address):
+            reason = "the timer is missing, so the run does not continue at its deadline"
+            yield Finding(MESSAGES.name, address, "", reason)
         has_result = is_hosted and record.state == COMPLETED
         if has_result and (reason := term_problem(record.result, "the result")):
             yield Finding(STATES.name, address, "", reason)

@@ -30,6 +30,7 @@ from meshrt.workflows.rules.record import (
     FINISHED,
     FORCED,
     LANES,
+    NEVER,
     OFFERED,
     QUEUED,
     REQUESTED,
@@ -52,9 +53,6 @@ TIMED_OUT: Final = "timed out"
 CANCEL: Final = "cancel"
 SUSPENDED: Final = "suspended"
 STOPPED: Final = "stopped"
-
-# A later due time means that a wait has no timeout. Stored times have 64 bits.
-_NEVER: Final = 2**62
 
 # The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
@@ -338,7 +336,7 @@ class Lifecycle:
         """Wait for a time, a signal, or the run `target`. A later attempt keeps the timeout."""
         record, context = self._record, self._context
         if self._reach(operation):
-            record.due = min(context.now + max(ms, 0), _NEVER)
+            record.due = min(context.now + max(ms, 0), NEVER)
             record.is_notified = bool(target) or _has_signal(record)
             self._check_signal_types(unread for unread, _ in record.signals)
         if record.must_cancel:
@@ -350,7 +348,7 @@ class Lifecycle:
         if context.now >= record.due:
             return TIMED_OUT
         self._enter(WAITING)
-        if record.due < _NEVER:
+        if record.due < NEVER:
             context.set_timer(record.due - context.now)
         if target:
             context.cast(*target, "subscribe", (context.type, context.id))

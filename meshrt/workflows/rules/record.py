@@ -56,6 +56,9 @@ ABANDONED: Final = 2
 FORCED: Final = 3
 """An operator has cancelled the run without its compensations."""
 
+NEVER: Final = 2**62
+"""The `due` of a wait without a timeout. Stored times have 64 bits."""
+
 State = tuple[Any, ...]
 """The fields of a `Record`, or `()` if there is no such run."""
 
@@ -156,6 +159,11 @@ class Record:
     def pending(self) -> Operation | None:
         """The operation that the run has reached, and that has no outcome yet."""
         return Operation(*self.operation) if self.operation else None
+
+    @property
+    def needs_timer(self) -> bool:
+        """Whether the run waits for a time, at which a stored timer must wake it."""
+        return self.state == RETRYING or (self.state == WAITING and 0 < self.due < NEVER)
 
     @property
     def attempts(self) -> int:
