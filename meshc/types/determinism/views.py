@@ -118,7 +118,10 @@ def _digest(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -
     upgrades = sorted(entity.upgrades, key=lambda upgrade: show_stored(upgrade.old))
     functions = [view.clauses, *(upgrade.clauses for upgrade in upgrades)]
     types = [type_ and show_stored(type_) for type_ in (entity.key, entity.state)]
-    relation = view.name, types, view.columns, view.indexes
+    # A view can return a part of the state without naming the fields that become its columns.
+    stored_fields = view.row.stored_fields if view.row else {}
+    sources = [stored_fields.get(name, name) for name, _, _ in view.columns]
+    relation = view.name, types, view.columns, sources, view.indexes
     return code_digest(cx.world, modules, functions, relation)
 
 

@@ -66,7 +66,7 @@ end
 fn main() = ()
 """,
 }
-DIGEST = "83136bb4d7a4b6e61bea6d885fa8f64b"
+DIGEST = "5b906cbb0850059d49521b35337c2e5b"
 
 CHANGES = [
     ("= 19", "= 20"),
@@ -132,6 +132,22 @@ def test_digest_ignores_a_field_that_no_function_uses() -> None:
     without_upgrade = ("  fn upgrade", "  # fn upgrade")
     with_field = edited(*without_upgrade, "  fee ::", "  coupon :: Int = 0\n  fee ::")
     assert digest(with_field) == digest(edited(*without_upgrade))
+
+
+def test_digest_changes_if_a_column_shows_another_stored_field() -> None:
+    source = """\
+struct Order do
+  note :: String = ""
+end deriving(Row)
+@entity service Shop do
+  fn init(_id :: String) = Order {}
+  cast Note(note :: String) do |_order| Order { note } end
+  fn view(order) = order
+end
+fn main() = ()
+"""
+    replaced = source.replace("  note ::", '  @stored("remark") note ::')
+    assert digest({"main": source}) != digest({"main": replaced})
 
 
 def test_incremental_build_has_the_current_digest(
