@@ -81,7 +81,7 @@ class _Reader:
     @preemptible_in_callback
     def run(self, me: Process, method: Callable[..., Steps], *arguments: Any) -> Steps:
         """Call a method of the pool, once the store has the views of this program."""
-        is_prepared = self._views.prepared_types == len(runtime.TYPES)
+        is_prepared = self._views.prepared_types == runtime.TYPES
         if not is_prepared and (failure := (yield from self._views.prepare(me))) is not None:
             return failure
         return (yield from method(self.pool, me, *arguments))

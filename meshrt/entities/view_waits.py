@@ -15,7 +15,7 @@ import trio
 from meshrt.entities import runtime
 from meshrt.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
 from meshrt.entities.rules.source_names import type_title
-from meshrt.entities.rules.turn import enclosing_turn
+from meshrt.entities.rules.turn import Behaviour, enclosing_turn
 from meshrt.entities.store.interface import StoreError
 from meshrt.entities.store.view_catalogue import version_of
 from meshrt.values import Err
@@ -71,8 +71,8 @@ class ViewWaits:
         self._catalogue = catalogue
         self._opened_store = opened_store
         self._timeout = timeout
-        # The number of entity types for which `prepare` has succeeded.
-        self.prepared_types = 0
+        # The entity types for which `prepare` has succeeded. Reloaded code can replace one.
+        self.prepared_types: dict[str, Behaviour] = {}
         self._statuses: list[ViewStatus] = []
         self._counted_at = -inf
         self._counting = trio.Lock()
@@ -83,7 +83,7 @@ class ViewWaits:
         This starts the entity runtime only if necessary, so a short program that imports an entity
         type can read the store of a running one.
         """
-        count, hosted, due = len(runtime.TYPES), _hosted_versions(), monotonic() + self._timeout
+        types, hosted, due = dict(runtime.TYPES), _hosted_versions(), monotonic() + self._timeout
         versions = yield from self._read(me)
         complete = {
             version
@@ -103,7 +103,7 @@ class ViewWaits:
                 if not admission.is_complete():
                     reason = writer.refusal or writer.error or "it was not admitted in time"
                     return Err(f"this program cannot query the store: {reason}")
-        self.prepared_types = count
+        self.prepared_types = types
         return None
 
     def recover(self, me: Process, query: FailedQuery) -> Generator[Any, Any, Err | None]:

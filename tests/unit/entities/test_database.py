@@ -391,6 +391,19 @@ def test_query_waits_for_a_new_or_changed_view(store: str, monkeypatch: pytest.M
     assert result_of(main) == (True, None)
 
 
+def test_query_after_a_reload_does_not_see_the_rows_of_the_previous_view(store: str) -> None:
+    add, _ = define_counter_with_view("first")
+
+    def main(me: Process) -> Steps:
+        yield from add(me, 1)
+        before = yield from DATABASE.query(me, "SELECT * FROM tally", [])
+        define_counter_with_view("second")
+        after = yield from DATABASE.query(me, "SELECT * FROM tally", [])
+        return before._0[0]["first"], after._0[0]["second"]
+
+    assert result_of(main) == ("1", "1")
+
+
 @pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
 def test_query_of_a_view_that_stays_incomplete_reports_the_progress(
     store: str, monkeypatch: pytest.MonkeyPatch
