@@ -89,7 +89,11 @@ def _rewrite(
     sequences = _parse(tokens)
     computed, placeholders = _computed_names(sequences), {f"?{position}" for position in numeric}
     output, added = tokens.copy(), dict[int, int]()
-    for nodes in sequences:
+    # Inner comparisons come first, because they decide whether the copy of an operand is NULL.
+    for nodes in reversed(sequences):
+        # A parameter before IN or BETWEEN has a branch for each value, because some may be NULL.
+        branches: dict[int, list[str]] = {}
+        conditions: list[tuple[int, int, str]] = []
         for first, second, has_affinity in _comparisons(nodes):
             for parameter, other in ((first, second), (second, first)):
                 if len(parameter) != 1 or parameter[0].word not in placeholders or not other:
@@ -99,16 +103,18 @@ def _rewrite(
                 if is_column and int(text[1:]) not in boolean:
                     continue
                 number = added.setdefault(int(text[1:]), count + len(added) + 1)
-                value = "".join(tokens[other[0].start : other[-1].stop])
-                output[parameter[0].start] = (
-                    f" CASE WHEN typeof({value}) IN ('integer', 'real') THEN ?{number} "
-                    f"ELSE {text} END "
-                )
+                value = "".join(output[other[0].start : other[-1].stop])
+                branch = f"WHEN typeof({value}) IN ('integer', 'real') THEN ?{number}"
+                branches.setdefault(parameter[0].start, []).append(branch)
                 if is_column and "".join(tokens[first[-1].stop : second[0].start]).strip() == "=":
                     # An index cannot search for a value that depends on the row.
-                    condition = f" ({value} IN ({text}, ?{number}) AND "
-                    output[first[0].start] = condition + output[first[0].start]
-                    output[second[-1].stop - 1] += ") "
+                    condition = f"{value} IN ({text}, ?{number})"
+                    conditions.append((first[0].start, second[-1].stop - 1, condition))
+        for at, choices in branches.items():
+            output[at] = f" CASE {' '.join(choices)} ELSE {tokens[at]} END "
+        for start, last, condition in conditions:
+            output[start] = f" ({condition} AND {output[start]}"
+            output[last] += ") "
     return "".join(output) if added else sql, list(added)
 
 

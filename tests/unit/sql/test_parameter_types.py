@@ -39,6 +39,7 @@ def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
         "SELECT key FROM t WHERE ? BETWEEN n - 1 AND n + 1",
         "SELECT key FROM t WHERE abs(n) IN (1, ?)",
         "SELECT key FROM t WHERE ? IN (n, n)",
+        "SELECT key FROM t WHERE ? IN (n, nullif(n, 7))",
         "SELECT ? IN (SELECT n + 0 FROM t WHERE n > 0)",
         "SELECT key FROM t WHERE (n + 0, key) < (?, 'a''b')",
         "SELECT key FROM t WHERE CASE WHEN n + 0 = ? THEN n ELSE 0 END IS NOT ?",
@@ -57,6 +58,20 @@ def test_parameter_is_a_number_beside_a_computed_number(
     expected = rows(database, sql.replace("?", " 7 "))
     assert rows(database, sql, *parameters) == expected
     assert database.execute(sql, parameters).fetchall() != expected
+
+
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "SELECT (SELECT sum(n) FROM t WHERE n + 0 > ?1) > ?2",
+        "SELECT sum(n) FILTER (WHERE (n > 5) = ?3) > ?2 FROM t",
+        "SELECT ?2 < sum(CASE WHEN n * 2 > ?1 THEN n END) FROM t",
+    ],
+)
+def test_operand_can_contain_comparisons_with_parameters(
+    database: sqlite3.Connection, sql: str
+) -> None:
+    assert rows(database, f"{sql} LIMIT length(?3)", "5", "16", "true") == [(1,)]
 
 
 @pytest.mark.parametrize("operand", ["key", "lower(key)", "key || ''", "max(key, '')"])
