@@ -150,6 +150,8 @@ def _is_one_token(first: str, second: str) -> bool:
 def _comparisons(nodes: list[_Node]) -> Iterator[tuple[_Operand, _Operand, bool]]:
     """Yield the operands of each comparison, and whether a column on the right has its affinity."""
     for at, node in enumerate(nodes):
+        if node.word == "when" and (subject := _operand_at(nodes, 0)):
+            yield subject, _operand_at(nodes, at + 1), True
         if node.word not in _COMPARISONS:
             continue
         left = _operand_before(nodes, at - (at > 0 and nodes[at - 1].word == "not"))
@@ -181,7 +183,9 @@ def _operand_before(nodes: list[_Node], stop: int) -> _Operand:
 def _operand_at(nodes: list[_Node], start: int) -> _Operand:
     stop, needs_term = start, True
     while stop < len(nodes) and (word := nodes[stop].word) not in _SEPARATORS:
-        is_operator = word in _OPERATORS or word.startswith("->")
+        # A column can have the name `filter` or `over`.
+        is_name = needs_term and word.isalpha()
+        is_operator = not is_name and (word in _OPERATORS or word.startswith("->"))
         if not (needs_term or is_operator or word == "("):
             break
         stop, needs_term = stop + 1, is_operator
@@ -225,8 +229,9 @@ def _computed_names(sequences: list[list[_Node]]) -> set[str]:
             elif words[at + 1 : at + 2] in ([","], ["from"], ["union"], []) and at > 0:
                 before = words[at - 1]
                 if not any(before in group for group in (_SEPARATORS, _OPERATORS, _COMPARISONS)):
-                    value = _operand_before(nodes, at - (before == "as"))
-                    aliases.add((_column_name([node]), _column_name(value)))
+                    value = _operand_before(nodes, stop := at - (before == "as"))
+                    is_condition = words[stop - len(value) - 1] in ("and", "or", "not")
+                    aliases.add((_column_name([node]), "" if is_condition else _column_name(value)))
     names = {""}
     while more := {alias for alias, column in aliases if column in names} - names:
         names |= more

@@ -49,6 +49,8 @@ def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
         "SELECT * FROM (SELECT key, sum(n) AS n FROM t GROUP BY key) WHERE n > ?",
         "WITH u (n) AS (SELECT n + 0 FROM t) SELECT * FROM u WHERE n = ?",
         "SELECT sum(n) OVER (ORDER BY n) > ? FROM t",
+        "SELECT CASE n + 0 WHEN 2 THEN 1 WHEN ? THEN 2 END FROM t",
+        "SELECT * FROM (SELECT n + 0 AS filter FROM t) WHERE ? = filter ORDER BY 1",
     ],
 )
 def test_parameter_is_a_number_beside_a_computed_number(
@@ -72,6 +74,14 @@ def test_operand_can_contain_comparisons_with_parameters(
     database: sqlite3.Connection, sql: str
 ) -> None:
     assert rows(database, f"{sql} LIMIT length(?3)", "5", "16", "true") == [(1,)]
+
+
+@pytest.mark.parametrize("condition", ["NOT n", "n < 0 AND n", "n < 0 OR NOT t.n"])
+def test_condition_that_ends_with_a_column_is_computed(
+    database: sqlite3.Connection, condition: str
+) -> None:
+    sql = f"SELECT count(*) FROM (SELECT {condition} AS flag FROM t) WHERE flag = ?"
+    assert rows(database, sql, "0") == [(3,)]
 
 
 @pytest.mark.parametrize("operand", ["key", "lower(key)", "key || ''", "max(key, '')"])
