@@ -21,6 +21,7 @@ from meshc.cli import main
 from meshc.cli.entities.terminal import Meter
 from meshrt.entities.bulk import export_format
 from meshrt.entities.bulk.contents import DERIVED, TABLES
+from meshrt.entities.bulk.transfer import snapshot_of
 from meshrt.entities.store import sqlite_database
 from meshrt.entities.store.interface import (
     NEVER,
@@ -39,6 +40,7 @@ from meshrt.entities.store.tables import SqlStore
 from tests.store.stores import Store
 from tests.support import forking
 from tests.support.full_disk import file_size_limit
+from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import Node, message
 
@@ -477,3 +479,24 @@ def test_commands_work_through_a_pooler(source: Store, postgres: str, command: C
         assert command(Store(url), "import", "export")[0] == 0
         assert command(Store(url), "export", "copy")[0] == 0
     assert Path("copy").read_bytes() == Path("export").read_bytes()
+
+
+@pytest.mark.external
+@pytest.mark.parametrize("fault", ["swallow", "cut"])
+def test_frozen_server_fails_a_transaction_but_a_slow_statement_does_not(
+    fault: str, source: Store, postgres: str, command: Command, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.entities.bulk.watchdog._INTERVAL", 0.02)
+    assert command(Store(postgres), "import", "export")[0] == 0
+    with Gate.before(postgres) as gate:
+        store = command_store(gate.route(postgres), read_only=True)
+        trio.run(store.open)
+        trio.run(store.aclose)
+        with snapshot_of(store) as snapshot:
+            assert snapshot.query("SELECT 1 FROM pg_sleep(0.15)") == [(1,)]
+            # After `swallow`, the server still accepts new connections.
+            limit = "_DEADLINE" if fault == "swallow" else "_CONNECT_TIMEOUT"
+            monkeypatch.setattr(f"meshrt.entities.bulk.watchdog.{limit}", 1)
+            getattr(gate, fault)()
+            with pytest.raises(StoreUnavailable, match="has stopped responding"):
+                snapshot.count(TABLES[0])

@@ -5,6 +5,7 @@ export_format  the lines of an export
 transaction    the interface of a long transaction
 sqlite         a long transaction on an SQLite file
 postgres       a long transaction on a PostgreSQL database
+watchdog       the detection of a frozen PostgreSQL server
 views          the rows of complete views, and their withdrawal
 transfer       export and import
 verification   the check of every row against the loaded build

@@ -12,6 +12,7 @@ import trio
 
 from meshrt.entities.bulk.contents import TABLES, Table
 from meshrt.entities.bulk.transaction import Transaction
+from meshrt.entities.bulk.watchdog import Watchdog
 from meshrt.entities.store.interface import StoreUnavailable
 from meshrt.entities.store.postgres import FIND_SCHEMA, PostgresStore, creation
 from meshrt.entities.store.postgres_connection import Connection, statement_error
@@ -55,9 +56,12 @@ class PostgresTransaction(Transaction):
     @contextmanager
     def _errors(self) -> Iterator[None]:
         try:
-            yield
+            with self._watchdog.watching():
+                yield
         except psycopg.Error as error:
             reason = error.diag.message_primary or str(error).strip().partition("\n")[0]
+            if self._watchdog.has_fired:
+                reason = "the server has stopped responding"
             # An error without a code is a lost connection, or a value that psycopg cannot convert.
             state = error.sqlstate or ("22" if isinstance(error, psycopg.DataError) else "08")
             raise statement_error(self.store.name, state, reason) from None
@@ -66,6 +70,7 @@ class PostgresTransaction(Transaction):
         store = self.store
         opener = Connection(store.url, store.name, read_only, store.lock_timeout, _OPTIONS)
         self._connection = psycopg.Connection(trio.run(opener.detach))
+        self._watchdog = Watchdog(self._connection, store.url)
         self._is_open = True
         self._connection.autocommit = True
         self._connection.prepare_threshold = None
@@ -155,9 +160,10 @@ class PostgresTransaction(Transaction):
         if self._is_open:
             self._is_open = False
             # The server would notice the closed connection only later, and keep its locks so long.
-            with suppress(psycopg.Error):
+            with suppress(psycopg.Error), self._watchdog.watching():
                 self._connection.rollback()
             self._connection.close()
+            self._watchdog.close()
 
 
 def _paged_query(table: Table) -> str:
