@@ -9,7 +9,6 @@ from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import hosted_types, stored_types
-from meshrt.entities.store.interface import INTERNAL_PREFIX
 from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.model import Schema
 
@@ -21,12 +20,7 @@ WHERE deleted = 0 LIMIT 1"""
 
 def unhosted_types(store: SqlStore, history: History, build: Schema) -> Task[list[str]]:
     """Return the programs' types that have rows, and that neither `build` nor a member hosts."""
-    types = (yield from stored_types(store)) - _hosted(history, build)
-    return [
-        type_
-        for type_ in sorted(types)
-        if not type_.removeprefix(WORKFLOW_PREFIX).startswith(INTERNAL_PREFIX)
-    ]
+    return sorted((yield from stored_types(store)) - _hosted(history, build))
 
 
 def abandoned_types(store: SqlStore, history: History, build: Schema) -> Task[list[str]]:

@@ -14,7 +14,7 @@ from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader
 from meshrt.entities.schemas.search import Search, any_data, limited_to
 from meshrt.entities.schemas.tasks import Task
-from meshrt.entities.store.interface import NEVER, Address
+from meshrt.entities.store.interface import INTERNAL_PREFIX, NEVER, Address
 from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import MESSAGE, RUN, STATE, STRUCT, VARIANT, Evidence
@@ -43,10 +43,15 @@ def hosted_types(schema: Schema) -> dict[str, Entity | Endpoint]:
 
 
 def stored_types(store: SqlStore) -> Task[set[str]]:
-    """Return the entity types that have states or stored messages. This reads only indexes."""
+    """Return the programs' types that have states or stored messages. This reads only indexes."""
     stored = {row.type for row in (yield partial(store.select_records, _TypeRow, _STATE_TYPES))}
     stored.update(queue.type for queue in (yield partial(store.due_queues, NEVER)))
-    return stored
+    # The runtime defines its own types, among them a workflow for each clustered function.
+    return {
+        type_
+        for type_ in stored
+        if not type_.removeprefix(WORKFLOW_PREFIX).startswith(INTERNAL_PREFIX)
+    }
 
 
 def check_unrecorded(

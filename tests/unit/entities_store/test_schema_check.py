@@ -405,6 +405,16 @@ def test_data_without_a_record_is_compared_with_the_build(site: Site) -> None:
 
 
 @only_sqlite
+def test_clustered_function_is_not_taken_for_a_moved_workflow(site: Site) -> None:
+    start = "(Int)", "Bool", b"\x91\x01", ()
+    site.write(messages=[message("@workflow @cluster Work.order", "a", "start", "", start)])
+    assert site.start() == ""
+    site.sql("DELETE FROM _mesh_store_schemas")
+    site.write(messages=[message("@workflow Work.order", "a", "start", "", start)])
+    assert "Work.order appears to have moved" in site.start()
+
+
+@only_sqlite
 def test_damaged_record_is_replaced_by_one_comparison_with_the_data(site: Site) -> None:
     site.start()
     site.start(*NO_HANDLER)
