@@ -12,5 +12,6 @@ moves        the heuristic that recognizes a field that was moved to another str
 declarations compares the structs and sum types
 comparison   compares two schemas
 record       a schema that a store has recorded
+carriers     the types to which a build may have passed unknown fields
 history      compares a build with all schemas that a store has recorded
 """

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from functools import partial
 from typing import NamedTuple
 
+from meshrt.schema.carriers import with_carriers
 from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import WITH_KEY, WITHOUT_KEY, Evidence
@@ -75,7 +76,11 @@ def differences_from(
     changes the order of the records, so `marks` receives the refutations that must be stored.
     """
     is_plausible = partial(_is_plausible, records, index, set() if marks is None else marks)
-    return differences(records[index].schema, build, is_plausible)
+    old, schemas = records[index].schema, [record.schema for record in records]
+    return [
+        with_carriers(difference, old, schemas, build)
+        for difference in differences(old, build, is_plausible)
+    ]
 
 
 def retired_fields(
