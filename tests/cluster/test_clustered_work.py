@@ -169,12 +169,9 @@ def test_work_that_outlasts_the_drain_time_is_rejected_and_logged(start: Start) 
     attempt = a.tell("do", "photo", "wait")[1]
     a.expect("begin wait")
     assert "`photo` was rejected: it did not finish within 0 ms" in a.end(signal.SIGTERM)[2]
-    assert start(AT_MOST_ONCE).tell("ask", "photo") == [
-        "rejected",
-        attempt,
-        a.name,
-        "exit: shutdown",
-    ]
+    # The outcome is a stored cast, which the next node may have to deliver.
+    outcome = start(AT_MOST_ONCE).await_phase("photo", "rejected")
+    assert outcome == [attempt, a.name, "exit: shutdown"]
 
 
 def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
