@@ -80,7 +80,7 @@ def database() -> StoreDatabase:
     `MESH_QUERY_TIMEOUT_MS`. Outside of a handler, a query waits that long for a view of this
     program that is still being filled. All callers share the pool, so `Pool.close` does nothing.
 
-    Example: Pool.query(Entity.database(), "SELECT 1 AS n", [])? == [%{"n" => "1"}]
+    Example: Pool.query(Entity.database(), "SELECT 1 AS n", []) == Ok([%{"n" => "1"}])
     """
     from meshrt.entities.database import DATABASE
 

@@ -234,6 +234,7 @@ fn query(key :: String) do
     Ok([]) -> "absent"
     Ok(rows) -> "${Balance.from_row(rows[0]).unwrap().count}"
     Err(text) when text.contains("the view balance is incomplete") -> "Incomplete"
+    Err(text) when text.contains("this build has no view balance") -> "Incomplete"
     Err(text) -> "Failed ${Json.encode(text)}"
   end
   record("end ${name} ${result}")

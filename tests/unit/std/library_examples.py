@@ -12,7 +12,13 @@ from tests.support import forking
 
 # The other examples run in `main`.
 IN_HANDLER = ["Entity.cancel", "Entity.delete", "Entity.key"]
-IN_TEST = ["Entity.advance", "Entity.restart", "Node.monitor/2", "Process.monitor/2"]
+IN_TEST = [
+    "Entity.advance",
+    "Entity.database",
+    "Entity.restart",
+    "Node.monitor/2",
+    "Process.monitor/2",
+]
 IN_WORKFLOW = [
     f"Workflow.{name}"
     for name in ("attempt", "id", "now", "on_failure", "patched", "receive", "sleep")
