@@ -10,7 +10,11 @@ struct Share do
 end deriving(Row)
 
 fn padded(items :: List<Int>, n :: Int) -> List<Int> do
-  if n == 0 do items else padded(List.append(items, 0), n - 1) end
+  if n == 0 do
+    items
+  else
+    padded(List.append(items, 0), n - 1)
+  end
 end
 
 @entity service Basket do
@@ -25,7 +29,10 @@ end
   fn view(items) do
     let weight = 6 / List.last(items)
     let count = weight * List.length(padded(items, 2))
-    Some(Tally { owner: Entity.key(), count })
+    Some(Tally {
+      owner: Entity.key(),
+      count
+    })
   end
 end
 
