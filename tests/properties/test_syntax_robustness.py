@@ -75,8 +75,13 @@ def check_tree(module: tree.Module, size: int, *, valid: bool) -> None:
         assert 0 <= start <= end <= size
         if valid:
             assert not isinstance(node, tree.ErrorExpr)
+        is_member = isinstance(node, tree.StructField | tree.Variant | tree.Handler)
         for child in children(node):
-            assert start <= child.span.start <= child.span.end <= end
+            if is_member and isinstance(child, tree.StoredName):
+                # The span of a member starts after its decorators.
+                assert child.span.end <= start
+            else:
+                assert start <= child.span.start <= child.span.end <= end
             todo.append(child)
 
 
@@ -174,6 +179,13 @@ def test_mutated_programs(path: Path, choose: random.Random) -> None:
 )
 def test_inputs_that_once_crashed_the_parser(text: str) -> None:
     check(text)
+
+
+def test_stored_names_of_members_precede_their_spans() -> None:
+    assert check(
+        'struct S do\n@stored("a") b :: Int\nend\ntype T do\n@stored("A") B\nend\n'
+        'service C do\nfn init() = 0\n@stored("A") cast B() do |n| n end\nend\n'
+    )
 
 
 def test_parser_recovers_after_an_error() -> None:
