@@ -14,6 +14,7 @@ from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
 from meshrt.log.handler import HANDLER
+from meshrt.system.cores import usable_cores
 from tests.support import assertion_cache, tiers
 
 # A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
@@ -42,8 +43,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_xdist_auto_num_workers() -> int:
     # Tests of nodes and servers often wait, so one more worker than CPUs keeps the CPUs busy.
-    count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
-    return (count or 1) + 1
+    return usable_cores() + 1
 
 
 def pytest_configure(config: pytest.Config) -> None:

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import argparse
 import multiprocessing
-import os
 import random
 import signal
 import sys
 import time
 from collections.abc import Iterator
 
+from meshrt.system.cores import usable_cores
 from tests.cluster_model import cost
 from tests.cluster_model.random_story import MAX_NODES, MIN_NODES
 from tests.cluster_model.run import Outcome, Plan, play
@@ -142,7 +142,7 @@ def main(arguments: list[str]) -> int:
         metavar="A-B",
         help=f"range of cluster sizes (default: {MIN_NODES}-{MAX_NODES})",
     )
-    jobs = os.cpu_count() or 1
+    jobs = usable_cores()
     parser.add_argument(
         "--jobs",
         type=positive,

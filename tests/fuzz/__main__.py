@@ -16,6 +16,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from meshrt.system.cores import usable_cores
 from tests.fuzz import decoders, programs, states
 from tests.fuzz.differential import compare
 from tests.fuzz.soundness import campaign
@@ -202,7 +203,7 @@ def main(arguments: list[str]) -> int:
     parser.add_argument(
         "--target", choices=TARGETS, help="fuzz only this cluster target (default: all)"
     )
-    jobs = os.cpu_count() or 1
+    jobs = usable_cores()
     parser.add_argument(
         "--jobs",
         type=positive,
