@@ -107,6 +107,7 @@ def _current_reader() -> _Reader:
     if reader is None or reader.sandbox is not sandbox:
         if reader is not None:
             reader.close()
+        runtime.require_store()
         try:
             reader = _reader.value = _Reader(sandbox)
         except InvalidSetting as error:

@@ -46,7 +46,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
 from meshrt.values.collections.list import List
-from meshrt.values.panic import Panic
+from meshrt.values.panic import NoStorePanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 # A node that has a schema repeats its check after an eviction.
@@ -211,6 +211,8 @@ class EntityType(Behaviour):
             encoded_id = None if id_ is None else encode_name(id_, "id")
             # A replay must not join the store.
             driver = None if RECORDED_CALLERS and me in RECORDED_CALLERS else current_driver()
+        except NoStorePanic:
+            raise
         except Panic as failure:
             raise self._call_error(handler, protocol.REFUSED, failure.message) from None
         deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000

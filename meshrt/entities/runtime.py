@@ -3,7 +3,8 @@
 The runtime starts with the first call or with the node, whichever comes first. A program that does
 neither starts it after a second, so that its timers fire. No stored message runs before the
 top-level `let`s are initialized. `Node.stop` stops the runtime, and a later call starts a new one.
-A program that is configured as a node joins the store only while its node runs.
+A program that is configured as a node joins the store only while its node runs. A Python host
+has a runtime only if `MESH_STORE` is set.
 """
 
 from __future__ import annotations
@@ -33,9 +34,9 @@ from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.schema import registry
 from meshrt.system.run_mode import RUN_MODE
-from meshrt.system.settings import InvalidSetting
+from meshrt.system.settings import STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
-from meshrt.values.panic import Panic, StartupFailure
+from meshrt.values.panic import NoStorePanic, Panic, StartupFailure
 
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
@@ -82,14 +83,31 @@ def running_driver() -> Driver | None:
     return None if driver is None or driver.is_stopped else driver
 
 
+def has_store() -> bool:
+    """Return false for a Python host that has not chosen a store. It has no default store."""
+    is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
+    return not is_python_host or entity_hooks.is_testing or STORE.is_set()
+
+
+def require_store() -> None:
+    """Panic unless the program has a store."""
+    if not has_store():
+        raise NoStorePanic(
+            "this Python program has neither connected to a cluster nor chosen a store. To use a "
+            'cluster, call `meshrt.python.connect("host:4370")` or set MESH_CONNECT. To host the '
+            f"entities and workflows in this program, set {STORE}, for example to sqlite:store.db"
+        )
+
+
 def current_driver() -> Driver:
-    """Return the driver, and start it if necessary. Panics if a setting is invalid."""
+    """Return the driver, and start it if necessary. Panics without a store or valid settings."""
     driver = _driver.value
     if driver is not None and not driver.is_stopped:
         return driver
     if _refusal.value and RUN_MODE.is_standalone:
         # The program is stopping, and a `terminate` block has no error of its own to report.
         raise StartupFailure
+    require_store()
     try:
         settings = Settings.from_environment()
         store = sandbox().store if entity_hooks.is_testing else configured_store()
@@ -143,7 +161,7 @@ def sandbox() -> Sandbox:
 def start_hosting() -> None:
     """Start to host the entity types, if there are any."""
     may_start = not (entity_hooks.is_testing or scheduler.stopping or _refusal.value)
-    if running_driver() or (TYPES and may_start):
+    if running_driver() or (TYPES and may_start and has_store()):
         try:
             current_driver().synchronize()
             _announce_start()
@@ -240,7 +258,7 @@ def _reaches_store() -> bool:
     """
     driver = _driver.value
     if driver is None:
-        return not TYPES or entity_hooks.is_testing
+        return not (TYPES and has_store()) or entity_hooks.is_testing
     if driver.is_stopped:
         return not driver.writer.refusal
     silence = time.monotonic() - driver.writer.confirmed_at

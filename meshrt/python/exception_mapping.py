@@ -10,12 +10,13 @@ from meshrt.python.errors import (
     MeshError,
     MeshPanic,
     Mismatch,
+    NotConnected,
     WorkflowError,
     WrappedException,
 )
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
-from meshrt.values.panic import CallPanic
+from meshrt.values.panic import CallPanic, NoStorePanic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 
 TYPE_CHECKING = False
@@ -101,6 +102,8 @@ def to_python_exception(failure: Exception) -> Exception:
         failure
     ):
         return failure
+    if isinstance(failure, NoStorePanic):
+        return NotConnected(failure.message)
     panic = MeshPanic(message_of(failure))
     if isinstance(failure, CallPanic):
         panic = MeshCallError(*panic.args)

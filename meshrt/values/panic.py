@@ -31,6 +31,10 @@ class CallPanic(Panic):
     crash_site = ""
 
 
+class NoStorePanic(Panic):
+    """The panic in a Python host that has no store. A Python caller gets `NotConnected`."""
+
+
 class StartupFailure(SystemExit):
     """A server could not start, and the reason has been reported.
 

@@ -64,10 +64,11 @@ def write_project(directory: Path) -> None:
 
 def run_caller(tmp_path: Path, source: str) -> subprocess.CompletedProcess[str]:
     write_project(tmp_path)
+    store = {"MESH_STORE": "sqlite:store.db", "MESH_LOG": "mesh.entities=error"}
     return subprocess.run(
         [sys.executable, "-c", source],
         cwd=tmp_path,
-        env={**os.environ, "XDG_CACHE_HOME": str(tmp_path)},
+        env={**os.environ, "XDG_CACHE_HOME": str(tmp_path), **store},
         capture_output=True,
         text=True,
         timeout=60,

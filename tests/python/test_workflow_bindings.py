@@ -20,7 +20,7 @@ def run_python(directory: Path, *arguments: str) -> subprocess.CompletedProcess[
     return subprocess.run(
         [sys.executable, *arguments],
         cwd=directory,
-        env={**os.environ, "XDG_CACHE_HOME": str(directory)},
+        env={**os.environ, "XDG_CACHE_HOME": str(directory), "MESH_STORE": "sqlite:store.db"},
         capture_output=True,
         text=True,
         timeout=300,
