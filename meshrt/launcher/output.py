@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import mmap
 import os
-import select
-from collections import deque
 from contextlib import suppress
 
+from meshrt.system.output_buffer import StandardBuffers
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import is_json
+from meshrt.system.stdio import DROPPED_BYTES
 
 # A longer line is split, so that output without newlines cannot exhaust the launcher's memory.
 _MAX_LINE = 1 << 24
@@ -25,26 +27,68 @@ def label_line(line: bytes, name: str) -> bytes:
     return b"[%s] %s\n" % (name.partition("@")[0].encode(), line)
 
 
-class Output(deque[tuple[int, memoryview]]):
-    """A queue of descriptors and their data. A slow reader therefore cannot delay a restart."""
+class Output:
+    """The launcher's standard streams. It is true while output is buffered.
 
-    def add(self, target: int, data: bytes) -> None:
-        """Queue `data` for the descriptor `target`."""
-        if data:
-            self.append((target, memoryview(data)))
+    Until a node reports that it is a server, a slow reader slows the nodes down, and a failure of
+    standard output stops them. From then on, the launcher drops output as a server does.
+    """
 
-    def write(self) -> OSError | None:
-        """Write to the first descriptor, which must be ready. Return the error if stdout fails."""
-        target, data = self.popleft()
-        try:
-            data = data[os.write(target, data[: select.PIPE_BUF]) :]
-        except BlockingIOError:
-            pass
-        except OSError as error:
-            return error if target == 1 else None
-        if data:
-            self.appendleft((target, data))
-        return None
+    def __init__(self) -> None:
+        self._serving_flag = mmap.mmap(-1, 1)
+        self._buffers = StandardBuffers(self._count_dropped, lambda: self._is_serving)
+        # The counter of the pipe that was forwarded last.
+        self._dropped = memoryview(bytearray(8)).cast("q")
+        for target in (1, 2):
+            self._buffers.of(target)
+
+    def __bool__(self) -> bool:
+        return bool(self.blocked_targets())
+
+    @property
+    def _is_serving(self) -> bool:
+        return self._serving_flag[0] == 1
+
+    def report_serving(self) -> None:
+        """Allow the launcher to drop output. A forked node calls this."""
+        self._serving_flag[0] = 1
+
+    @property
+    def fatal_error(self) -> OSError | None:
+        """The failure of standard output, unless the nodes are servers."""
+        return None if self._is_serving else self._buffers.of(1).failure
+
+    def accepts(self, target: int) -> bool:
+        """Return whether the launcher may read more output for the descriptor `target`."""
+        return self._is_serving or not self._buffers.of(target).pending
+
+    def blocked_targets(self) -> list[int]:
+        """Return the descriptors that have buffered output. Call `flush` when one is writable."""
+        return [buffer.descriptor for buffer in self._buffers.all if buffer.pending]
+
+    def add(self, target: int, data: bytes, dropped: memoryview | None = None) -> None:
+        """Write or buffer `data` for the descriptor `target`. `dropped[0]` counts lost bytes."""
+        if dropped is not None:
+            self._dropped = dropped
+        self._buffers.of(target).write(data, may_drop=self._is_serving)
+
+    def flush(self) -> None:
+        """Write as much of the buffered output as possible without waiting."""
+        for buffer in self._buffers.all:
+            buffer.flush()
+
+    def clear(self) -> None:
+        """Drop the buffered output."""
+        for buffer in self._buffers.all:
+            buffer.discard()
+
+    def close(self) -> None:
+        """Close the descriptors that the buffers have opened."""
+        for buffer in self._buffers.all:
+            buffer.close()
+
+    def _count_dropped(self, size: int) -> None:
+        self._dropped[0] += size
 
 
 class Pipe:
@@ -57,6 +101,15 @@ class Pipe:
         self._name = name
         self._output = output
         self._partial = bytearray()
+        self._dropped = memoryview(mmap.mmap(-1, 8)).cast("q")
+
+    def connect(self) -> None:
+        """Make the pipe a standard stream of this OS process, which is a forked node."""
+        os.dup2(self.writer, self.target)
+        # The node's counters start at zero, like its other metrics.
+        self._dropped[0] = 0
+        DROPPED_BYTES.append(self._dropped)
+        RUN_MODE.report_serving = self._output.report_serving
 
     def forward(self, *, is_last: bool = False) -> None:
         """Queue the complete lines in the pipe. With `is_last`, also queue an incomplete one."""
@@ -70,4 +123,6 @@ class Pipe:
         if self._partial and (is_last or len(self._partial) > _MAX_LINE):
             lines.append(bytes(self._partial))
             self._partial.clear()
-        self._output.add(self.target, b"".join(label_line(line, self._name) for line in lines))
+        if lines:
+            data = b"".join(label_line(line, self._name) for line in lines)
+            self._output.add(self.target, data, self._dropped)

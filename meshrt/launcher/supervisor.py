@@ -102,6 +102,7 @@ class _Launcher:
 
     def __init__(self, plans: list[Plan], files: ExitStack) -> None:
         self._output = Output()
+        files.callback(self._output.close)
         self._nodes = [_Node(plan, self._output, files) for plan in plans]
         self._running: dict[int, _Node] = {}
         self._ports = SharedPorts()
@@ -153,8 +154,8 @@ class _Launcher:
         return tuple(n.plan.name for n in self._nodes if n.due < math.inf or n in running)
 
     def _wait(self, timeout: float | None) -> None:
-        """Wait for events and handle them. While output is queued, the pipes apply backpressure."""
-        pipes = [] if self._output else [pipe for node in self._nodes for pipe in node.pipes]
+        """Wait for events and handle them."""
+        pipes = [p for node in self._nodes for p in node.pipes if self._output.accepts(p.target)]
         channels = [node.channel for node in self._nodes]
         readers: list[int | socket.socket] = [self._signals, *channels]
         readers += [pipe.reader for pipe in pipes]
@@ -162,14 +163,11 @@ class _Launcher:
         with selectors.PollSelector() as selector:
             for reader in readers:
                 selector.register(reader, selectors.EVENT_READ)
-            if self._output:
-                selector.register(self._output[0][0], selectors.EVENT_WRITE)
+            for target in self._output.blocked_targets():
+                selector.register(target, selectors.EVENT_WRITE)
             events = selector.select(timeout)
         ready = {key.fileobj for key, _ in events}
-        if self._output and self._output[0][0] in ready and (error := self._output.write()):
-            if self._status is None and not isinstance(error, BrokenPipeError):
-                _report("error", f"cannot write to standard output: {error.strerror}")
-            self._stop(1, signal.SIGTERM)
+        self._output.flush()
         for pipe in pipes:
             if pipe.reader in ready:
                 pipe.forward()
@@ -181,6 +179,10 @@ class _Launcher:
                 if number not in (signal.SIGCHLD, INTERRUPT):
                     self._on_signal(number)
             self._reap()
+        if self._status is None and (error := self._output.fatal_error):
+            if not isinstance(error, BrokenPipeError):
+                _report("error", f"cannot write to standard output: {error.strerror}")
+            self._stop(1, signal.SIGTERM)
 
     def _on_signal(self, number: int) -> None:
         # A closing terminal can send SIGHUP twice: through the shell, and through the kernel.
@@ -262,7 +264,7 @@ def _become(
     with open(os.devnull) as null:
         os.dup2(null.fileno(), 0)
     for pipe in node.pipes:
-        os.dup2(pipe.writer, pipe.target)
+        pipe.connect()
     ERROR.write = write_now
     set_node_variables(index, len(node.plan.peers))
     channel = node.far.dup()

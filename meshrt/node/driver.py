@@ -53,6 +53,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
+from meshrt.process.scheduling.server_output import become_server
 from meshrt.system.settings import DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
@@ -223,6 +224,7 @@ class Node:
         self.cluster.start(name.text, creation, self.started_at)
         log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.is_started else {}
         scheduler.hold(HOLD)
+        become_server()
         self.discovery = configured_discovery(self, self._wire)
         if self.discovery is not None:
             self.discovery.on_change = self._announce_change

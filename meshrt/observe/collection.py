@@ -20,6 +20,7 @@ from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.spawning import spawned_count
+from meshrt.system.stdio import DROPPED_BYTES
 
 # A census of more than this many processes is reused for this many seconds per process. That is
 # over 20 times its cost, so frequent scrapes take less than 5 % of a core.
@@ -121,3 +122,8 @@ def _census_samples() -> Iterator[Sample | None]:
     if len(processes) > _SMALL_CENSUS:
         _census.value = monotonic() + len(processes) * _CENSUS_LIFETIME, samples
     yield from samples
+
+
+@collector
+def _output_samples() -> Iterator[Sample]:
+    yield metrics.OUTPUT_DROPPED, (), sum(counter[0] for counter in DROPPED_BYTES)

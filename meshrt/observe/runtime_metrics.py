@@ -239,4 +239,7 @@ STORE_CLOCK_OFFSET = _optional_gauge(
     "mesh_store_clock_offset_seconds", "Time by which this node's clock is ahead of the store's."
 )
 
+OUTPUT_DROPPED = _counter(
+    "mesh_output_dropped_bytes_total", "Bytes of standard output and error that were dropped."
+)
 SPANS_DROPPED = _counter("mesh_spans_dropped_total", "Trace spans dropped before their export.")

@@ -204,7 +204,12 @@ class _Program:
         """Run the `at_shutdown` hooks and flush printed output."""
         # This reports the suppressed crashes. After the run, that write could block.
         HISTORY.clear()
+        backlog = async_stdio.backlog()
         await _call_all([async_stdio.wait_drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
+        # Only a signal makes the exit urgent. Otherwise a slow reader gets all the output.
+        while not self.signalled and 0 < async_stdio.backlog() < backlog:
+            backlog = async_stdio.backlog()
+            await _call_all([async_stdio.wait_drained], _FLUSH_SECONDS)
 
 
 def _count_crash(failure: BaseException) -> None:
@@ -298,9 +303,10 @@ def run(
         status = _status_of(failure)
     finally:
         thread_offload.remove()
+        is_server = not async_stdio.has_backpressure()
         async_stdio.remove()
         _reset()
-    return status if _flush_output() else status or _CLOSED_OUTPUT
+    return status if _flush_output() or is_server else status or _CLOSED_OUTPUT
 
 
 @contextmanager

@@ -8,6 +8,8 @@ muting             silences the output of a workflow during a replay
 wall_clock         the time of day, which a test of entities stops
 stdio              standard output and standard error
 line_reader        buffered line input for `IO` and the debugger
+nonblocking_write  non-blocking writes to a shared file descriptor
+output_buffer      bounded buffers for the output of servers
 stalled_output     keeps an unread standard stream from blocking a shutdown
 terminal           escapes untrusted text for terminals and logs; ANSI styles
 redaction          hides the credentials in URLs

@@ -17,15 +17,17 @@ class RunMode:
             signal.
         forbid_restart: A function that tells the launcher, if there is one, that a restart of this
             node would fail in the same way.
+        report_serving: A function that tells the launcher, if there is one, that this program is a
+            server, whose output may be dropped.
     """
 
-    __slots__ = ("forbid_restart", "is_hosted", "is_standalone", "is_supervised")
+    __slots__ = ("forbid_restart", "is_hosted", "is_standalone", "is_supervised", "report_serving")
 
     def __init__(self) -> None:
         self.is_standalone = False
         self.is_hosted = False
         self.is_supervised = False
-        self.forbid_restart = _do_nothing
+        self.forbid_restart = self.report_serving = _do_nothing
 
 
 RUN_MODE = RunMode()

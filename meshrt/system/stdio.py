@@ -6,7 +6,7 @@ terminates a C program.
 
 A program without processes uses blocking writes. While processes run,
 `meshrt.process.scheduling.async_stdio` installs its writers in `OUTPUT` and `ERROR`, so that only
-the printing process blocks.
+the printing process blocks. A server neither blocks nor exits: see `meshrt.system.output_buffer`.
 
 This module is not preemptible, because writes from different actors must not interleave.
 """
@@ -123,3 +123,9 @@ def _write_bytes(binary: Any, data: bytes) -> None:
 
 OUTPUT = StdStream()
 ERROR = StdStream()
+
+DROPPED_BYTES: list[list[int] | memoryview] = [[0]]
+"""Counters of dropped output, each with one item. The first belongs to this OS process.
+
+In a node of the launcher, further ones count the node's output that the launcher has dropped.
+"""

@@ -7,5 +7,5 @@ parking            the test whether non-suspending code may park its process
 stall_detector     warnings about Python code that blocks the scheduler
 thread_offload     blocking calls that run in a thread while the process is parked
 async_stdio        standard output and standard error with backpressure
-nonblocking_write  non-blocking writes to a shared file descriptor
+server_output      the standard streams of a server, which drop output instead of blocking
 """

@@ -9,9 +9,11 @@ writable. Later writes join the same queue, so output is never interleaved or re
 * A process cannot be parked in a critical section, such as a user-defined `hash` during a map
   update. It continues, and its write stays queued. Once such writes exceed `MAX_UNATTENDED` bytes,
   the node blocks.
-* Runtime reports never block. Beyond `MAX_UNATTENDED` bytes they are dropped and counted.
+* No process waits for a log line or a runtime report. They count towards the same limit.
 * At shutdown, queued output is written until the flush timeout expires. After SIGINT or SIGTERM,
   `meshrt.system.stalled_output` also limits the writes that block.
+
+A server must not wait for its reader, so `server_output` diverts its writes.
 
 Code in this module is not preemptible.
 """
@@ -23,16 +25,16 @@ import select
 import threading
 from collections import deque
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
-from trio.lowlevel import wait_writable
+from trio.lowlevel import notify_closing, wait_writable
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.scheduling.nonblocking_write import Sink
 from meshrt.process.scheduling.parking import parkable
+from meshrt.system.nonblocking_write import Sink
 from meshrt.system.stalled_output import DISCARDED
 from meshrt.system.stdio import ERROR, OUTPUT, exit_on_write_error, write_now
 
@@ -44,6 +46,22 @@ MAX_UNATTENDED: Final = 1 << 20
 
 # The number of writes between two Trio checkpoints.
 _TURN: Final = 16
+
+
+class Diversion(Protocol):
+    """A destination for all output that never makes a process wait."""
+
+    def write(self, descriptor: int, data: bytes) -> None:
+        """Write, buffer or drop `data`."""
+
+    def count_dropped(self, size: int) -> None:
+        """Count `size` bytes that could not be written."""
+
+    async def wait_drained(self) -> None:
+        """Wait until the buffered output has been written."""
+
+    def close(self) -> None:
+        """Drop the buffered output, because the run is over."""
 
 
 class PendingWrite:
@@ -67,9 +85,8 @@ class WriteQueue:
         self._descriptor = descriptor
         self.texts: deque[PendingWrite] = deque()
         self._fail = fail
-        # The size of the writes that no process is waiting for, and the number of dropped reports.
+        # The size of the writes that no process is waiting for.
         self._unattended = 0
-        self._dropped = 0
         self._drained = trio.Event()
         self._drained.set()
 
@@ -85,9 +102,6 @@ class WriteQueue:
             return
         process = None if report else parkable()
         if process is None and self._unattended + len(data) > MAX_UNATTENDED and not sent:
-            if report:
-                self._dropped += 1
-                return
             while self.texts:
                 self._write_waiting(self.texts[0])
                 self._take()
@@ -104,6 +118,21 @@ class WriteQueue:
     async def wait_drained(self) -> None:
         """Wait until the queue is empty."""
         await self._drained.wait()
+
+    @property
+    def backlog(self) -> int:
+        """The number of queued bytes."""
+        return sum(len(text.data) - text.at for text in self.texts)
+
+    def hand_over(self, diversion: Diversion) -> None:
+        """Move the queued writes to `diversion`, and wake their processes."""
+        if self.texts:
+            notify_closing(self.sink.descriptor)
+            data = b"".join(text.data[text.at :] for text in self.texts)
+            while self.texts:
+                self.texts[0].at = len(self.texts[0].data)
+                self._take()
+            diversion.write(self._descriptor, data)
 
     def _wait(self, process: Process, text: PendingWrite) -> None:
         process.awaiting = text
@@ -125,6 +154,9 @@ class WriteQueue:
             while self.texts:
                 await wait_writable(self.sink.descriptor)
                 self._write()
+        except trio.ClosedResourceError:
+            # `hand_over` has emptied the queue.
+            pass
         except OSError as failure:
             # epoll rejects the `/dev/null` that replaces a stalled stream.
             if self._descriptor not in DISCARDED:
@@ -161,14 +193,8 @@ class WriteQueue:
         text = self.texts.popleft()
         if text.process is not None:
             text.process.resume(text, None)
-            return
-        self._unattended -= len(text.data)
-        if self._dropped and self._unattended < MAX_UNATTENDED // 2:
-            note = f"Mesh: dropped {self._dropped} reports because stderr was not being read"
-            note = ERROR.format(note) + "\n"
-            self._dropped = 0
-            self.texts.append(PendingWrite(note.encode(), 0, None))
-            self._unattended += len(note)
+        else:
+            self._unattended -= len(text.data)
 
 
 class AsyncStream:
@@ -182,6 +208,7 @@ class AsyncStream:
         self._stream: Any = self
         self._queue: WriteQueue | None = None
         self._queues: list[WriteQueue] = []
+        self.diversion: Diversion | None = None
         standard.write = self.write
 
     def write(self, stream: Any, text: str, report: bool) -> None:
@@ -190,6 +217,9 @@ class AsyncStream:
         With `report`, the process never waits. Raises OSError, ValueError, or an exit signal that
         arrives during the wait.
         """
+        if self.diversion is not None:
+            self._write_diverted(self.diversion, stream, text)
+            return
         if stream is not self._stream:
             self._switch_stream(stream)
         queue = self._queue
@@ -206,28 +236,54 @@ class AsyncStream:
         for queue in self._queues:
             await queue.wait_drained()
 
+    @property
+    def backlog(self) -> int:
+        """The number of queued bytes."""
+        return sum(queue.backlog for queue in self._queues)
+
+    def divert(self, diversion: Diversion) -> None:
+        """Pass the queued writes and all later ones to `diversion`."""
+        self.diversion = diversion
+        for queue in self._queues:
+            queue.hand_over(diversion)
+
     def close(self) -> None:
         """Restore blocking writes."""
         self._standard.write = write_now
         for queue in self._queues:
             queue.sink.close()
 
+    def _write_diverted(self, diversion: Diversion, stream: Any, text: str) -> None:
+        data = text.encode("utf-8", "backslashreplace")
+        try:
+            file = file_of(stream)
+            # The program may have replaced the stream with a file of its own.
+            if file is None or (descriptor := file.fileno()) not in (1, 2):
+                write_now(stream, text)
+                return
+            if stream is not self._stream:
+                # Output that Python code has buffered must be written first.
+                self._stream = stream
+                stream.flush()
+            diversion.write(descriptor, data)
+        except (OSError, ValueError):
+            diversion.count_dropped(len(data))
+
     def _switch_stream(self, stream: Any) -> None:
         self._queue = None
-        descriptor = _descriptor_of(stream)
-        if descriptor is not None:
+        if (file := file_of(stream)) is not None:
             # Output that Python code has buffered must be written first.
             stream.flush()
-            self._queue = WriteQueue(descriptor, self._fail)
+            self._queue = WriteQueue(file.fileno(), self._fail)
             self._queues.append(self._queue)
         self._stream = stream
 
 
-def _descriptor_of(stream: Any) -> int | None:
-    """Return the file descriptor of a Python stream that writes directly to one, or None."""
+def file_of(stream: Any) -> io.FileIO | None:
+    """Return the open file to which a Python stream writes directly, or None."""
     binary = getattr(stream, "buffer", None)
     raw = getattr(binary, "raw", binary)
-    return raw.fileno() if isinstance(raw, io.FileIO) else None
+    return raw if isinstance(raw, io.FileIO) and not raw.closed else None
 
 
 _streams: list[AsyncStream] = []
@@ -241,8 +297,26 @@ def install() -> None:
     ]
 
 
+def has_backpressure() -> bool:
+    """Return whether `install` is in effect, and the output has not been diverted."""
+    return bool(_streams) and _streams[0].diversion is None
+
+
+def divert(diversion: Diversion) -> None:
+    """Pass all output to `diversion` until `remove`. Requires `has_backpressure()`."""
+    for async_stream in _streams:
+        async_stream.divert(diversion)
+
+
+def backlog() -> int:
+    """Return the number of queued bytes. Diverted output does not count."""
+    return sum(async_stream.backlog for async_stream in _streams)
+
+
 def remove() -> None:
     """Undo `install` and discard queued output."""
+    if _streams and (diversion := _streams[0].diversion) is not None:
+        diversion.close()
     for async_stream in _streams:
         async_stream.close()
     _streams.clear()
@@ -252,3 +326,5 @@ async def wait_drained() -> None:
     """Wait until all printed output has been written."""
     for async_stream in _streams:
         await async_stream.wait_drained()
+    if _streams and (diversion := _streams[0].diversion) is not None:
+        await diversion.wait_drained()

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from meshrt import log
 from meshrt.process.cluster_functions import DECLARED, offering
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.scheduling.server_output import become_server
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
 from meshrt.system.tracing_switch import is_tracing
@@ -44,6 +45,7 @@ def serve(
     measure(server, find)
     kind = "HTTP" if tls is None else "HTTPS"
     connected = partial(HttpConnection, server)
+    become_server()
     listener = announce(kind, "[::]", server.reactor, port, connected, tls, address)
     for route in router.idle():
         log.report(

@@ -6,6 +6,7 @@ import ssl
 from typing import TYPE_CHECKING, Any
 
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.scheduling.server_output import become_server
 from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import READ, current_reactor
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
@@ -23,6 +24,7 @@ def serve(callbacks: Callbacks, port: int, tls: Renewable[ssl.SSLContext] | None
         WebSocketConnection(server, stream).ready(READ)
 
     kind = "WebSocket" if tls is None else "WebSocket TLS"
+    become_server()
     listener = announce(kind, "0.0.0.0", server.reactor, port, on_connect, tls)
     scheduler.hold("WebSocket server")
 

@@ -129,15 +129,14 @@ def test_json_lines_stay_valid(monkeypatch: pytest.MonkeyPatch) -> None:
     assert label_line(b"{\xff", "a@h:1") == b"[a] {\xff\n"
 
 
-def test_incomplete_line_waits_until_the_node_exits() -> None:
-    output = Output()
-    pipe = Pipe("a@h:1", 1, output)
+def test_incomplete_line_waits_until_the_node_exits(capfd: pytest.CaptureFixture[str]) -> None:
+    pipe = Pipe("a@h:1", 1, Output())
     with open(pipe.reader, "rb"), open(pipe.writer, "wb", buffering=0) as writer:
         for data in (b"o", b"ne\ntw", b"o"):
             writer.write(data)
             pipe.forward()
         pipe.forward(is_last=True)
-    assert [bytes(data) for _, data in output] == [b"[a] one\n", b"[a] two\n"]
+    assert capfd.readouterr().out == "[a] one\n[a] two\n"
 
 
 def test_port_is_exclusive_and_closes_with_its_last_user() -> None:

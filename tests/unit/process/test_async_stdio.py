@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import pty
+import re
 import signal
 import socket
 import subprocess
@@ -362,37 +363,33 @@ def test_program_exits_when_the_reader_closes_stdout(tmp_path: Path) -> None:
         assert child.read_stderr_line() == ""
 
 
-# Crash many processes while stderr is not being read. The number of dropped reports is printed
-# after all of them have exited.
-CRASHES = """
-async_stdio.MAX_UNATTENDED = 10_000
-crash_history._BURST = 200
+# Log more than the pipe and the queue hold, and exit while the queue is still full.
+LOGS = """
+from meshrt import log
+from meshrt.process.scheduling import async_stdio
 
-def crash(me, n):
-    panic("x" * 1000 + str(n))
+async_stdio.MAX_UNATTENDED = 100_000
+
+async def time_out_after_progress():
+    # Act like a flush whose timeout expires while a slow reader is still reading.
+    backlog = async_stdio.backlog()
+    while async_stdio.backlog() == backlog > 0:
+        await trio.lowlevel.checkpoint()
+
+async_stdio.wait_drained = time_out_after_progress
 
 def main(me):
-    pids = [spawn(crash, n) for n in range(200)]
-    refs = [me.watch(pid) for pid in pids]
-    for _ in refs:
-        yield from receive(me)
-    println("all have ended")
+    for n in range(250):
+        log.write("error", f"{n} " + "x" * 1000)
+        if n == 80:
+            print("the pipe is full", flush=True)
 """
 
 
-def test_crash_reports_are_dropped_instead_of_blocking(in_own_process: Callable[..., Any]) -> None:
-    imports = (
-        "from meshrt.crash import history as crash_history\n"
-        "from meshrt.process.scheduling import async_stdio\n"
-        "from meshrt.std.prelude import panic, println\n"
-    )
-    with in_own_process(imports + CRASHES) as child:
-        assert child.stdout.readline() == "all have ended\n"
-        *reports, note = child.stderr.read().splitlines()
-        # Trio starts the processes in arbitrary order.
-        shown = {line.rpartition("x")[2] for line in reports}
-        assert len(shown) == len(reports) and shown <= {str(n) for n in range(200)}
-        assert note == f"Mesh: dropped {200 - len(shown)} reports because stderr was not being read"
+def test_command_loses_no_log_line_to_a_slow_reader(in_own_process: Callable[..., Any]) -> None:
+    with in_own_process("import trio\n" + LOGS) as child:
+        assert child.stdout.readline() == "the pipe is full\n"
+        assert re.findall(r"(\d+) x", child.stderr.read()) == [str(n) for n in range(250)]
         assert child.wait() == 0
 
 

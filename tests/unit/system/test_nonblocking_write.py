@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.process.scheduling import nonblocking_write
-from meshrt.process.scheduling.nonblocking_write import Sink
+from meshrt.system import nonblocking_write
+from meshrt.system.nonblocking_write import Sink
 
 LOTS = bytes(range(256)) * 8192
 
