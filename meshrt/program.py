@@ -18,6 +18,7 @@ from meshrt.loader import start_logging
 from meshrt.system import settings
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.system.run_mode import RUN_MODE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -53,7 +54,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
 
             # A program that a node starts must not launch nodes too.
             settings.NODES.unset()
-            if (status := launch(nodes)) is not None:
+            if (status := launch(nodes, uses_processes=uses_processes)) is not None:
                 return status
         __import__(entry)
         main = sys.modules[entry].__dict__["__mesh_main__"]
@@ -110,14 +111,18 @@ def check_host_settings() -> None:
 def run(main: Callable[..., Any], *, halt: bool = False, admin: bool = False) -> int:
     """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
-    With `admin`, the run opens the admin port if `MESH_ADMIN` is set. See
-    `meshrt.process.lifecycle.run` for `main`, `halt` and the status. Raises `StartupFailure` if
-    tracing cannot start.
+    With `admin`, the run opens the admin port if `MESH_ADMIN` is set, and a node of the launcher
+    sends heartbeats. See `meshrt.process.lifecycle.run` for `main`, `halt` and the status. Raises
+    `StartupFailure` if tracing cannot start.
     """
     from meshrt.process import lifecycle
 
-    before_main = _open_admin_port if admin else None
-    return lifecycle.run(main, halt=halt, install=_install_observers, before_main=before_main)
+    before_main = _start_reporting if admin else None
+    status = lifecycle.run(main, halt=halt, install=_install_observers, before_main=before_main)
+    if status == 0:
+        # Python may still wait for threads. The launcher must not run a finished program again.
+        RUN_MODE.disable_watchdog()
+    return status
 
 
 def _install_observers() -> None:
@@ -145,11 +150,12 @@ def _describe_process(failure: BaseException, with_values: bool) -> tuple[Contex
     return describe(failure, with_values)
 
 
-def _open_admin_port() -> None:
+def _start_reporting() -> None:
     if address := settings.ADMIN.get():
         from meshrt.web.http.admin import open_port
 
         open_port(*address)
+    RUN_MODE.start_heartbeats()
 
 
 def finish(status: int) -> int:

@@ -1,45 +1,60 @@
-"""The restart policy of one node: exponential backoff with a limit. It performs no I/O."""
+"""The restart policy: exponential backoff, and the rule for giving up. It performs no I/O."""
 
 from __future__ import annotations
 
+import math
 import signal
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 STABLE_SECONDS = 10.0
 """A node that has run this long has started successfully, and its backoff is reset."""
 MAX_RESTARTS = 5
+"""The number of restarts in a row after which only the other nodes justify further ones."""
 FIRST_DELAY = 0.1
+MAX_DELAY = 10.0
 
 DRAINED = (128 + signal.SIGINT, 128 + signal.SIGTERM)
 """The exit statuses of a node that a signal has stopped gracefully."""
 
 
-class GiveUp(Exception):
-    """The node must not be restarted, and the cluster must stop. The message is the reason."""
-
-
 @dataclass
 class RestartPolicy:
-    """The restart history of a node."""
+    """The restart history of a node.
 
-    restarts: int = 0
+    Attributes:
+        failures: The number of failures since the last stable run.
+        verdict: The reason why the node is not expected to recover, or "". It continues a sentence
+            such as "node1 exited with status 1".
+    """
 
-    def delay(self, code: int, uptime: float, *, is_forbidden: bool = False) -> float | None:
-        """Return the seconds until the restart, or None if the node has finished. Raises `GiveUp`.
+    failures: int = 0
+    verdict: str = ""
+
+    def record_failure(self, code: int, uptime: float, *, is_forbidden: bool = False) -> float:
+        """Return the seconds until the restart, which are infinite if it is forbidden.
 
         `code` is the exit status, or the negated number of the signal that killed the node.
-        `uptime` is the duration of the node's last run in seconds. `is_forbidden` is whether the
-        store has refused the node's build, which can happen long after its start.
+        `uptime` is the number of seconds for which the node has worked. `is_forbidden` is whether
+        the store has refused the node's build, which can happen long after its start.
         """
-        if code == 0:
-            return None
         if is_forbidden:
-            raise GiveUp("because the store has refused its build")
+            self.verdict = "because the store has refused its build"
+            return math.inf
         if uptime >= STABLE_SECONDS:
-            self.restarts = 0
-        elif self.restarts == 0 and code > 0 and code not in DRAINED:
-            raise GiveUp("during start-up")
-        elif self.restarts == MAX_RESTARTS:
-            raise GiveUp(f"after {MAX_RESTARTS} restarts in a row")
-        self.restarts += 1
-        return FIRST_DELAY * (1 << self.restarts - 1)
+            self.failures, self.verdict = 0, ""
+        elif self.failures == 0 and code > 0 and code not in DRAINED:
+            self.verdict = "during start-up"
+        elif self.failures >= MAX_RESTARTS:
+            self.verdict = f"after {self.failures} restarts in a row"
+        self.failures += 1
+        # The bound on the exponent prevents an overflow after hours of failures.
+        return min(FIRST_DELAY * (1 << min(self.failures - 1, 32)), MAX_DELAY)
+
+
+def must_give_up(unfinished: Iterable[tuple[RestartPolicy, bool]]) -> bool:
+    """Return whether the launcher must stop, because no node is healthy or expected to recover.
+
+    The argument has the policy of each node that has not finished, and whether it is healthy now.
+    """
+    return all(policy.verdict and not is_healthy for policy, is_healthy in unfinished)

@@ -41,9 +41,10 @@ def node_plans(host_name: str, count: int) -> list[Plan]:
         first = Plan("", cookie, "", port, settings.CLUSTER_COOKIE_FILE.get())
         part, host = "node", "127.0.0.1"
     _, admin_port = settings.ADMIN.get() or ("", 0)
-    for setting, port in (settings.CLUSTER_PORT, first.port), (settings.ADMIN, admin_port):
-        if port + count > 65536:
-            raise BadEnvironment(f"{setting} is too high for {count} consecutive ports: {port}")
+    ranges = (settings.CLUSTER_PORT, first.port, count), (settings.ADMIN, admin_port, count + 1)
+    for setting, port, size in ranges:
+        if port + size > 65536:
+            raise BadEnvironment(f"{setting} is too high for {size} consecutive ports: {port}")
     bind = settings.NODE_BIND
     if count > 1 and re.fullmatch(r"(\[.*\]|[^:]*):\d+", bind.get()):
         raise BadEnvironment(f"{bind} cannot include a port, because each node needs its own")
@@ -56,10 +57,10 @@ def set_node_variables(index: int, count: int) -> None:
     settings.NODE_INDEX.set(str(index + 1))
     settings.CORES.set(str(max(1, usable_cores() // count)))
     _, port = settings.ADMIN.get() or ("", 0)
-    # Port 0 selects a free port in each node.
+    # The launcher has the first port. Port 0 selects a free port in each node.
     if port:
         host, colon, _ = settings.ADMIN.text().rpartition(":")
-        settings.ADMIN.set(f"{host}{colon}{port + index}")
+        settings.ADMIN.set(f"{host}{colon}{port + index + 1}")
 
 
 def with_private_cookie(plans: list[Plan], files: ExitStack, removals: ExitStack) -> list[Plan]:

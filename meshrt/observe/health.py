@@ -83,7 +83,7 @@ class Readiness:
     """One evaluation of the program's readiness. Creating it starts the checks."""
 
     def __init__(self) -> None:
-        self._phase = _phase()
+        self._phase = phase()
         self.checks = {} if self._phase else dict(CHECKS)
         for check in self.checks.values():
             check.refresh()
@@ -103,7 +103,7 @@ class Readiness:
         results = {name: passes() for name, passes in BUILT_IN.items()}
         results |= {name: check.passed for name, check in self.checks.items()}
         # A shutdown may have begun while the checks ran.
-        return _phase() or ("ready" if all(results.values()) else "failing"), results
+        return phase() or ("ready" if all(results.values()) else "failing"), results
 
 
 def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
@@ -122,7 +122,7 @@ def readiness(me: Process) -> Generator[Any, Any, tuple[str, list[str]]]:
     return status, sorted(name for name, passed in results.items() if not passed)
 
 
-def _phase() -> str:
+def phase() -> str:
     """Return `starting` or `stopping`, or "" between the two."""
     if scheduler.draining:
         return "stopping"

@@ -80,16 +80,18 @@ def _family(metric: dict[str, Any]) -> Metric:
 
 def scrape(me: Process) -> Generator[Any, Any, bytes]:
     """Return all metrics in the text format. Only the process `me` waits."""
-    collector = Collector((yield from me.trio(collect)))
-    text: bytes = yield from me.trio(_format, collector)
+    text: bytes = yield from me.trio(render)
+    return text
+
+
+async def render() -> bytes:
+    """Return all metrics in the text format, in a Trio task."""
+    collector = Collector(await collect())
+    # Formatting many series is slow, and the collector of a Python library may block.
+    text = await trio.to_thread.run_sync(generate_latest, collector, abandon_on_cancel=True)
     for name in collector.duplicates:
         if name not in _reported:
             _reported.add(name)
             warning = f"two metrics are named {name}, so /metrics omits one; rename it"
             log.write("warning", warning, logger="mesh.runtime")
     return text
-
-
-async def _format(collector: Collector) -> bytes:
-    # Formatting many series is slow, and the collector of a Python library may block.
-    return await trio.to_thread.run_sync(generate_latest, collector, abandon_on_cancel=True)

@@ -57,6 +57,15 @@ def listen(port: int, address: str = "") -> socket.socket:
     return socket.create_server(("", port), backlog=_BACKLOG)
 
 
+def listen_error(failure: OSError | OverflowError | TypeError) -> str:
+    """Return the reason for an exception of `listen`."""
+    if isinstance(failure.__context__, socket.gaierror):
+        # `create_server` converts this to an OSError whose number is not an errno.
+        return "unknown host"
+    # Python raises TypeError for an address that cannot be encoded.
+    return "invalid address" if isinstance(failure, TypeError) else system_text(failure)
+
+
 def announce(
     kind: str,
     address: str,
@@ -79,12 +88,7 @@ def announce(
     try:
         stream = (SHARED_LISTEN[0] if SHARED_LISTEN and may_share else listen)(port, only)
     except (OSError, OverflowError, TypeError) as failure:
-        # Python raises TypeError for an address that cannot be encoded.
-        reason = "invalid address" if isinstance(failure, TypeError) else system_text(failure)
-        if isinstance(failure.__context__, socket.gaierror):
-            # `create_server` converts this to an OSError whose number is not an errno.
-            reason = "unknown host"
-        text = f"Failed to start {kind} server on {address}:{port}: {reason}"
+        text = f"Failed to start {kind} server on {address}:{port}: {listen_error(failure)}"
         log.report("error", "mesh.crash", text, prefix=log.PREFIX)
         raise StartupFailure from None
     port = stream.getsockname()[1]

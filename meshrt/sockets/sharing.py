@@ -49,6 +49,18 @@ class SharedPorts:
             is_bind = isinstance(error, OSError) and (error.errno or 0) > 0
             channel.send(b"%d" % (getattr(error, "errno", 0) if is_bind else 0))
 
+    def discard_pending(self, channel: socket.socket, far: socket.socket) -> None:
+        """Handle the last requests of a node that has exited, and remove the replies from `far`.
+
+        The node's successor reuses the channel, and must not receive them.
+        """
+        with suppress(BlockingIOError):
+            while channel.recv(1, socket.MSG_PEEK | socket.MSG_DONTWAIT):
+                self.serve(channel)
+        with suppress(BlockingIOError):
+            while True:
+                far.recv(1, socket.MSG_DONTWAIT)
+
     def release(self, channel: socket.socket | None, only: _Key | None = None) -> None:
         """Release one socket of a node or all of them, and close those that no node uses.
 

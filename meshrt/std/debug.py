@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 
 from meshrt.library.functions import mesh
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import PYTHONBREAKPOINT
 
 
@@ -18,6 +19,9 @@ def break_() -> None:
     Example: (if 1 > 2 do Debug.break() else () end) == ()
     """
     hooked = sys.breakpointhook is not sys.__breakpointhook__ or PYTHONBREAKPOINT.is_set()
+    if hooked and PYTHONBREAKPOINT.get() != "0":
+        # A remote debugger blocks the scheduler's thread, also while it steps after this call.
+        RUN_MODE.disable_watchdog()
     if hooked and "meshrt.debugger" not in sys.modules:
         sys.breakpointhook()
         return

@@ -19,15 +19,28 @@ class RunMode:
             node would fail in the same way.
         report_serving: A function that tells the launcher, if there is one, that this program is a
             server, whose output may be dropped.
+        start_heartbeats: A function that starts the reports to the launcher, if there is one. It
+            must be called under Trio.
+        disable_watchdog: A function that tells the launcher, if there is one, not to kill this OS
+            process when its heartbeats stop.
     """
 
-    __slots__ = ("forbid_restart", "is_hosted", "is_standalone", "is_supervised", "report_serving")
+    __slots__ = (
+        "disable_watchdog",
+        "forbid_restart",
+        "is_hosted",
+        "is_standalone",
+        "is_supervised",
+        "report_serving",
+        "start_heartbeats",
+    )
 
     def __init__(self) -> None:
         self.is_standalone = False
         self.is_hosted = False
         self.is_supervised = False
         self.forbid_restart = self.report_serving = _do_nothing
+        self.start_heartbeats = self.disable_watchdog = _do_nothing
 
 
 RUN_MODE = RunMode()

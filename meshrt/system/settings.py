@@ -261,6 +261,8 @@ REPL = Choice("MESH_REPL", "allow")
 CORES = Integer("MESH_CORES", default=0, minimum=1, maximum=4096)
 NODES = IntegerOrWord("MESH_NODES", "auto", minimum=1, maximum=128)
 NODE_INDEX = Text("MESH_NODE_INDEX")
+WATCHDOG_MS = Milliseconds("MESH_WATCHDOG_MS", default=30_000, minimum=0)
+SHUTDOWN_TIMEOUT_MS = Milliseconds("MESH_SHUTDOWN_TIMEOUT_MS", default=25_000, minimum=1)
 
 # The identity of a node. `Node.start_from_env` returns an `Err` if these values are unusable.
 CLUSTER_COOKIE = Verbatim("MESH_CLUSTER_COOKIE")

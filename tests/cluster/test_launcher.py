@@ -144,6 +144,62 @@ end
     assert sorted(launcher.expect(r"1 peer, code (\d)", 2)) == ["0", "1"]
 
 
+def test_admin_port_covers_all_nodes_and_the_shutdown_has_a_deadline(launch: Launch) -> None:
+    source = """
+@python("os.system", :here)
+fn block(command :: String) -> Int
+
+fn main() do
+  let index = Env.get("MESH_NODE_INDEX", "")
+  Health.check("first", fn -> index == "1" end)
+  HTTP.router()
+    |> HTTP.on_get("/", fn _ -> HTTP.response(200, "${block("echo blocked; sleep 600")}") end)
+    |> HTTP.serve(0)
+end
+"""
+    launcher = launch(source, MESH_ADMIN="0", MESH_SHUTDOWN_TIMEOUT_MS="200")
+    admin = int(launcher.expect(r"launcher\] admin server listening on \S+:(\d+)", 1)[0])
+    port = int(launcher.expect(r"HTTP server listening on \S+:(\d+)", 2)[0])
+    expected = [("ready", []), ("failing", ["first"])]
+    deadline = monotonic() + TIMEOUT
+    while True:
+        health = json.loads(get(admin, "/readyz")[0])
+        if [(node["status"], node["failing"]) for node in health["nodes"]] == expected:
+            break
+        assert monotonic() < deadline, health
+    assert health["status"] == "ready"
+    samples = 'mesh_ready{node_index="1"} 1.0\nmesh_ready{node_index="2"} 0.0\n'
+    while samples not in (metrics := get(admin, "/metrics")[0]):
+        assert monotonic() < deadline, metrics
+    with closing(HTTPConnection("127.0.0.1", port, timeout=TIMEOUT)) as connection:
+        connection.request("GET", "/")
+        launcher.expect("blocked", 1)
+        launcher.process.terminate()
+        assert launcher.finish() == 128 + signal.SIGTERM
+    assert "has not stopped within 0.2 s" in launcher.text
+    assert re.search(r'main.mpl", line \d+ in block', launcher.text), launcher.text
+
+
+@pytest.mark.slow
+def test_paused_node_is_replaced_but_a_computing_node_is_not(launch: Launch) -> None:
+    source = """
+fn main() do
+  println("ready")
+  Timer.sleep(0)
+  while Env.get("MESH_NODE_INDEX", "") == "1" do
+    ()
+  end
+  Timer.sleep(600000)
+end
+"""
+    launcher = launch(source, MESH_WATCHDOG_MS="3000")
+    launcher.expect("ready", 2)
+    os.kill(launcher.pids()[1], signal.SIGSTOP)
+    launcher.expect("ready", 3)
+    assert re.findall(r"(node\d)\S+ was stuck; restarting", launcher.text) == ["node2"]
+    assert "most recent call first" in launcher.text
+
+
 @pytest.mark.slow
 def test_restarted_node_does_not_wait_for_a_node_that_has_finished(launch: Launch) -> None:
     source = """
@@ -183,16 +239,22 @@ end
 
 
 @pytest.mark.slow
-def test_start_up_failure_stops_the_other_node_and_sets_the_status(launch: Launch) -> None:
+def test_start_up_failure_is_retried_until_the_other_node_finishes(
+    launch: Launch, tmp_path: Path
+) -> None:
     launcher = launch("""
 fn main() do
   if Env.get("MESH_NODE_INDEX", "") == "2" do
     print("no newline")
     exit(3)
   end
-  Timer.sleep(600000)
+  while !File.exists("proceed") do
+    Timer.sleep(10)
+  end
 end
 """)
+    launcher.expect("during start-up; restarting it in 0.2 s", 1)
+    (tmp_path / "proceed").touch()
     assert launcher.finish() == 3
     assert "[node2] no newline\n" in launcher.text
     assert "exited with status 3 " in launcher.text
@@ -253,13 +315,13 @@ def test_built_program_runs_nodes_with_json_logs(
 def test_nodes_share_a_port_and_entities_and_survive_a_kill(
     launch: Launch, tmp_path: Path, environment: dict[str, str]
 ) -> None:
-    admin = consecutive_ports(2)
+    admin = consecutive_ports(3)
     # No stall of a node may cost it its lease.
     launcher = launch(SERVER, MESH_ADMIN=str(admin[0]), MESH_LEASE_MS="60000")
     (port,) = {*map(int, launcher.expect(r"HTTP server listening on \S+:(\d+)", 2))}
     launcher.expect("joined", 2)
-    for each in admin:
-        assert "mesh_" in get(each, "/metrics")[0]
+    for node_port in admin[1:]:
+        assert "\nmesh_ready " in get(node_port, "/metrics")[0]
     target = f"node1@127.0.0.1:{environment['MESH_CLUSTER_PORT']}"
     arguments = ["cluster", "status", "--timeout-ms", "60000", target]
     assert "node2@" in forking.meshc(arguments, tmp_path, os.environ | environment).stdout

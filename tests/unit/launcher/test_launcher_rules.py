@@ -18,7 +18,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from meshrt.launcher.output import Output, Pipe, label_line
-from meshrt.launcher.restarts import GiveUp, RestartPolicy
+from meshrt.launcher.restarts import RestartPolicy
 from meshrt.launcher.settings import node_count, node_plans, set_node_variables, with_private_cookie
 from meshrt.node.bootstrap import BadEnvironment, Plan
 from meshrt.sockets import listener
@@ -31,33 +31,26 @@ from tests.support.free_ports import free_ports
 SEEDED = {"MESH_CLUSTER_COOKIE": "secret", "MESH_DISCOVERY_SEED": "seed"}
 
 
-def test_backoff_doubles_until_the_limit() -> None:
+def test_backoff_doubles_up_to_ten_seconds_and_a_stable_run_resets_it() -> None:
     policy = RestartPolicy()
-    assert [policy.delay(code, 1) for code in (-9, 1, 1, -11, 1)] == [0.1, 0.2, 0.4, 0.8, 1.6]
-    with pytest.raises(GiveUp, match="after 5 restarts"):
-        policy.delay(-9, 1)
+    delays = [policy.record_failure(code, 1) for code in (-9, 1, 1, -11, 1)]
+    assert (delays, policy.verdict) == ([0.1, 0.2, 0.4, 0.8, 1.6], "")
+    assert [policy.record_failure(1, 1) for _ in range(2000)][:4] == [3.2, 6.4, 10, 10]
+    assert policy.verdict == "after 2004 restarts in a row"
+    assert (policy.record_failure(1, 10), policy.verdict) == (0.1, "")
 
 
-def test_stable_run_resets_the_backoff() -> None:
-    assert RestartPolicy(restarts=5).delay(1, 10) == 0.1
-
-
-def test_node_that_forbids_its_restart_stops_the_cluster_even_after_a_long_run() -> None:
-    with pytest.raises(GiveUp, match="refused its build"):
-        RestartPolicy().delay(1, 60, is_forbidden=True)
-
-
-def test_first_run_is_restarted_after_a_signal_but_not_after_an_early_error() -> None:
-    assert [RestartPolicy().delay(code, 1) for code in (0, -9, 143)] == [None, 0.1, 0.1]
-    with pytest.raises(GiveUp, match="start-up"):
-        RestartPolicy().delay(1, 9)
+@pytest.mark.parametrize(("code", "verdict"), [(-9, ""), (143, ""), (1, "during start-up")])
+def test_early_error_is_a_failed_start_but_a_signal_is_not(code: int, verdict: str) -> None:
+    policy = RestartPolicy()
+    assert (policy.record_failure(code, 9), policy.verdict) == (0.1, verdict)
 
 
 def test_nodes_divide_the_cores_and_have_their_own_admin_ports() -> None:
     with only_variables(MESH_CORES="7", MESH_ADMIN="[::1]:9464"):
         assert node_count("auto") == 7
         set_node_variables(2, 3)
-        assert os.environ == {"MESH_NODE_INDEX": "3", "MESH_CORES": "2", "MESH_ADMIN": "[::1]:9466"}
+        assert os.environ == {"MESH_NODE_INDEX": "3", "MESH_CORES": "2", "MESH_ADMIN": "[::1]:9467"}
     with only_variables(MESH_CORES="7", MESH_ADMIN="0"):
         set_node_variables(1, 8)
         assert os.environ == {"MESH_NODE_INDEX": "2", "MESH_CORES": "1", "MESH_ADMIN": "0"}
@@ -78,7 +71,7 @@ def test_names_follow_the_machine_if_there_is_a_seed() -> None:
     ("name", "value"),
     [
         ("MESH_CLUSTER_PORT", "65535"),
-        ("MESH_ADMIN", "65535"),
+        ("MESH_ADMIN", "65534"),
         ("MESH_NODE_BIND", "[::]:1"),
         ("MESH_DISCOVERY_SEED", "a"),
     ],

@@ -80,7 +80,7 @@ def test_series_that_differ_only_in_their_passwords_are_added_up() -> None:
 
 
 def test_readyz_hides_the_password_in_the_name_of_a_check(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("meshrt.observe.health._phase", lambda: "")
+    monkeypatch.setattr("meshrt.observe.health.phase", lambda: "")
     bodies = []
 
     def main(me: Any) -> Generator[Any, Any, None]:

@@ -44,6 +44,7 @@ spec:
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: cookie}}
             - name: MESH_STORE
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: store}}
+          # If you set MESH_NODES, these probes cover all nodes of the pod.
           livenessProbe:
             httpGet: {path: /healthz, port: admin}
             timeoutSeconds: 5

@@ -1,0 +1,89 @@
+"""The watchdog's rules, which decide when a node is stuck. They perform no I/O.
+
+As with systemd's `WatchdogSec` and Erlang's `heart`, a node sends heartbeats, and another OS
+process kills it if they stop. Only the time in which the node could have sent one counts.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum, auto
+
+INTERVAL = 1.0
+"""The longest time between two heartbeats of a healthy node, and between two checks, in seconds."""
+
+BUSY_START_FACTOR = 10
+"""The multiple of the limit for which a starting node may compute or read from a disk."""
+
+
+def check_interval(limit: float) -> float:
+    """Return the seconds between two heartbeats, and two checks, under the watchdog's `limit`."""
+    return min(INTERVAL, limit / 4 or INTERVAL)
+
+
+class AwakeClock:
+    """A clock that stands still while the launcher is suspended.
+
+    After Ctrl-Z, a frozen cgroup or a paused virtual machine, the monotonic clock has jumped, and
+    all deadlines would expire before a node could run.
+
+    Attributes:
+        now: The seconds for which the launcher has been awake.
+    """
+
+    def __init__(self, monotonic: float) -> None:
+        self.now = 0.0
+        self._monotonic = monotonic
+
+    def advance(self, monotonic: float) -> None:
+        """Update `now` from the monotonic time. Call this at least once in each `INTERVAL`."""
+        self.now += min(monotonic - self._monotonic, 2 * INTERVAL)
+        self._monotonic = monotonic
+
+
+class Activity(Enum):
+    """The state of a silent node, as far as the launcher can observe it."""
+
+    WAITING = auto()
+    """The node is blocked or paused, or its state is unknown."""
+    BUSY = auto()
+    """The node computes, or waits for a CPU or a disk."""
+    EXCUSED = auto()
+    """The node waits for a debugger, or for the reader of the launcher's output."""
+
+
+@dataclass
+class Watchdog:
+    """The watchdog of one OS process. Times are in the seconds of an `AwakeClock`.
+
+    Attributes:
+        limit: The duration of the silence after which the node is stuck, or 0 for no limit.
+        heartbeat_at: The time of the last heartbeat, or else of the node's start.
+        is_starting: Whether the node has yet to finish its start-up.
+    """
+
+    limit: float
+    heartbeat_at: float
+    is_starting: bool = True
+    _silence: float = 0.0
+    _checked_at: float = 0.0
+
+    def record_heartbeat(self, now: float, *, is_starting: bool) -> None:
+        """Restart the timeout."""
+        self.heartbeat_at, self.is_starting, self._silence = now, is_starting, 0.0
+
+    def is_late(self, now: float) -> bool:
+        """Return whether the node has missed several heartbeats."""
+        return now - self.heartbeat_at > 3 * INTERVAL
+
+    def check(self, now: float, activity: Activity) -> bool:
+        """Return whether the node is stuck, given its `activity` since the previous check."""
+        # Even under a short limit, the first check after a suspension must not suffice.
+        elapsed = min(now - max(self._checked_at, self.heartbeat_at), self.limit / 2)
+        self._checked_at = now
+        if activity is Activity.BUSY and self.is_starting:
+            # Importing a large Python package blocks the scheduler's thread.
+            self._silence += elapsed / BUSY_START_FACTOR
+        elif activity is not Activity.EXCUSED:
+            self._silence += elapsed
+        return 0 < self.limit <= self._silence
