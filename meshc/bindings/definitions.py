@@ -91,7 +91,9 @@ class Definitions:
         taken = {"id"}
         parameters = [("id", STRING), *((_unique(name, taken), t) for name, t in parameters)]
 
-        routine = self._routine(function.name, parameters, crosses_threads=True)
+        routine = FunctionBuilder(
+            module, function.name, parameters, crosses_threads=True, is_request=True
+        )
         run_id, *arguments = routine.arguments()
         start = module.runtime("meshrt.workflows.api", "start")
         called = f"{module.runtime('meshrt.process', 'Suspending')}({start})"
@@ -311,6 +313,7 @@ class Definitions:
                 client_name,
                 parameters,
                 crosses_threads=True,
+                is_request=True,
                 options=options,
             )
             request = module.runtime("meshrt.python.client", "entity_request")

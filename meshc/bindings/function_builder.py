@@ -40,6 +40,8 @@ class FunctionBuilder:
         first: An extra first parameter, such as `self` or `cls`.
         crosses_threads: Whether the Mesh function runs in a process. The wrapper is then async in
             an async module.
+        is_request: Whether the Mesh function only sends a request, which a client can do without a
+            process.
         options: The names and hints of keyword-only parameters, which default to None.
     """
 
@@ -51,6 +53,7 @@ class FunctionBuilder:
         *,
         first: str = "",
         crosses_threads: bool = False,
+        is_request: bool = False,
         options: Sequence[tuple[str, str]] = (),
     ) -> None:
         self.module = module
@@ -58,6 +61,7 @@ class FunctionBuilder:
         self.optional: set[str] = set()
         """The parameters that default to `...`."""
         self.crosses_threads = crosses_threads
+        self.is_request = is_request
         self.awaits = module.awaits and crosses_threads
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
@@ -90,9 +94,11 @@ class FunctionBuilder:
         )
 
     def in_process(self, convert: str, function: str, arguments: list[str]) -> str:
-        """Return an expression that calls `function` in a new process."""
-        name = "in_process_async" if self.awaits else "in_process"
-        caller = self.module.runtime("meshrt.python.inbound_calls", name)
+        """Return an expression that calls `function` in a new process, or as a client."""
+        source, name = "inbound_calls", "in_process"
+        if self.is_request:
+            source, name = "cluster_calls", "in_cluster"
+        caller = self.module.runtime(f"meshrt.python.{source}", name + "_async" * self.awaits)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
         return f"await {called}" if self.awaits else called
 

@@ -6,6 +6,7 @@
     admin          the operations of `meshc entities`
     bulk           the operations of `meshc store`
     definition     entity types, and the client functions that generated code calls
+    gateway        the calls that a node makes for its clients
     errors         the conversion of failed calls to `EntityError`
     runtime        starts and stops the program's driver
     driver         runs the rules on Trio and the scheduler

@@ -14,11 +14,12 @@ place. A failed call raises `EntityCallFailed`.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.gateway import stored_keys
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.placement import shard_of
@@ -36,11 +37,12 @@ from meshrt.entities.runtime import TYPES, current_driver, register
 from meshrt.entities.store.interface import (
     Key,
     Message,
-    Store,
     StoreUnavailable,
     decode_key,
     encode_key,
 )
+from meshrt.node.client.current import Client, current_client, exchange
+from meshrt.node.client.requests import Delivery, Request
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.system.tracing_switch import is_tracing
@@ -182,7 +184,8 @@ class EntityType(Behaviour):
             after: int | None = None,
             timer: str | None = None,
         ) -> Generator[Any, Any, None]:
-            if me not in RUNNING:
+            # None stands for an inline turn in `RUNNING`, but here for a thread of a client.
+            if me is None or me not in RUNNING:
                 if timer is not None:
                     raise Panic("`timer:` can be used only by an entity, in a cast to itself")
                 yield from self._request(me, key, name, types, arguments, id, after, timeout)
@@ -210,16 +213,25 @@ class EntityType(Behaviour):
             data = serialize(arguments, "the arguments", protocol.MAX_ARGUMENTS)
             encoded_id = None if id_ is None else encode_name(id_, "id")
             # A replay must not join the store.
-            driver = None if RECORDED_CALLERS and me in RECORDED_CALLERS else current_driver()
+            is_recorded = RECORDED_CALLERS and me in RECORDED_CALLERS
+            cluster = None if is_recorded else current_client()
+            driver = None if is_recorded or cluster is not None else current_driver()
         except NoStorePanic:
             raise
         except Panic as failure:
             raise self._call_error(handler, protocol.REFUSED, failure.message) from None
-        deadline = time.monotonic() + (CALL_TIMEOUT if timeout is None else timeout) / 1000
+        seconds = (CALL_TIMEOUT if timeout is None else timeout) / 1000
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
+        if cluster is not None:
+            request = Request(
+                "entity.call", fields, seconds, Delivery.EXACTLY_ONCE, address=fields[:2]
+            )
+            return self._decode_reply(
+                handler, (yield from self._forward(me, cluster, handler, request))
+            )
         if driver is None:
             return (yield from RECORDED_CALLERS[me](me, fields))
-        call = Call(fields, arguments, deadline, me)
+        call = Call(fields, arguments, time.monotonic() + seconds, me)
         if timeout is None:
             call.default_timeout = CALL_TIMEOUT / 1000
         call.is_repeatable = id_ is not None or self.is_idempotent
@@ -228,8 +240,20 @@ class EntityType(Behaviour):
         assert call.status is not None
         if call.status != protocol.OK:
             raise self._call_error(handler, call.status, call.value)
+        return call.value if call.data is None else self._decode_reply(handler, call.data)
+
+    def _forward(
+        self, me: Process, cluster: Client, handler: str, request: Request
+    ) -> Generator[Any, Any, Any]:
+        """Send a client's request, and return the reply."""
+        status, reply = yield from exchange(me, cluster, request)
+        if status != protocol.OK:
+            raise self._call_error(handler, status, reply)
+        return reply
+
+    def _decode_reply(self, handler: str, data: bytes) -> Any:
         try:
-            return call.value if call.data is None else decode_term(call.data)
+            return decode_term(data)
         except UnreadableState as error:
             text = f"this build cannot read the reply: {error}"
             raise self._call_error(handler, protocol.UNKNOWN, text) from None
@@ -244,13 +268,13 @@ class EntityType(Behaviour):
         # Keys of the other type, which an earlier build may have stored, sort before or after.
         prefix = encode_key("" if self.key_type == "String" else 0)[:1]
         start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
-        driver = current_driver()
-
-        async def read_keys(store: Store) -> Sequence[bytes]:
-            return await store.keys(self.name, start, limit, driver.host.membership.me.id)
-
+        arguments, seconds = (self.name, start, limit), CALL_TIMEOUT / 1000
         try:
-            keys = yield from driver.query(me, read_keys, CALL_TIMEOUT / 1000)
+            if (cluster := current_client()) is None:
+                keys = yield from stored_keys(me, current_driver(), *arguments, seconds)
+            else:
+                request = Request("entity.keys", arguments, seconds, Delivery.REPEATABLE)
+                keys = yield from self._forward(me, cluster, "keys", request)
         except StoreUnavailable as error:
             raise self._call_error("keys", protocol.UNAVAILABLE, str(error)) from None
         try:

@@ -4,7 +4,7 @@ The runtime starts with the first call or with the node, whichever comes first. 
 neither starts it after a second, so that its timers fire. No stored message runs before the
 top-level `let`s are initialized. `Node.stop` stops the runtime, and a later call starts a new one.
 A program that is configured as a node joins the store only while its node runs. A Python host
-has a runtime only if `MESH_STORE` is set.
+has a runtime only if `MESH_STORE` is set, and a client never has one.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.loader import EVALUATING_LETS
+from meshrt.node.client.current import is_client
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
@@ -84,13 +85,20 @@ def running_driver() -> Driver | None:
 
 
 def has_store() -> bool:
-    """Return false for a Python host that has not chosen a store. It has no default store."""
+    """Return false for a client, and for a Python host that has not chosen a store."""
+    if is_client():
+        return False
     is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
     return not is_python_host or entity_hooks.is_testing or STORE.is_set()
 
 
 def require_store() -> None:
     """Panic unless the program has a store."""
+    if is_client():
+        raise Panic(
+            "a client has no access to the store, so it cannot use a lease, `Entity.database` or "
+            "clustered work. Call a service or an entity that does so on a node"
+        )
     if not has_store():
         raise NoStorePanic(
             "this Python program has neither connected to a cluster nor chosen a store. To use a "
@@ -122,6 +130,7 @@ def current_driver() -> Driver:
     steps = [] if entity_hooks.is_testing else [SchemaStep(store)]
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, _revision)
     driver.on_refused.append(_on_refused)
+    driver.host.on_fenced.append(_disconnect_clients)
     _announce_start()
     return driver
 
@@ -144,6 +153,20 @@ def _on_refused(text: str) -> None:
         # Each of these processes would otherwise report a crash.
         for call in list(driver.host.client.calls.values()):
             call.waiter.interrupt(PROGRAM_END)
+
+
+def _disconnect_clients() -> None:
+    """Make the clients repeat their requests, and discard those that this node has not read yet.
+
+    The node may have been paused for so long that the entities have forgotten the replies.
+    """
+    if (node := entity_hooks.node.value) is not None:
+        node.clients.disconnect_all("this node has left the store")
+
+
+def _client_acknowledged(client: int, floor: int) -> None:
+    if driver := running_driver():
+        driver.host.acknowledge(client, floor, time.monotonic())
 
 
 def _announce_start() -> None:
@@ -278,6 +301,8 @@ entity_hooks.node_started = start_hosting
 entity_hooks.node_stopping = _leave
 entity_hooks.connections_changed = _connections_changed
 entity_hooks.received = _on_batch
+entity_hooks.client_acknowledged = _client_acknowledged
+entity_hooks.is_hosting = lambda: running_driver() is not None
 entity_hooks.exit_requested = _exit_requested
 entity_hooks.reset_test = _reset_test
 entity_hooks.measure_memory = _measure_memory

@@ -19,9 +19,8 @@ from typing import Final, Protocol
 from meshrt.entities.admission import Admission, BuildRefused
 from meshrt.entities.metrics import record_commit
 from meshrt.entities.rules.batch import Batch
-from meshrt.entities.rules.client import RETRY_WINDOW
 from meshrt.entities.rules.host import Host
-from meshrt.entities.rules.protocol import REFUSED
+from meshrt.entities.rules.protocol import REFUSED, REPLY_LIFETIME
 from meshrt.entities.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
 from meshrt.entities.store.tables import PURGE_LIMIT
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
@@ -34,7 +33,6 @@ _QUERIES: Final = 64
 _QUERY_TIME: Final = 0.005
 
 _PURGE_INTERVAL: Final = 15.0
-_TOMBSTONE_LIFETIME: Final = 2 * RETRY_WINDOW
 
 # The difference between this node's clock and the store's that is logged, in seconds.
 _MAX_CLOCK_OFFSET: Final = 5
@@ -429,7 +427,7 @@ class Writer:
             return None
         self._purged_at, self._unpurged = now, 0
         # A member that stalls before a commit records an age that is up to one lease too low.
-        return int((host.membership.age - _TOMBSTONE_LIFETIME - host.settings.lease) * 1000)
+        return int((host.membership.age - REPLY_LIFETIME - host.settings.lease) * 1000)
 
     # Reads.
 

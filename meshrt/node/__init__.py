@@ -18,6 +18,9 @@ discovery, discovery_task   DNS discovery: its rules and its Trio task
 handshake_errors            rejection reasons, mapped between the state machine and the
                             handshake
 admin_client, admin_server  the admin protocol that `meshc` uses to query a node
+client                      programs that call the cluster without joining it
+client_server               the connections of such clients
+client_operations           the registry of the operations that clients can request
 metrics                     the metrics of the cluster and its connections
 spans                       the tracing of remote calls and casts
 observe_queries             the admin queries of `meshc observe`

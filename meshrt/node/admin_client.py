@@ -141,9 +141,7 @@ def _describe_failure(failure: DialFailed, name: names.NodeName) -> str:
     text = str(failure)
     if failure.tcp:
         return f"node is unreachable: {text}"
-    if failure.cut_off or "CERTIFICATE" in text:
-        # In TLS 1.3, the client finishes its handshake before the server checks its certificate, so
-        # a rejection looks like a closed connection.
+    if failure.may_be_certificate:
         variables = "MESH_TLS_CA, MESH_TLS_CERT and MESH_TLS_KEY"
         return f"possible certificate mismatch (check {variables}): {text}"
     if "TLS error" in text:

@@ -24,6 +24,8 @@ import trio
 from meshrt import log
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import bind_address, describe_bind
+from meshrt.node.client.current import is_client
+from meshrt.node.client_server import ClientServer
 from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
 from meshrt.node.groups import SERVICE, Groups
 from meshrt.node.metrics import measure
@@ -44,7 +46,7 @@ from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import names
-from meshrt.node.wire.connection import TRACING
+from meshrt.node.wire.connection import SERVES_CLIENTS, TRACING
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import PREFIX, Reporter
@@ -111,6 +113,7 @@ class Node:
         self._all_closed = trio.Event()
         self._sender = TracedSender(self) if _IS_TRACING else Sender(self)
         self._admin_server = AdminServer(self)
+        self.clients = ClientServer(self.report)
         self.responsiveness = Responsiveness(self)
         self.send = self._sender.send
         self.check = self._sender.check
@@ -167,6 +170,9 @@ class Node:
         if self.cluster.is_started or self.is_starting:
             self.report("start: this node is already started")
             return ALREADY_STARTED
+        if is_client():
+            self.report("start: this program is a client, so it cannot be a node")
+            return ALREADY_STARTED
         self.is_starting = True
         try:
             return await self._start(text, cookie, cookie_file)
@@ -203,7 +209,8 @@ class Node:
         if name.port == 0:
             name = name.with_port(listener.port)
         codec = MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
-        identity = Identity(name.text, creation, cookie, TRACING if _IS_TRACING else 0)
+        flags = SERVES_CLIENTS | (TRACING if _IS_TRACING else 0)
+        identity = Identity(name.text, creation, cookie, flags)
         ticktime = self.cluster.settings.ticktime
         self._wire = TransportConfig(
             identity,
@@ -218,6 +225,7 @@ class Node:
             cookie_files=CookieFiles(cookie_file, cookie, Reporter()) if cookie_file else None,
         )
         self._listener = listener
+        self.clients.reopen()
         self._expect_peers(name.host, DISCOVERY_SEED.get())
         self._serving = trio.CancelScope()
         self.started_at = self.now
@@ -240,6 +248,8 @@ class Node:
 
     async def stop(self, reason: str) -> bool:
         """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
+        if self.cluster.is_started:
+            await self.clients.drain()
         if self.cluster.is_started and entity_hooks.node_stopping is not None:
             await entity_hooks.node_stopping()
         if not self.cluster.is_started:
@@ -364,16 +374,18 @@ class Node:
         return rejection_for(self.cluster.admit(peer.name, peer.creation), self.cluster.name)
 
     def _confirm(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
-        if peer.is_tool:
-            return None
-        from meshrt.node.handshake_errors import rejection_for
+        from meshrt.node.handshake_errors import STOPPING, rejection_for
 
+        if peer.is_tool:
+            return STOPPING if peer.is_client and not self.clients.is_open else None
         decision = self.cluster.confirm(peer.name, peer.creation, self.now)
         self.flush()
         return rejection_for(decision, self.cluster.name)
 
     async def _welcome(self, connection: TlsConnection) -> None:
-        if connection.peer.is_tool:
+        if connection.peer.is_client:
+            self.nursery.start_soon(self.clients.serve, connection)
+        elif connection.peer.is_tool:
             self.nursery.start_soon(self._admin_server.serve, connection)
         else:
             self.adopt_connection(connection)

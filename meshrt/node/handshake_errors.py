@@ -6,6 +6,9 @@ from meshrt.node.state.session import Outcome
 from meshrt.node.state.session import Rejection as Decision
 from meshrt.node.wire.handshake import Rejection
 
+STOPPING = Rejection.STOPPING, "it is stopping"
+"""The rejection of a client by a node that is stopping."""
+
 _WORDS = {
     Decision.OWN_NAME: Rejection.OWN_NAME,
     Decision.CONNECTED: Rejection.ALREADY_CONNECTED,

@@ -158,7 +158,8 @@ def _trace_entity_calls(_module: object) -> None:
     class Recorder(EntityInstrument):
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:
             target = entity(*call.address)
-            _record(request_text(*call.address, call.fields[2], call.arguments), me, target)
+            values = arguments(Request(*call.fields)) if call.arguments is None else call.arguments
+            _record(request_text(*call.address, call.fields[2], values), me, target)
             yield from steps
             reply = reply_text(call, call) if call.status == OK else f"failed: {call.value}"
             _record(f"reply {reply}", target, me)

@@ -13,17 +13,17 @@ from typing import Any, NoReturn
 
 from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules import protocol
 from meshrt.entities.rules.turn import RUNNING, encode_name, serialize
 from meshrt.entities.runtime import current_driver
 from meshrt.entities.store.interface import encode_key
+from meshrt.node.client.current import Client, current_client
 from meshrt.process.behaviours.call_failure import catch_failed_call
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import client, outcomes, steps
+from meshrt.workflows import client, gateway, outcomes, steps
 from meshrt.workflows.client import Address
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.workflows.registry import Workflow
@@ -74,6 +74,9 @@ def cancel(me: Process, run: Run) -> Later:
 def _send(
     me: Process, address: Address, handler: str, arguments: tuple[Any, ...], id: bytes | None = None
 ) -> Generator[Any, Any, None]:
+    if (cluster := current_client()) is not None:
+        yield from gateway.change_run(me, cluster, address, handler, arguments, id)
+        return
     if (turn := RUNNING.get(me)) is not None:
         client.cast(turn, address, handler, arguments)
         return
@@ -89,9 +92,12 @@ def status(me: Process, run: Run) -> Later:
         return (yield from execution.status(me, run))
     _reject_uncommitted(me, address)
     try:
-        record = yield from client.read_record(me, current_driver(), address, "status")
+        if (cluster := current_client()) is not None:
+            record = yield from gateway.read_run(me, cluster, address, None)
+        else:
+            record = yield from client.read_record(me, current_driver(), address, "status")
     except EntityCallFailed as failure:
-        if failure.status in (protocol.PANICKED, protocol.REFUSED):
+        if failure.is_permanent:
             raise
         return outcomes.TIMED_OUT
     return outcomes.status_of(record)
@@ -102,12 +108,24 @@ def await_run(me: Process, run: Run, ms: int) -> Later:
     address = _address(run)
     if (execution := EXECUTIONS.get(me)) is not None:
         return (yield from execution.await_run(me, run, ms))
+    if (cluster := current_client()) is not None:
+        return (yield from _await_as_client(me, cluster, run, ms))
     _reject_uncommitted(me, address)
     try:
         record = yield from client.await_record(me, current_driver(), address, ms)
     except TimeoutError:
         if entity_hooks.is_testing:
             yield from _explain_timeout(me, run, ms)
+        return outcomes.TIMED_OUT
+    return outcomes.result_of(run, record)
+
+
+def _await_as_client(me: Process, cluster: Client, run: Run, ms: int) -> Later:
+    try:
+        record = yield from gateway.read_run(me, cluster, _address(run), ms)
+    except EntityCallFailed as failure:
+        if failure.is_permanent:
+            raise
         return outcomes.TIMED_OUT
     return outcomes.result_of(run, record)
 

@@ -16,7 +16,7 @@ from meshrt.entities.definition import CALL_TIMEOUT
 from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.client import Call, ClientOrigin
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import decode_term, encode_term
 from meshrt.entities.rules.source_names import handler_title
@@ -39,8 +39,8 @@ TIMEOUT: Final = CALL_TIMEOUT / 1000
 # The seconds after which a long poll is renewed, so that a caller that has exited is forgotten.
 _POLL_TIME: Final = 60.0
 
-# The seconds that a short `await` still allows for one round trip.
-_ROUND_TRIP: Final = 1.0
+ROUND_TRIP: Final = 1.0
+"""The seconds that a short `await` still allows for one round trip."""
 
 # The first and the longest pause before a failed request is repeated, in milliseconds.
 _FIRST_PAUSE: Final = 10
@@ -87,10 +87,13 @@ def request(
     arguments: tuple[Any, ...],
     seconds: float = TIMEOUT,
     id: bytes | None = None,
+    origin: ClientOrigin | None = None,
 ) -> Generator[Any, Any, Any]:
-    """Send one request, and return the reply. Raises `EntityCallFailed`."""
+    """Send one request, also for a client, and return the reply. Raises `EntityCallFailed`."""
     call = Call(fields_of(address, handler, arguments, id), (arguments,), monotonic() + seconds, me)
-    if seconds == TIMEOUT:
+    if origin is not None:
+        call.set_origin(origin)
+    elif seconds == TIMEOUT:
         call.default_timeout = TIMEOUT
     call.is_repeatable = handler != "signal" or id is not None
     call.is_long_poll = handler.startswith("await")
@@ -213,10 +216,10 @@ def await_record(
     Raises `TimeoutError` after `ms` milliseconds, and `EntityCallFailed` if a request is refused.
     """
     deadline = monotonic() + ms / 1000
-    handler = "result" if ms / 1000 < _ROUND_TRIP else "await"
+    handler = "result" if ms / 1000 < ROUND_TRIP else "await"
     while not driver.is_stopped:
         left = min(deadline - monotonic(), _POLL_TIME)
-        seconds = _ROUND_TRIP if handler == "result" else left
+        seconds = ROUND_TRIP if handler == "result" else left
         if seconds <= 0:
             break
         try:
@@ -224,7 +227,7 @@ def await_record(
             if record is None or record.state in SETTLED:
                 return record
         except EntityCallFailed as failure:
-            if failure.status in (protocol.PANICKED, protocol.REFUSED):
+            if failure.is_permanent:
                 raise
             left = deadline - monotonic()
             yield from me.sleep(int(min(max(left * 1000, 0), 10 * _FIRST_PAUSE)))

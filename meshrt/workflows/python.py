@@ -15,9 +15,9 @@ from enum import StrEnum
 from typing import Any, Generic, Never, Self, TypeVar
 
 from meshrt.process.core.suspending import Suspending
+from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import to_int, to_str, wrong
 from meshrt.python.errors import Mismatch, WorkflowError
-from meshrt.python.inbound_calls import in_process, in_process_async
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.values import Ok, Variant, workflow_error, workflow_state
 from meshrt.values.structs import workflows as values
@@ -26,7 +26,7 @@ from meshrt.workflows import api
 S = TypeVar("S")
 T_co = TypeVar("T_co", covariant=True)
 
-# The arguments of `in_process`: the conversion of the result, the function and its arguments.
+# The arguments of `in_cluster`: the conversion of the result, the function and its arguments.
 _Request = tuple[Any, ...]
 
 
@@ -140,12 +140,12 @@ class RunHandle(_Handle[T_co]):
             MeshError: The workflow returned `Err`.
             WorkflowError: The time is up, or the run is missing, cancelled or blocked.
         """
-        result: T_co = in_process(*self._result(timeout))
+        result: T_co = in_cluster(*self._result(timeout))
         return result
 
     def status(self) -> RunStatus:
         """Return the status of the run. Raises `WorkflowError` if it is missing or unreachable."""
-        status: RunStatus = in_process(*self._status())
+        status: RunStatus = in_cluster(*self._status())
         return status
 
     def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
@@ -155,11 +155,11 @@ class RunHandle(_Handle[T_co]):
             Mismatch: The value does not have the type of the signal.
             MeshPanic: The run does not exist.
         """
-        in_process(*self._signal(signal, value, id))
+        in_cluster(*self._signal(signal, value, id))
 
     def cancel(self) -> None:
         """Request the cancellation of the run. Raises `MeshPanic` if it does not exist."""
-        in_process(*self._cancel())
+        in_cluster(*self._cancel())
 
 
 class AsyncRunHandle(_Handle[T_co]):
@@ -169,21 +169,21 @@ class AsyncRunHandle(_Handle[T_co]):
 
     async def result(self, timeout: int) -> T_co:
         """Return the result of the run, like `RunHandle.result`."""
-        result: T_co = await in_process_async(*self._result(timeout))
+        result: T_co = await in_cluster_async(*self._result(timeout))
         return result
 
     async def status(self) -> RunStatus:
         """Return the status of the run, like `RunHandle.status`."""
-        status: RunStatus = await in_process_async(*self._status())
+        status: RunStatus = await in_cluster_async(*self._status())
         return status
 
     async def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
         """Send `value` to the run, like `RunHandle.signal`."""
-        await in_process_async(*self._signal(signal, value, id))
+        await in_cluster_async(*self._signal(signal, value, id))
 
     async def cancel(self) -> None:
         """Request the cancellation of the run, like `RunHandle.cancel`."""
-        await in_process_async(*self._cancel())
+        await in_cluster_async(*self._cancel())
 
 
 def _discard(_result: object) -> None:

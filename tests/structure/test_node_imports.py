@@ -15,6 +15,8 @@ ROOT = Path(__file__).parents[2]
 EXEMPT = {
     "meshrt.program": {"start", "run", "_install_observers", "_open_admin_port"},
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
+    # A client is never a node.
+    "meshrt.node.client.current": {"current_client"},
     "meshrt.std": {"load"},
     "meshrt.system.settings": {"check"},
     # If tracing is on, the start of the run has already imported the module.

@@ -372,18 +372,21 @@ class Deletion:
     async def _tombstones(self, keys: Sequence[bytes]) -> tuple[dict[bytes, StateRow], set[bytes]]:
         """Return the tombstones by key, and the keys whose rows were too large for this load.
 
-        A row needs a tombstone only if it has replies for a member, which may still retry. Any
-        other tombstone would remain forever in a type that no program hosts.
+        A row needs a tombstone only if it has replies for a caller that may still retry. Any other
+        tombstone would remain forever in a type that no program hosts.
         """
-        members = self._membership.members
-        if not members:
+        if not self._membership.members:
             return {}, set()
+        # This command is not a member, so it has no age of its own.
+        self._membership.age = (
+            max(member.age for member in self._membership.members.values()) / 1000
+        )
         loaded = await self._store.load([(self._type, key) for key in keys], [])
         tombstones = {}
         for row in filter(is_intact, loaded.states):
             with suppress(UnreadableState):
                 # A map without entries takes one byte.
-                if len(replies := Replies(row.replies).encode(members)) > 1:
+                if len(replies := Replies(row.replies).encode(self._membership)) > 1:
                     tombstones[row.key] = with_checksum(row._replace(state=None, replies=replies))
         return tombstones, {address[1] for address in loaded.skipped}
 
@@ -395,8 +398,7 @@ class Deletion:
         return sql, parameters
 
     def _replacement(self, tombstones: Collection[StateRow]) -> Statement:
-        age = max(member.age for member in self._membership.members.values())
-        parameters = Parameters([self._type, age])
+        parameters = Parameters([self._type, round(self._membership.age * 1000)])
         rows = ", ".join(f"({parameters.add(t.key, t.replies, t.checksum)})" for t in tombstones)
         sql = f"""
             UPDATE _mesh_store_states SET state = NULL, deleted = 1, replies = column2,

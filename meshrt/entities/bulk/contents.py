@@ -142,7 +142,6 @@ STORED_STATES: Final = STATES.extended(life=_INTEGER, age=_INTEGER, deleted=_INT
 def with_derived_columns(state: Row) -> Row:
     """Convert a row of `STATES` to one of `STORED_STATES`.
 
-    No cluster has the life 0, so the first purge removes an imported tombstone. That is safe,
-    because its replies are for members of the old store.
+    No cluster has the life 0, so an imported tombstone is purged like one from an earlier life.
     """
     return *state, 0, 0, int(state[4] is None)

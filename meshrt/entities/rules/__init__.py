@@ -15,6 +15,7 @@ bisection       the search for the entities that make a commit fail
 inbox, scanner  delivery of stored casts and timers, and the search for them
 quarantine      isolation of poison messages
 replies         deduplication of retries
+client_floors   the acknowledgements of clients
 request_digest  comparison of requests with the same `id:`
 membership      the view of the members, and failure detection
 placement       the shard of a key, and the node of a shard

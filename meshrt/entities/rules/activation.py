@@ -8,11 +8,12 @@ rolls back to the turn that caused it, and the later turns run again.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Container
+from collections.abc import Callable
 from operator import attrgetter
 from typing import Any, Final
 
 from meshrt.entities.rules.checksums import MISMATCH, is_intact, with_checksum
+from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
@@ -156,9 +157,9 @@ class Activation:
         if self.state.problem:
             turn.fail(self.state.problem, REFUSED)
             return False
-        if turn.origin is not None and self.replies.is_full(request) and not turn.is_long_poll:
+        if turn.may_be_repeated and self.replies.is_full(request) and not turn.is_long_poll:
             turn.fail(
-                f"{MAX_RETAINED_BYTES >> 20} MiB of its replies to this node are in flight",
+                f"{MAX_RETAINED_BYTES >> 20} MiB of its replies to this caller are in flight",
                 OVERLOADED,
             )
             return False
@@ -228,14 +229,14 @@ class Activation:
         if turn.changes_row:
             self.stored_type = self.behaviour.state_type
 
-    def row(self, members: Container[int]) -> StateRow | None:
+    def row(self, membership: Membership) -> StateRow | None:
         """Return the row that the finished turns need, or None. Raises as `State.encode` does."""
         if not any(map(_changes_row, self.finished)):
             return None
         assert self.state is not None
         data = self.state.encode()
         self.checks_each_state &= self.queue is not None
-        replies = self.replies.encode(members)
+        replies = self.replies.encode(membership)
         row = StateRow(*self.address, self.shard, self.behaviour.state_type, data, replies)
         return with_checksum(row)
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import shard_of
@@ -22,6 +22,7 @@ from meshrt.entities.rules.protocol import (
     OK,
     OVERLOADED,
     REDIRECTED,
+    RETRY_WINDOW,
     SITE_SEPARATOR,
     UNAVAILABLE,
     UNKNOWN,
@@ -29,12 +30,6 @@ from meshrt.entities.rules.protocol import (
 )
 from meshrt.entities.store.interface import Address
 from meshrt.process.behaviours.call_failure import with_crash_site
-
-RETRY_WINDOW: Final = 300.0
-"""The seconds after an unanswered attempt during which the call may be sent again.
-
-The kept replies of a deleted entity last at least twice as long.
-"""
 
 MAX_LOST_OWNERS: Final = 2
 """The number of members that may fail while they have a call, before the call fails."""
@@ -46,11 +41,28 @@ Route = tuple[str | None, int, float]
 """The owner's node or None for this member, the owner's id, and the connection's start time."""
 
 
+class ClientOrigin(NamedTuple):
+    """The identity and the history of a call that a member makes for a client.
+
+    Attributes:
+        client, number, floor: As in `Request`.
+        doubt_since, silent_members: As in `Call`, for the client's attempts through other nodes.
+    """
+
+    client: int
+    number: int
+    floor: int
+    doubt_since: float | None
+    silent_members: tuple[int, ...]
+
+
 class Call:
     """A call that a local process waits for.
 
     Attributes:
         fields: The fields of its `Request` up to `delay`.
+        arguments: The arguments as values, or None if only `fields` has them.
+        origin: The client for which the process calls, or None.
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
         is_read_only, is_retained: As in `Request`.
         is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
@@ -68,10 +80,15 @@ class Call:
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
         *("default_timeout", "is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
+        "origin",
     )
 
     def __init__(
-        self, fields: tuple[Any, ...], arguments: tuple[Any, ...], deadline: float, waiter: Any
+        self,
+        fields: tuple[Any, ...],
+        arguments: tuple[Any, ...] | None,
+        deadline: float,
+        waiter: Any,
     ) -> None:
         self.fields = fields
         self.address: Address = fields[:2]
@@ -88,6 +105,12 @@ class Call:
         self.status: int | None = None
         self.data: bytes | None = None
         self.value: Any = None
+        self.origin: ClientOrigin | None = None
+
+    def set_origin(self, origin: ClientOrigin) -> None:
+        """Make this a call for a client, before it is started."""
+        self.origin = origin
+        self.doubt_since, self.silent_owners = origin.doubt_since, origin.silent_members
 
 
 class Client:
@@ -133,8 +156,11 @@ class Client:
             self._by_address.setdefault(call.address, {})[call.number] = None
         if self.is_paused:
             self.is_waiting = True
-        else:
+        elif call.doubt_since is None:
             self._attempt(call, now)
+        else:
+            self._retry(call, now)
+            self.resend_suspects(now)
 
     def _route(self, member: int | None) -> Route | None:
         membership = self._membership
@@ -158,17 +184,23 @@ class Client:
             return
         call.attempt += 1
         call.sent_at = now
-        floor = 0 if call.is_long_poll else next(iter(self._by_address[call.address]))
+        if (origin := call.origin) is None:
+            floor = 0 if call.is_long_poll else next(iter(self._by_address[call.address]))
+            client = 0, 0, False
+        else:
+            floor = origin.floor
+            client = origin.client, origin.number, origin.doubt_since is not None
         rest = call.number, call.attempt, floor, claim.epoch, call.deadline - now
-        fields = *call.fields, self._membership.me.id, *rest, call.is_read_only, call.is_retained
-        request = tuple.__new__(Request, fields)
+        flags = call.is_read_only, call.is_retained
+        request = tuple.__new__(
+            Request, (*call.fields, self._membership.me.id, *rest, *flags, *client)
+        )
         self._send(route[0], request, call, now)
 
     def reroute(self, now: float) -> None:
         """Send the calls again that have no route or whose route is gone."""
         self.is_waiting = False
         self.suspects.clear()
-        members = self._membership.members
         for call in list(self.calls.values()):
             if call.route is not None:
                 # A member answers each attempt, even after it has released the shard.
@@ -184,18 +216,23 @@ class Client:
                     call.silent_owners += (owner,)
                 if call.doubt_since is None:
                     call.doubt_since = call.sent_at
-            lost_owners = sum(owner not in members for owner in call.silent_owners)
-            if call.doubt_since is not None and now - call.doubt_since > RETRY_WINDOW:
-                self.fail(call, UNKNOWN, "the owner did not reply")
-            elif lost_owners >= MAX_LOST_OWNERS:
-                call.has_crashed_owners = True
-                text = f"{lost_owners} nodes failed while they had the call, which may be the cause"
-                self.fail(call, UNKNOWN, text)
-            elif lost_owners:
-                self.suspects.append(call)
-            else:
-                self._attempt(call, now)
+            self._retry(call, now)
         self.resend_suspects(now)
+
+    def _retry(self, call: Call, now: float) -> None:
+        """Send a call that has no route, unless its history makes it a suspect or fails it."""
+        members = self._membership.members
+        lost_owners = sum(owner not in members for owner in call.silent_owners)
+        if call.doubt_since is not None and now - call.doubt_since > RETRY_WINDOW:
+            self.fail(call, UNKNOWN, "the owner did not reply")
+        elif lost_owners >= MAX_LOST_OWNERS:
+            call.has_crashed_owners = True
+            text = f"{lost_owners} nodes failed while they had the call, which may be the cause"
+            self.fail(call, UNKNOWN, text)
+        elif lost_owners:
+            self.suspects.append(call)
+        else:
+            self._attempt(call, now)
 
     def resend_suspects(self, now: float) -> None:
         """Send as many of the `suspects` as may be in flight."""

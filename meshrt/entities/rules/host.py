@@ -19,7 +19,7 @@ from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.owner import Owner
 from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
-from meshrt.entities.rules.protocol import Item, Notice, Reply, Request
+from meshrt.entities.rules.protocol import Acknowledgement, Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.source_names import handler_name
 from meshrt.entities.rules.turn import Behaviour, Turn
@@ -140,7 +140,7 @@ class Host:
         elif not request.number:
             self.on_rewritten(turn)
         else:
-            sent = None if turn.has_value else data
+            sent = None if turn.has_value and not request.client else data
             self.client.on_reply(request.number, request.attempt, turn.status, sent, turn.value)
 
     def _reply(self, node: str, request: Request, status: int, data: bytes) -> None:
@@ -203,6 +203,8 @@ class Host:
                     self.client.on_reply(item.number, item.attempt, item.status, item.data)
             elif isinstance(item, Notice):
                 self.inbox.expect((item.type, item.key), item.is_cast)
+            elif isinstance(item, Acknowledgement):
+                self.membership.client_floors.raise_to(*item, now)
             elif item == protocol.CLAIMS_CHANGED:
                 self.wants_view = True
             elif item == protocol.MESSAGES_STORED:
@@ -226,6 +228,12 @@ class Host:
         if 2 * len(foreign) > len(self._peer_stores):
             self.store_conflict = text
             self.fail_calls(protocol.REFUSED, text)
+
+    def acknowledge(self, client: int, floor: int, now: float) -> None:
+        """Tell all members that a client will not repeat its calls below `floor`."""
+        self.membership.client_floors.raise_to(client, floor, now)
+        for member in self.membership.others():
+            self._post(member.node, Acknowledgement(client, floor))
 
     def announce_claims(self) -> None:
         """Tell the other members that the members or claims have changed."""

@@ -15,6 +15,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from math import inf
 
+from meshrt.entities.rules.client_floors import ClientFloors
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import Claim, Member, View
 
@@ -27,6 +28,7 @@ class Membership:
         members: The rows of the last view, by id.
         claims: The claims of the last view, by name.
         connections: For each connected node, the time at which the connection was opened.
+        client_floors: The floors that clients have acknowledged.
         isolated: The ids of the members outside of the largest connected group.
         pins: The pins of the other members.
         has_seen_life: Whether another member has committed since this one began to watch.
@@ -39,6 +41,7 @@ class Membership:
         self.settings = settings
         self.me = Member(0, "", ())
         self.connections: Mapping[str, float] = {}
+        self.client_floors = ClientFloors()
         self.reset()
 
     def reset(self) -> None:

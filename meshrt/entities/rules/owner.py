@@ -345,10 +345,10 @@ class Owner:
             if size >= BATCH_BYTES:
                 break
             try:
-                row = entity.row(self.membership.members)
+                row = entity.row(self.membership)
             except Panic:
                 self._fail_unstorable(entity, now)
-                row = entity.row(self.membership.members)
+                row = entity.row(self.membership)
             if row is not None:
                 self.cache.resize(entity, row.size)
                 size += entity.size

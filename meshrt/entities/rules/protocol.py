@@ -1,8 +1,8 @@
 """The messages between members, and the limits on their contents.
 
 A member sends a *batch* to a node: its store's identifier, its node name and a tuple of items. An
-item is a `Request`, a `Reply`, a `Notice` or a hint. Arguments and replies are serialized
-separately, so a value that the receiver cannot decode fails only its own call.
+item is a `Request`, a `Reply`, a `Notice`, an `Acknowledgement` or a hint. Arguments and replies
+are serialized separately, so a value that the receiver cannot decode fails only its own call.
 """
 
 from __future__ import annotations
@@ -12,18 +12,31 @@ from itertools import product
 from types import NoneType
 from typing import Any, Final, NamedTuple
 
+from meshrt.node.wire import statuses
+
 MAX_NAME: Final = 512
 """The maximum size of a key, an `id:` or a timer name, in bytes."""
 MAX_STATE: Final = 1 << 20
 MAX_ARGUMENTS: Final = 1 << 20
 MAX_REPLY: Final = 4 << 20
 
+RETRY_WINDOW: Final = 300.0
+"""The seconds after an unanswered attempt during which the call may be sent again."""
+
+REPLY_LIFETIME: Final = 2 * RETRY_WINDOW
+"""The seconds for which the kept replies of a client, and those of a deleted entity, last."""
+
 # The statuses of a reply. After `REDIRECTED`, the caller looks up the owner again and retries.
-OK, REDIRECTED, PANICKED, REFUSED, OVERLOADED = range(5)
+OK: Final = statuses.OK
+REDIRECTED: Final = statuses.REDIRECTED
+PANICKED: Final = statuses.PANICKED
+REFUSED: Final = statuses.REFUSED
+OVERLOADED: Final = statuses.OVERLOADED
 # The failures that only the caller's own member reports.
-UNAVAILABLE, UNKNOWN = 5, 6
+UNAVAILABLE: Final = statuses.UNAVAILABLE
+UNKNOWN: Final = statuses.UNKNOWN
 # The outcome of a long poll whose guard is false. It never leaves the owner.
-PARKED: Final = 7
+PARKED: Final = -1
 
 # Hints only save the receiver from waiting for its next poll of the store.
 CLAIMS_CHANGED: Final = "claims"
@@ -43,13 +56,17 @@ class Request(NamedTuple):
         delay: For a cast with `after:`, its delay in milliseconds. Otherwise None.
         member: The id of the calling member.
         number: The call's number, which is unique for the member.
-        floor: The lowest number for which the member still awaits a reply from this entity.
+        floor: The lowest number for which the member still awaits a reply from this entity. For a
+            client's call, it is the client's floor.
         epoch: The epoch in which the caller believes that the receiver owns the shard.
         timeout: The remaining time, in seconds.
         is_read_only: Whether the turn fails if it changes anything. The caller is a handler, which
             may run again, and has given no `id:`.
         is_retained: Whether the row of its `id:` is kept until a turn releases it. This also
             applies to a row that an earlier request has left.
+        client, client_number: The id of the client for which the member calls, or 0, and the
+            client's number of the call.
+        is_resent: Whether the client has sent the call to another node before.
     """
 
     type: str
@@ -67,6 +84,9 @@ class Request(NamedTuple):
     timeout: float = float("inf")
     is_read_only: bool = False
     is_retained: bool = False
+    client: int = 0
+    client_number: int = 0
+    is_resent: bool = False
 
 
 SITE_SEPARATOR: Final = b"\xff"
@@ -91,13 +111,36 @@ class Notice(NamedTuple):
     is_cast: bool
 
 
-Item = Request | Reply | Notice | str
+class Acknowledgement(NamedTuple):
+    """The hint that a client will not repeat its calls with numbers below `floor`."""
+
+    client: int
+    floor: int
+
+
+Item = Request | Reply | Notice | Acknowledgement | str
 
 _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
     (str, bytes, bool): Notice,
+    (int, int): Acknowledgement,
     **{
-        (str, bytes, str, str, bytes, id_, delay, *[int] * 5, float, bool, bool): Request
+        (
+            str,
+            bytes,
+            str,
+            str,
+            bytes,
+            id_,
+            delay,
+            *[int] * 5,
+            float,
+            bool,
+            bool,
+            int,
+            int,
+            bool,
+        ): Request
         for id_, delay in product((bytes, NoneType), (int, NoneType))
     },
 }
@@ -122,7 +165,8 @@ def batches(store: str, node: str, items: Sequence[Item]) -> Iterator[tuple[Any,
             batch.append(item)
         else:
             batch.append(tuple(item))
-            size += len(item.key if isinstance(item, Notice) else item.data)
+            if not isinstance(item, Acknowledgement):
+                size += len(item.key if isinstance(item, Notice) else item.data)
     yield store, node, tuple(batch)
 
 

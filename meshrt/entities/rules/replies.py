@@ -1,25 +1,33 @@
 """Deduplication of retries: the replies that an entity stores with its state.
 
-For each calling member, the entity keeps a floor and the replies of changing turns from the floor
-up. The caller raises the floor once it no longer awaits a reply, so no clock is needed. This is the
-scheme of RIFL (Lee et al., "Implementing Linearizability at Large Scale and Low Latency", 2015).
+For each caller, the entity keeps a floor and the replies of changing turns from the floor up. The
+caller raises the floor once it no longer awaits a reply, so no clock is needed. This is the scheme
+of RIFL (Lee et al., "Implementing Linearizability at Large Scale and Low Latency", 2015).
+
+A caller is a member or a client. The entry of a member lasts as long as its membership. A client
+has no row in the store, so its entry lasts for `REPLY_LIFETIME` of the cluster's age after its
+last reply. The age starts again in each life of the cluster, which can only prolong an entry.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container
 from typing import Any, Final
 
 import msgpack
 
-from meshrt.entities.rules.protocol import Request
+from meshrt.entities.rules.membership import Membership
+from meshrt.entities.rules.protocol import REPLY_LIFETIME, Request
 from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.node.wire.messages import FINAL_FLOOR
 
 # `msgpack.packb` would allocate a large buffer for each row.
 _pack: Final = msgpack.Packer().pack
 
 MAX_RETAINED_BYTES: Final = 16 << 20
-"""The bytes of kept replies at which an entity is overloaded for the member that awaits them."""
+"""The bytes of kept replies at which an entity is overloaded for the caller that awaits them."""
+
+# The age of a client's entry that `encode` has not seen yet.
+_NEW: Final = 2**62
 
 
 class Replies:
@@ -31,50 +39,61 @@ class Replies:
     __slots__ = ("_callers", "_size")
 
     def __init__(self, data: bytes = b"") -> None:
-        # Maps a member to a list of its floor and its replies by number.
+        # Maps a member's id to a list of its floor and its replies by number. The key of a client
+        # is its negated id, and its list also has the age in seconds of its last reply.
         self._callers: dict[int, list[Any]] = _decode(data) if data else {}
         self._size = len(data)
 
     def is_obsolete(self, request: Request) -> bool:
         """Raise the caller's floor, and return whether `request` is below it."""
-        caller = self._callers.get(request.member)
+        caller = self._callers.get(-request.client or request.member)
         if caller is None:
             return False
         caller[0] = floor = max(caller[0], request.floor)
-        return bool(request.number < floor)
+        return bool((request.client_number or request.number) < floor)
 
     def find(self, request: Request) -> bytes | None:
         """Return the reply if an earlier attempt of `request` has taken effect."""
-        caller = self._callers.get(request.member)
-        return None if caller is None else caller[1].get(request.number)
+        caller = self._callers.get(-request.client or request.member)
+        return None if caller is None else caller[1].get(request.client_number or request.number)
 
     def is_full(self, request: Request) -> bool:
         """Return whether the caller must receive some replies before more are kept for it."""
-        if self._size < MAX_RETAINED_BYTES or request.member not in self._callers:
+        key = -request.client or request.member
+        if self._size < MAX_RETAINED_BYTES or key not in self._callers:
             return False
-        floor, replies = self._callers[request.member]
+        floor, replies, *_ = self._callers[key]
         return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_RETAINED_BYTES
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""
-        self._callers.setdefault(request.member, [request.floor, {}])[1][request.number] = reply
+        caller = self._callers.setdefault(-request.client or request.member, [request.floor, {}])
+        caller[1][request.client_number or request.number] = reply
+        if request.client:
+            caller[2:] = [_NEW]
 
     def remove(self, request: Request) -> None:
         """Undo `add` for a turn that is rolled back."""
         # A commit that failed has dropped the replies of former members.
-        if request.member in self._callers:
-            self._callers[request.member][1].pop(request.number, None)
+        if (caller := self._callers.get(-request.client or request.member)) is not None:
+            caller[1].pop(request.client_number or request.number, None)
 
-    def encode(self, members: Container[int]) -> bytes:
-        """Drop the replies below the floors and those of former members, and serialize the rest."""
+    def encode(self, membership: Membership) -> bytes:
+        """Drop the replies below the floors and those of former callers, and serialize the rest."""
         if not self._callers:
             return b""
-        self._callers = {
-            member: [floor, {n: reply for n, reply in replies.items() if n >= floor}]
-            for member, (floor, replies) in self._callers.items()
-            if member in members
-        }
-        data: bytes = _pack(self._callers)
+        age, callers = int(membership.age), {}
+        lifetime = REPLY_LIFETIME + membership.settings.lease
+        for key, (floor, replies, *rest) in self._callers.items():
+            if key < 0:
+                floor, rest = max(floor, membership.client_floors.get(-key)), [min(rest[0], age)]
+                if floor == FINAL_FLOOR or age - rest[0] > lifetime:
+                    continue
+            elif key not in membership.members:
+                continue
+            callers[key] = [floor, {n: reply for n, reply in replies.items() if n >= floor}, *rest]
+        self._callers = callers
+        data: bytes = _pack(callers)
         self._size = len(data)
         return data
 
@@ -83,9 +102,9 @@ def _decode(data: bytes) -> dict[int, list[Any]]:
     try:
         callers: dict[int, list[Any]] = msgpack.unpackb(data, strict_map_key=False)
         if all(
-            type(floor) is int
+            [*map(type, (floor, *rest))] == [int] * (1 + (key < 0))
             and all((type(n), type(r)) == (int, bytes) for n, r in replies.items())
-            for floor, replies in callers.values()
+            for key, (floor, replies, *rest) in callers.items()
         ):
             return callers
     except (ValueError, TypeError, AttributeError, msgpack.UnpackException):

@@ -408,13 +408,28 @@ class Turn:
         self.has_value = True
 
     @property
-    def is_remote_write(self) -> bool:
-        """Whether the turn has an effect, and its caller may repeat the request.
+    def may_be_repeated(self) -> bool:
+        """Whether the caller may repeat the request after it has run.
 
-        A local caller shares this member's fate, so it never repeats a request that has run.
+        A local process shares this member's fate, unless it calls for a client.
         """
-        return self.origin is not None and bool(
-            self.changes_row or self.casts or self.timers or self.effects or self.rows
+        return self.origin is not None or bool(self.request.client)
+
+    @property
+    def is_remote_write(self) -> bool:
+        """Whether the reply must be kept, because the request may arrive again.
+
+        A turn without an effect can run again, except for a client's repetition. The first attempt
+        can still arrive through the other node, and might then have an effect.
+        """
+        request = self.request
+        return (self.origin is not None or bool(request.client)) and bool(
+            self.changes_row
+            or self.casts
+            or self.timers
+            or self.effects
+            or self.rows
+            or request.is_resent
         )
 
     @property

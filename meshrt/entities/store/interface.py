@@ -323,8 +323,9 @@ class Commit(NamedTuple):
             epoch, which is 1 for a new name. A name with an owner is left alone.
         release: Names to release. A name that this member does not own is left alone.
         purge: A `Member.age`, or None for no purge. A purge deletes the expired requests, and the
-            tombstones in this member's shards that were written at a lower age or in an earlier
-            life of the cluster. The store may leave some for the next purge.
+            tombstones in this member's shards that were written at a lower age. One from an earlier
+            life of the cluster has the age 0 if it has replies, and is otherwise deleted at once.
+            The store may leave some for the next purge.
         wants_ids: Whether the receipt has the ids of `messages`.
         views: The changes to the view of each type in `states` that has one.
     """

@@ -128,8 +128,11 @@ CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
 ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = claim.epoch + 1, released = 0
 WHERE claim.owner IS NULL"""
+# A client can repeat a call in the next life of the cluster, so a tombstone with replies counts as
+# written at the start of that life. A map without entries takes one byte.
 OLD_TOMBSTONES: Final = f"""
-deleted = 1 AND (life <> {LIFE} OR age < {{age}})
+deleted = 1
+AND CASE WHEN life = {LIFE} THEN age < {{age}} ELSE {{age}} > 0 OR length(replies) < 2 END
 AND (SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"""
 
 # The statistics of a queue are always outdated, and one entity may have nearly all messages. With

@@ -28,6 +28,7 @@ from meshrt.node.wire.messages import (
     Call,
     CallReply,
     Entry,
+    Incarnation,
     Message,
     NameStatus,
     PidTriple,
@@ -44,7 +45,7 @@ from meshrt.node.wire.terms import TermCodec, array_of, triple_of
 
 Check = Callable[[Any], Any]
 
-RECORDS = (PidTriple, WireReason, Entry, SessionStatus, NameStatus)
+RECORDS = (PidTriple, WireReason, Entry, SessionStatus, NameStatus, Incarnation)
 _SEND_TAG = Send.tag
 _SEND_MANY_TAG = SendMany.tag
 _REQUEST_TAG = Request.tag

@@ -18,6 +18,12 @@ TOOL = 1
 TRACING = 2
 """The handshake flag of a node that accepts `TracedCall` and `TracedRequest`."""
 
+CLIENT = 4
+"""The handshake flag of a client, which also sets `TOOL` because it does not join the cluster."""
+
+SERVES_CLIENTS = 8
+"""The handshake flag of a node that accepts clients."""
+
 
 @dataclass(frozen=True, slots=True)
 class PeerInfo:
@@ -37,8 +43,13 @@ class PeerInfo:
 
     @property
     def is_tool(self) -> bool:
-        """Whether the peer is an admin tool rather than a node."""
+        """Whether the peer is an admin tool or a client rather than a node."""
         return bool(self.flags & TOOL)
+
+    @property
+    def is_client(self) -> bool:
+        """Whether the peer is a client."""
+        return self.is_tool and bool(self.flags & CLIENT)
 
 
 class Connection(Protocol):

@@ -25,6 +25,7 @@ from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.handshake import (
     Acceptor,
+    CookieRejected,
     Established,
     HandshakeFailed,
     Hello,
@@ -66,6 +67,7 @@ class DialFailed(Exception):
         rejection: The peer's rejection code, if it sent one.
         own_name: Whether the peer has this node's name.
         rejected_locally: Whether this side rejected the peer.
+        is_cookie_rejected: Whether the peer closed the connection in response to the proof.
         cut_off: Whether the peer closed the connection without a reason after the TLS handshake.
     """
 
@@ -78,6 +80,7 @@ class DialFailed(Exception):
         rejection: int | None = None,
         own_name: bool = False,
         rejected_locally: bool = False,
+        is_cookie_rejected: bool = False,
         cut_off: bool = False,
     ) -> None:
         super().__init__(text)
@@ -86,7 +89,17 @@ class DialFailed(Exception):
         self.rejection = rejection
         self.own_name = own_name
         self.rejected_locally = rejected_locally
+        self.is_cookie_rejected = is_cookie_rejected
         self.cut_off = cut_off
+
+    @property
+    def may_be_certificate(self) -> bool:
+        """Whether a certificate may be the cause.
+
+        In TLS 1.3, the client finishes its handshake before the server checks its certificate, so a
+        rejection looks like a closed connection.
+        """
+        return self.cut_off or "CERTIFICATE" in str(self)
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,6 +205,7 @@ async def _initiate(
                 f"handshake with {name} failed: {failure}",
                 own_name=isinstance(failure, SelfConnection),
                 rejected_locally=isinstance(failure, RejectedPeer),
+                is_cookie_rejected=isinstance(failure, CookieRejected),
                 cut_off=agreed and isinstance(failure, StreamBroken),
             ) from None
         except OSError as error:

@@ -93,6 +93,7 @@ class Rejection(enum.IntEnum):
     ALREADY_CONNECTED = 4
     ALREADY_CONNECTING = 5
     NAME_IN_USE = 6
+    STOPPING = 7
 
 
 _NAMING = (Rejection.ALREADY_CONNECTED, Rejection.ALREADY_CONNECTING)
@@ -166,6 +167,10 @@ Event = Hello | Refused | Established
 
 class SelfConnection(HandshakeFailed):
     """The peer has this node's name, so the node has probably dialled itself."""
+
+
+class CookieRejected(HandshakeFailed):
+    """The acceptor has closed the connection in response to the initiator's proof."""
 
 
 class RejectedPeer(HandshakeFailed):
@@ -305,7 +310,7 @@ class Initiator(_Machine):
             # The acceptor sends no reason, but the cause is almost always a cookie mismatch.
             name = self._peer.name if self._peer is not None else ""
             self.state = State.FAILED
-            raise HandshakeFailed("authentication failed: do the cookies differ?", name)
+            raise CookieRejected("authentication failed: do the cookies differ?", name)
         return super().receive(data)
 
     def _on_message(self, payload: bytes) -> list[Event]:

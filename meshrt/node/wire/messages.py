@@ -181,6 +181,14 @@ class NameStatus:
     pid: PidTriple
 
 
+@record
+class Incarnation:
+    """A node between its start and its stop."""
+
+    name: str
+    creation: U32
+
+
 # ------------------------------------------------------------------- session lifecycle
 
 
@@ -546,3 +554,64 @@ class StatusReply(Message):
     processes: U64
     runnable: U64
     strangers: U32
+
+
+# ------------------------------------------------------------------------- clients
+
+FINAL_FLOOR = 2**63 - 1
+"""The floor of a client that has closed, and none of whose requests can still be on its way."""
+
+
+@message(0x50)
+class ClientRequest(Message):
+    """A client's request for an operation of `meshrt.node.client_operations`.
+
+    Attributes:
+        request: The request's number, which stays the same when it is sent to another node.
+        timeout_ms: The remaining time, or None for no limit.
+        client: The client's random id.
+        floor: The lowest number for which the client still awaits a reply from the same entity.
+        age_ms: The time since the first attempt that was not answered, or None if there was none.
+        lost_nodes: The nodes that have left such attempts unanswered, and may have crashed.
+    """
+
+    request: U64
+    operation: str
+    args: tuple[Term, ...]
+    timeout_ms: U64 | None
+    client: U64
+    floor: U64
+    age_ms: U64 | None
+    lost_nodes: tuple[Incarnation, ...]
+
+
+@message(0x51)
+class ClientReply(Message):
+    """The reply to a `ClientRequest`. Unless `status` is `OK`, `value` is the reason."""
+
+    request: U64
+    status: U32
+    value: Term
+
+
+@message(0x52)
+class ClientEvent(Message):
+    """An event of the stream that a `ClientRequest` has opened."""
+
+    request: U64
+    value: Term
+
+
+@message(0x53)
+class ClientCancel(Message):
+    """The client no longer awaits the reply. The request may still take effect."""
+
+    request: U64
+
+
+@message(0x54)
+class ClientAcknowledgement(Message):
+    """The client will not send any request with a number below `floor` again."""
+
+    client: U64
+    floor: U64

@@ -57,6 +57,14 @@ class TlsStream:
             readable.register(self._socket, select.POLLIN)
             self._poll = readable.poll
 
+    @property
+    def peer_address(self) -> str:
+        """The peer's IP address, or "" if the connection is closed."""
+        try:
+            return str(self._socket.getpeername()[0])
+        except OSError:
+            return ""
+
     async def handshake(self) -> None:
         """Perform the TLS handshake. Raises `StreamBroken`."""
         await self._retry(self._socket.do_handshake)

@@ -105,6 +105,11 @@ class TlsConnection:
         self._drain_waiters = ParkingLot()
 
     @property
+    def address(self) -> str:
+        """The peer's IP address, or "" if the connection is closed."""
+        return self._stream.peer_address
+
+    @property
     def closed(self) -> bool:
         return self._close_reason is not None
 

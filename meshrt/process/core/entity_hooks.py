@@ -30,6 +30,8 @@ class EntityHooks:
         node_stopping: Awaited before the node closes its connections.
         connections_changed: Called after a connection to a node has opened or closed.
         received: Called with a message for `ENTITY_RECEIVER`.
+        client_acknowledged: Called with the id and the floor from a client's acknowledgement.
+        is_hosting: Returns whether the entity runtime is running.
         exit_requested: Called when the running process stops the program.
         reset_test: Called before and after each test.
         measure_memory: Awaited with a `Meter`. It returns the memory usage of each entity type.
@@ -47,6 +49,8 @@ class EntityHooks:
         self.node_stopping: Callable[[], Awaitable[None]] | None = None
         self.connections_changed: Callable[[], None] = _nothing
         self.received: Callable[[object], None] = _nothing
+        self.client_acknowledged: Callable[[int, int], None] = _nothing
+        self.is_hosting: Callable[[], bool] = bool
         self.exit_requested: Callable[[], None] = _nothing
         self.reset_test: Callable[[], None] = _nothing
         self.measure_memory: Callable[[Any], Awaitable[list[dict[str, Any]]]] | None = None

@@ -9,10 +9,9 @@ from typing import Any
 import pytest
 
 from meshrt.entities.rules import (
-    client,
     quarantine,
 )
-from meshrt.entities.rules.protocol import OK, UNKNOWN
+from meshrt.entities.rules.protocol import OK, RETRY_WINDOW, UNKNOWN
 from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import (
     NEVER,
@@ -231,7 +230,7 @@ def test_call_is_not_resent_after_the_retry_window(cluster: Cluster) -> None:
     for _ in range(2):
         cluster.run(0.1)
         assert call.status is None
-        cluster.tick(client.RETRY_WINDOW * 0.6)
+        cluster.tick(RETRY_WINDOW * 0.6)
         cluster.connect("caller", node.name)
     cluster.until(lambda: call.status, 1)
     assert (call.status, call.value) == (UNKNOWN, "the owner did not reply")

@@ -190,7 +190,7 @@ def test_purges_keep_up_with_the_new_rows(
 ) -> None:
     monkeypatch.setattr(sqlite, "_PURGE", sqlite._PURGE.replace(str(PURGE_LIMIT), "8"))
     monkeypatch.setattr(writer, "PURGE_LIMIT", 8)
-    monkeypatch.setattr(writer, "_TOMBSTONE_LIFETIME", 0.01 - cluster.settings.lease)
+    monkeypatch.setattr(writer, "REPLY_LIFETIME", 0.01 - cluster.settings.lease)
     for number in range(30):
         cluster.skew += 25 * 3600 * 1000
         id_ = b"x" if table == "requests" else None
@@ -244,7 +244,7 @@ def test_burst_of_large_replies_does_not_inflate_the_row(
 def test_tombstone_is_purged_after_its_lifetime(
     cluster: Cluster, pair: tuple[Node, Node], monkeypatch: pytest.MonkeyPatch, restarts: bool
 ) -> None:
-    monkeypatch.setattr(writer, "_TOMBSTONE_LIFETIME", 8)
+    monkeypatch.setattr(writer, "REPLY_LIFETIME", 8)
     monkeypatch.setattr(writer, "_PURGE_INTERVAL", 0.2)
     ask(pair[1], "add", 1)
     ask(pair[1], "delete")

@@ -18,10 +18,12 @@ import trio
 from meshrt.entities.admin import deletion, messages
 from meshrt.entities.admin.views import NOT_HOSTED
 from meshrt.entities.rules.checksums import is_intact, with_checksum
+from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import pin_of, shard_of, shards_of
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.replies import Replies
+from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store import view_catalogue, view_hosts
 from meshrt.entities.store.interface import (
     DELETE,
@@ -316,7 +318,9 @@ def test_delete_keeps_the_replies_for_a_member_in_a_tombstone(program: Program) 
     def replies(member: int) -> bytes:
         kept = Replies()
         kept.add(Request(CART, b"", "add", "", b"")._replace(member=member), b"reply")
-        return kept.encode([member])
+        membership = Membership(Settings())
+        membership.members[member] = Member(member, "", ())
+        return kept.encode(membership)
 
     program.write(states=[state("a1", replies=replies(1)), state("a2", replies=replies(2))])
     assert program.report("delete Main.Cart --prefix a --yes")["deleted"] == 2

@@ -183,7 +183,7 @@ def test_limits_table_matches_the_code() -> None:
 
 def test_every_message_has_a_receiver() -> None:
     """Code above the wire layer handles each message type, in a `match` or a class check."""
-    files = [*(ROOT / "meshrt/node").glob("*.py"), *(ROOT / "meshrt/node/state").glob("*.py")]
+    files = [path for path in (ROOT / "meshrt/node").rglob("*.py") if path.parent.name != "wire"]
     tests = [
         line
         for path in files

@@ -22,6 +22,7 @@ from meshrt.node.wire.messages import (
     CallReply,
     Entry,
     Exit,
+    Incarnation,
     Message,
     NameStatus,
     PeerList,
@@ -59,6 +60,7 @@ SAMPLES: dict[Any, Any] = {
     PidTriple: B,
     WireReason: WireReason("linked", "boom", A),
     Entry: ENTRY,
+    Incarnation: Incarnation("a@h:1", 5),
     NameStatus: NameStatus("db", A),
     SessionStatus: SessionStatus("a@h:1", 5, "ready", True, 1, 2, 3, 4, 5, 2**63 - 1),
 }
@@ -70,6 +72,7 @@ def sample_of(annotation: str) -> Any:
         "U32": "u32", "U64": "u64", "I64": "i64", "Term": "term", "bool": bool, "str": str,
         "PidTriple": PidTriple, "WireReason": WireReason, "Entry": Entry, "Entry | None": Entry,
         "NameStatus": NameStatus, "SessionStatus": SessionStatus,
+        "U64 | None": "u64", "Incarnation": Incarnation,
     }  # fmt: skip
     if annotation.startswith("tuple["):
         item = sample_of(annotation.removeprefix("tuple[").removesuffix(", ...]"))

@@ -29,6 +29,7 @@ PROCESS_WIDE = {
     "multicore.portable_functions": {"_portability_cache"},
     "multicore.serialization": {"_decoded_code", "_encoded_code"},
     "node.admin_server": {"SESSION_HANDLERS"},
+    "node.client_operations": {"OPERATIONS"},
     "node.wire.messages": {"MESSAGES"},
     "observe.health": {"BUILT_IN"},
     "observe.metrics": {"REGISTRY"},
@@ -43,6 +44,8 @@ PROCESS_WIDE = {
     "process.core.run_state": {"REGISTERED"},
     # Python code may create a client before the run that uses it.
     "web.client.pool": {"POOLS", "_contexts"},
+    "node.client.background": {"_threads"},
+    "node.client.current": {"HOST_CLIENT"},
     # The state of threads, signal handlers, standard streams and debuggers.
     "observe.cpu_sampler": {"_cpu_time", "_queried_at", "_samples", "_started_at"},
     "observe.interception": {"_debugging", "_observer"},

@@ -1,0 +1,113 @@
+"""The entity operations that a node performs for its clients.
+
+The node makes each call like one of its own, but under the client's identity. The arguments and the
+reply stay serialized, so the node's build need not have their types.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Generator, Sequence
+from typing import TYPE_CHECKING, Any
+
+from meshrt.entities.driver import Driver
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.client import Call, ClientOrigin
+from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.runtime import TYPES, current_driver
+from meshrt.entities.store.interface import Store, StoreUnavailable
+from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.node.wire.statuses import INCOMPATIBLE
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.values.panic import Panic
+
+if TYPE_CHECKING:
+    from meshrt.node.wire.connection import Connection
+    from meshrt.node.wire.messages import ClientRequest, Incarnation
+
+Steps = Generator[Any, Any, Any]
+
+
+@operation("entity.call")
+def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take the `Call.fields`, and return the serialized reply."""
+    match request.args:
+        case (str(type_), bytes(key), str(), str(), bytes(), bytes() | None, int() | None):
+            pass
+        case _:
+            raise malformed(request)
+    if request.args[6].__class__ is bool or protocol.is_too_large(protocol.Request(*request.args)):
+        raise malformed(request)
+    driver = driver_for(type_, key)
+    call = Call(request.args, None, time.monotonic() + timeout_of(request), me)
+    call.set_origin(origin_of(request, driver))
+    yield from driver.call(me, call)
+    assert call.status is not None
+    if call.status != protocol.OK:
+        raise RequestFailed(call.status, call.value)
+    return call.data
+
+
+@operation("entity.keys")
+def _keys(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take the arguments of `stored_keys`, and return the keys."""
+    match request.args:
+        case (str(type_), bytes(after), int(limit)) if limit >= 0:
+            driver = driver_for(type_, after)
+        case _:
+            raise malformed(request)
+    try:
+        return tuple((yield from stored_keys(me, driver, type_, after, limit, timeout_of(request))))
+    except StoreUnavailable as error:
+        raise RequestFailed(protocol.UNAVAILABLE, str(error)) from None
+
+
+def stored_keys(
+    me: Process, driver: Driver, type_: str, after: bytes, limit: int, timeout: float
+) -> Generator[Any, Any, Sequence[bytes]]:
+    """Return at most `limit` encoded keys in order. Raises `StoreUnavailable` after `timeout`."""
+
+    async def read_keys(store: Store) -> Sequence[bytes]:
+        return await store.keys(type_, after, limit, driver.host.membership.me.id)
+
+    return driver.query(me, read_keys, timeout)
+
+
+def driver_for(type_: str, key: bytes) -> Driver:
+    """Return the driver. Raises `RequestFailed` if no node hosts the entity type."""
+    try:
+        driver = current_driver()
+    except Panic as failure:
+        raise RequestFailed(protocol.REFUSED, failure.message) from None
+    membership = driver.host.membership
+    # A node that has not read the store yet cannot know the types of the others.
+    if type_ in TYPES or not membership.members or shard_of(type_, key) in membership.claims:
+        return driver
+    if any(type_ in member.types for member in membership.members.values()):
+        return driver
+    raise RequestFailed(
+        INCOMPATIBLE,
+        f"no node of the cluster has {type_.removeprefix('Main.')}. Deploy the nodes before "
+        "their clients, and check that both are built from the same project",
+    )
+
+
+def origin_of(request: ClientRequest, driver: Driver) -> ClientOrigin:
+    """Return the identity and the history of a client's request."""
+    if not request.client:
+        raise malformed(request)
+    doubt_since = None if request.age_ms is None else time.monotonic() - request.age_ms / 1000
+    members = tuple({_member_id(node, driver): None for node in request.lost_nodes})
+    return ClientOrigin(request.client, request.request, request.floor, doubt_since, members)
+
+
+def _member_id(node: Incarnation, driver: Driver) -> int:
+    """Return the member id of a node. If it has failed, return an id that no member has."""
+    cluster = entity_hooks.node.value.cluster  # type: ignore[union-attr]
+    running = cluster if node.name == cluster.name else cluster.sessions.find(node.name)
+    if running is None or running.creation == node.creation:
+        for member in driver.host.membership.members.values():
+            if member.node == node.name:
+                return member.id
+    return -node.creation

@@ -1,0 +1,10 @@
+"""Clients: programs that call a cluster through one of its nodes, and host nothing.
+
+    current     the client of this program, and the wait of a caller for a reply
+    requests    the open requests of a client, without I/O
+    target      the addresses and the cookie, and the explanation of a failed connection
+    driver      the connection and the timers, on Trio
+    background  the thread that runs the driver of a Python program
+
+`meshrt.node.client_server` is the other end. docs/internals/clients.md describes the design.
+"""

@@ -1,0 +1,126 @@
+"""The client of a Python program, whose driver runs in a thread of its own.
+
+It does not use the scheduler, which cannot survive a fork. A forked child starts a new driver with
+its first request. That driver has a new id, so the child's requests never count as repetitions.
+"""
+
+from __future__ import annotations
+
+import atexit
+import os
+import threading
+from concurrent.futures import Future
+from typing import Final
+
+import trio
+
+from meshrt.node.client.driver import ClientDriver
+from meshrt.node.client.requests import Outcome, Request
+from meshrt.node.client.target import Target
+
+# The seconds for which a fork waits for the driver's thread to become idle.
+_FORK_TIMEOUT: Final = 1.0
+
+
+class _Activity(trio.abc.Instrument):
+    """A lock that the driver's thread holds unless it waits for I/O.
+
+    A fork takes it, because the child would inherit any lock that OpenSSL holds for that thread.
+    """
+
+    def __init__(self) -> None:
+        self.lock = threading.RLock()
+
+    def before_run(self) -> None:
+        self.lock.acquire()
+
+    def before_io_wait(self, timeout: float) -> None:
+        self.lock.release()
+
+    def after_io_wait(self, timeout: float) -> None:
+        self.lock.acquire()
+
+    def after_run(self) -> None:
+        self.lock.release()
+
+
+class _Thread:
+    """A driver and its thread in one OS process."""
+
+    def __init__(self, target: Target) -> None:
+        self.driver = ClientDriver(target)
+        self.activity = _Activity()
+        self.thread = threading.Thread(target=self._run, name="mesh-client", daemon=True)
+
+    def _run(self) -> None:
+        trio.run(self.driver.run, instruments=[self.activity])
+
+
+# The threads by client and OS process. A server such as uWSGI forks without Python's hooks.
+_threads: Final[dict[tuple[BackgroundClient, int], _Thread]] = {}
+_forking: Final = threading.local()
+
+
+class BackgroundClient:
+    """A client of `target` that any thread can use, also in a forked child."""
+
+    def __init__(self, target: Target) -> None:
+        self.target = target
+        self._is_closed = False
+
+    def submit(self, request: Request) -> Future[Outcome]:
+        """Send a request, like `ClientDriver.submit`."""
+        key = self, os.getpid()
+        running = _threads.get(key)
+        if running is None:
+            # A lock could be held by another thread during a fork, but `setdefault` is atomic.
+            created = _Thread(self.target)
+            if (running := _threads.setdefault(key, created)) is created:
+                if self._is_closed:
+                    del _threads[key]
+                    created.driver.close()
+                created.thread.start()
+        return running.driver.submit(request)
+
+    def close(self) -> None:
+        """Close the connection, and wait a few seconds at most. Later requests fail."""
+        self._is_closed = True
+        if (running := _threads.pop((self, os.getpid()), None)) is not None:
+            running.driver.close()
+            if running.thread.is_alive():
+                running.thread.join()
+
+
+def _local_threads() -> list[tuple[BackgroundClient, _Thread]]:
+    return [(client, thread) for (client, pid), thread in [*_threads.items()] if pid == os.getpid()]
+
+
+def _before_fork() -> None:
+    locks = (thread.activity.lock for _, thread in _local_threads())
+    _forking.locks = [lock for lock in locks if lock.acquire(timeout=_FORK_TIMEOUT)]
+
+
+def _after_fork_in_parent() -> None:
+    for lock in _forking.locks:
+        lock.release()
+
+
+def _after_fork_in_child() -> None:
+    # A later descendant may get the id of an OS process that has exited. The objects must stay
+    # alive, because their finalizers would change the parent's epoll instance.
+    for client, pid in [*_threads]:
+        _threads[client, -abs(pid)] = _threads.pop((client, pid))
+
+
+@atexit.register
+def _close_all() -> None:
+    for client, _ in _local_threads():
+        client.close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(
+        before=_before_fork,
+        after_in_parent=_after_fork_in_parent,
+        after_in_child=_after_fork_in_child,
+    )

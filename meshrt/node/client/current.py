@@ -1,0 +1,102 @@
+"""The client of this program, and the wait of a caller for a reply.
+
+A caller is a process, or a Python thread or task that drives the same generator without one
+(`meshrt.python.cluster_calls`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Final, Protocol
+
+import trio
+
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.system.run_mode import RUN_MODE
+from meshrt.system.settings import CONNECT
+from meshrt.values.panic import NoStorePanic
+
+if TYPE_CHECKING:
+    from concurrent.futures import Future
+
+    from meshrt.node.client.background import BackgroundClient
+    from meshrt.node.client.requests import Outcome, Request
+
+
+class Client(Protocol):
+    """A client of a cluster."""
+
+    def submit(self, request: Request) -> Future[Outcome]:
+        """Send a request from any thread. Cancelling the future ends the request."""
+
+
+PROGRAM_CLIENT: Final[RunLocal[Client]] = RunLocal()
+"""The client that Mesh code has started in this run."""
+
+HOST_CLIENT: Final[dict[None, BackgroundClient]] = {}
+"""The client of a Python program, if it has one. It outlives the runs of the scheduler."""
+
+
+def is_client() -> bool:
+    """Return whether the program is a client.
+
+    `MESH_CONNECT` makes a Python program one, except in a test with its own store.
+    """
+    if PROGRAM_CLIENT.value is not None:
+        return True
+    if RUN_MODE.is_standalone or entity_hooks.is_testing:
+        return False
+    return bool(HOST_CLIENT) or (RUN_MODE.is_hosted and CONNECT.is_set())
+
+
+def current_client() -> Client | None:
+    """Return the program's client, or None if it is not one. Panics if a setting is invalid."""
+    if not is_client():
+        return None
+    client = PROGRAM_CLIENT.value or HOST_CLIENT.get(None)
+    if client is None:
+        from meshrt.node.client.background import BackgroundClient
+        from meshrt.node.client.target import InvalidTarget, parse_target
+
+        try:
+            client = HOST_CLIENT.setdefault(None, BackgroundClient(parse_target(None, None)))
+        except InvalidTarget as error:
+            raise NoStorePanic(str(error)) from None
+    return client
+
+
+def exchange(me: Process | None, client: Client, request: Request) -> Generator[Any, Any, Outcome]:
+    """Send a request, and suspend the caller until it has an outcome.
+
+    Without a process, this yields the future, and must be resumed when that is done.
+    """
+    future = client.submit(request)
+    try:
+        if me is None:
+            yield future
+        else:
+            yield from _wait(me, future)
+        return future.result()
+    finally:
+        future.cancel()
+
+
+def _wait(me: Process, future: Future[Outcome]) -> Generator[Any, Any, None]:
+    token = scheduler.token
+    assert token is not None
+
+    def resume(done: Future[Outcome]) -> None:
+        with suppress(trio.RunFinishedError):
+            token.run_sync_soon(me.resume, done, None)
+
+    me.awaiting = future
+    future.add_done_callback(resume)
+    scheduler.operations += 1
+    try:
+        yield
+    finally:
+        scheduler.operations -= 1

@@ -1,0 +1,191 @@
+"""The target of a client: the cluster's addresses and cookie, and dialling one of its nodes."""
+
+from __future__ import annotations
+
+import os
+import re
+import secrets
+import socket
+import sys
+from dataclasses import dataclass, field
+from typing import Final
+
+import trio
+
+from meshrt.node.wire import names
+from meshrt.node.wire.ca_certificates import BadCertificate, configured_authority
+from meshrt.node.wire.codec import MessageCodec
+from meshrt.node.wire.connection import CLIENT, SERVES_CLIENTS, TOOL
+from meshrt.node.wire.cookies import NoCookie, configured_cookie
+from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
+from meshrt.node.wire.handshake import Identity, Rejection
+from meshrt.node.wire.peer_log import Reporter, printable
+from meshrt.node.wire.statuses import INCOMPATIBLE, UNAUTHENTICATED, UNAVAILABLE
+from meshrt.node.wire.terms import TermCodec
+from meshrt.node.wire.transport import TlsConnection
+from meshrt.system.settings import (
+    CLUSTER_COOKIE,
+    CLUSTER_COOKIE_FILE,
+    CLUSTER_PORT,
+    CONNECT,
+    TLS_CA,
+    TLS_CERT,
+    TLS_KEY,
+)
+
+# The seconds for one connection attempt. A load balancer may pick a node that hangs, and a call's
+# default timeout must leave time for the next one.
+_DIAL_TIMEOUT: Final = 3.0
+
+_RANDOM: Final = secrets.SystemRandom()
+
+
+class InvalidTarget(ValueError):
+    """The address, the cookie or the TLS files of a client are missing or invalid."""
+
+
+class ConnectFailed(Exception):
+    """A failed connection attempt. The message says what to do, and `status` classifies it."""
+
+    def __init__(self, status: int, text: str) -> None:
+        super().__init__(text)
+        self.status = status
+
+
+@dataclass(frozen=True, slots=True)
+class Target:
+    """A cluster. A `cookie` of None is read from the environment or its file for each attempt."""
+
+    addresses: tuple[names.NodeName, ...]
+    cookie: str | None = field(repr=False)
+
+    def __str__(self) -> str:
+        return ", ".join(map(str, self.addresses))
+
+
+def parse_target(addresses: str | None, cookie: str | None) -> Target:
+    """Return the target for `HOST[:PORT]` entries that are separated by commas.
+
+    None selects the environment's value. Raises `InvalidTarget`.
+    """
+    if addresses is None and not (addresses := CONNECT.get()):
+        raise InvalidTarget(f"the client has no address. Pass HOST:PORT, or set {CONNECT}")
+    target = Target(tuple(_parse_address(text.strip()) for text in addresses.split(",")), cookie)
+    _transport(target)
+    return target
+
+
+def _parse_address(text: str) -> names.NodeName:
+    default = names.NodeName(text, "", "", CLUSTER_PORT.default)
+    try:
+        # The name of a node has an address too.
+        return names.parse(text) if "@" in text else names.bound_to(default, text)
+    except names.InvalidName:
+        raise InvalidTarget(
+            f"`{printable(text)}` is not the address of a node. Use HOST:PORT with the cluster "
+            f"port, such as shop.internal:{CLUSTER_PORT.default}"
+        ) from None
+
+
+def _transport(target: Target) -> TransportConfig:
+    """Return the configuration for one attempt, with the secrets that are now on disk."""
+    try:
+        cookie = configured_cookie() if target.cookie is None else target.cookie
+        if cookie is None:
+            raise NoCookie(
+                f"the client has no cookie. Pass the cluster's cookie, or set {CLUSTER_COOKIE} or "
+                f"{CLUSTER_COOKIE_FILE}"
+            )
+        # A node from before clients would take a peer without `TOOL` for a member.
+        identity = Identity(_client_name(), secrets.randbits(32) or 1, cookie, TOOL | CLIENT)
+        authority = configured_authority()
+        context = None if authority is None else authority.client_context()
+    except (NoCookie, BadCertificate, ValueError) as error:
+        raise InvalidTarget(str(error)) from None
+    codec = MessageCodec(TermCodec(lambda _value: None, lambda triple: triple))
+    return TransportConfig(identity, None, codec, Reporter(), _DIAL_TIMEOUT, client_context=context)
+
+
+def _client_name() -> str:
+    """Return `PROGRAM.PID@HOST`, by which an operator can find this OS process."""
+    path = sys.argv[0] if sys.argv else ""
+    program = os.path.basename(path.removesuffix(f"{os.sep}__main__.py"))
+    program, host = (
+        re.sub(r"[^\w.-]", "_", text, flags=re.ASCII)[:64]
+        for text in (program, socket.gethostname())
+    )
+    return f"{program or 'python'}.{os.getpid()}@{host or 'localhost'}"
+
+
+class Dialler:
+    """The choice of the next node. It tries all addresses of a target in a random order."""
+
+    def __init__(self, target: Target) -> None:
+        self._target = target
+        self._untried: list[names.NodeName] = []
+
+    @property
+    def has_untried(self) -> bool:
+        """Whether the present round has further addresses."""
+        return bool(self._untried)
+
+    async def dial(self) -> TlsConnection:
+        """Make one attempt. Raises `ConnectFailed`."""
+        if not self._untried:
+            for address in self._target.addresses:
+                self._untried += await _resolve(address)
+            _RANDOM.shuffle(self._untried)
+        address = self._untried.pop()
+        try:
+            connection = await dial(_transport(self._target), address, check_name=False)
+        except InvalidTarget as error:
+            raise ConnectFailed(UNAUTHENTICATED, str(error)) from None
+        except DialFailed as failure:
+            raise _explain(failure, address) from None
+        if not connection.peer.flags & SERVES_CLIENTS:
+            connection.abort("the node does not serve clients")
+            text = f"the node at {address} is too old to serve clients. Upgrade Mesh on the nodes"
+            raise ConnectFailed(INCOMPATIBLE, text)
+        return connection
+
+
+async def _resolve(address: names.NodeName) -> list[names.NodeName]:
+    """Return an entry for each IP address, because the first may accept connections and hang."""
+    with trio.move_on_after(_DIAL_TIMEOUT):
+        try:
+            entries = await trio.socket.getaddrinfo(*address.address, type=socket.SOCK_STREAM)
+        except (OSError, UnicodeError):
+            entries = []
+        # The addresses of one family are likely to be different nodes, unlike those of `localhost`.
+        hosts = {str(entry[4][0]) for entry in entries if entry[0] == entries[0][0]}
+        if len(hosts) > 1:
+            return [names.NodeName(address.text, "", host, address.port) for host in sorted(hosts)]
+    # Dialling reports the failure of the lookup.
+    return [address]
+
+
+def _explain(failure: DialFailed, address: names.NodeName) -> ConnectFailed:
+    reason = printable(failure.reason)
+    if failure.is_cookie_rejected:
+        return ConnectFailed(
+            UNAUTHENTICATED,
+            f"the node at {address} has rejected the cookie. Pass the cookie of its cluster, or "
+            f"set {CLUSTER_COOKIE} or {CLUSTER_COOKIE_FILE} to the same value as on the nodes",
+        )
+    if failure.may_be_certificate:
+        return ConnectFailed(
+            UNAUTHENTICATED,
+            f"{reason}. If the cluster uses mutual TLS, set {TLS_CA}, {TLS_CERT} and {TLS_KEY} to "
+            "files from its certificate authority",
+        )
+    if failure.rejection == Rejection.BAD_VERSION:
+        text = f"the node at {address} {reason}. Install the same version of Mesh as on the nodes"
+        return ConnectFailed(INCOMPATIBLE, text)
+    if failure.rejection is not None:
+        return ConnectFailed(UNAVAILABLE, f"the node at {address} {reason}")
+    return ConnectFailed(
+        UNAVAILABLE,
+        f"cannot reach a node at {address}: {reason}. Check that a node is running, and that the "
+        f"address has its cluster port ({CLUSTER_PORT}, {CLUSTER_PORT.default} by default), not "
+        "its HTTP port. A proxy must forward TCP without terminating TLS",
+    )

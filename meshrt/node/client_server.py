@@ -1,0 +1,319 @@
+"""The node's side of client connections.
+
+A client has no session, so the cluster's state machine never learns of it. Each request runs in a
+process of its own (`client_operations`). Nothing on the node ever waits for a client: one that is
+silent, or that does not read its replies, is disconnected.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+import trio
+
+from meshrt.node.client_operations import OPERATIONS, RequestFailed, operation
+from meshrt.node.remote_pid import text_to_wire
+from meshrt.node.wire.messages import (
+    ClientAcknowledgement,
+    ClientCancel,
+    ClientReply,
+    ClientRequest,
+    Goodbye,
+    Message,
+    Ping,
+    Pong,
+    TooLarge,
+)
+from meshrt.node.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.values.preemption_marks import preemptible_in_callback
+
+if TYPE_CHECKING:
+    from meshrt.node.wire.connection import Connection
+    from meshrt.node.wire.transport import TlsConnection
+
+MAX_REQUESTS: Final = 10_000
+MAX_REQUEST_BYTES: Final = 64 << 20
+"""The number and the size of a client's open requests from which it is overloaded."""
+
+MAX_UNREAD: Final = 64 << 20
+MAX_TOTAL_UNREAD: Final = 256 << 20
+"""The bytes of unread replies at which a client is disconnected: its own, and those of all."""
+
+SILENCE_TIMEOUT: Final = 60.0
+"""The seconds after which a client that sends nothing is disconnected.
+
+This also limits the time for which a request can be on its way, so it must stay well below the time
+for which an entity keeps a client's replies.
+"""
+
+READ_TIMEOUT: Final = 10.0
+"""The seconds after which a client is disconnected if its connection stays full and idle."""
+
+# The seconds for which a stopping node waits for its clients to move, and between two checks.
+_DRAIN_TIMEOUT: Final = 5.0
+_CHECK_INTERVAL: Final = 1.0
+
+
+class ClientStatus(NamedTuple):
+    """A connected client. `name` is the client's own claim, and `requests` counts all so far."""
+
+    name: str
+    address: str
+    connected_seconds: float
+    requests: int
+    open_requests: int
+    subscriptions: int
+    queued_bytes: int
+
+
+class _Client:
+    """The state of one connection. `open` has the process and the request for each number."""
+
+    def __init__(self, connection: TlsConnection) -> None:
+        self.connection = connection
+        self.connected_at = trio.current_time()
+        self.open: dict[int, tuple[Process, ClientRequest]] = {}
+        self.request_count = self.request_bytes = 0
+
+
+class ClientServer:
+    """The server for clients, and the `ConnectionOwner` of their connections.
+
+    `report(text)` writes a line to the node's log.
+
+    Attributes:
+        request_count: The requests of all clients so far.
+        dropped_count: The clients that were disconnected because they were silent or did not read.
+    """
+
+    def __init__(self, report: Callable[[str], None]) -> None:
+        self._report = report
+        self._clients: dict[Connection, _Client] = {}
+        self._is_draining = self._is_checking = self._has_hook = False
+        self._emptied = trio.lowlevel.ParkingLot()
+        # The bytes that were queued for all clients at the last count, plus those queued since.
+        self._unread = 0
+        self.request_count = self.dropped_count = 0
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the node accepts further clients."""
+        return not (self._is_draining or scheduler.draining)
+
+    def statuses(self) -> list[ClientStatus]:
+        """Return the connected clients, oldest first."""
+        now = trio.current_time()
+        return [
+            ClientStatus(
+                client.connection.peer.name,
+                client.connection.address,
+                now - client.connected_at,
+                client.request_count,
+                len(client.open),
+                sum(request.operation == "subscribe" for _, request in client.open.values()),
+                client.connection.queued_bytes,
+            )
+            for client in self._clients.values()
+        ]
+
+    async def serve(self, connection: TlsConnection) -> None:
+        """Serve one connection until it closes."""
+        self._clients[connection] = _Client(connection)
+        if not self._has_hook:
+            self._has_hook = True
+            scheduler.before_shutdown(self.drain)
+        if not self._is_checking:
+            self._is_checking = True
+            scheduler.nursery.start_soon(self._check_clients, name="clients")
+        if not self.is_open:
+            connection.abort("the node is stopping")
+        await connection.run(self)
+
+    async def drain(self) -> None:
+        """Ask the clients to move, and serve their requests for a few seconds until they have."""
+        self._is_draining = True
+        for connection in self._clients:
+            connection.send(Goodbye("the node is stopping", True))
+        with trio.move_on_after(_DRAIN_TIMEOUT):
+            while self._clients:
+                await self._emptied.park()
+        self.disconnect_all("the node is stopping")
+
+    def reopen(self) -> None:
+        """Accept clients again, because the node has been started."""
+        self._is_draining = False
+
+    def disconnect_all(self, reason: str) -> None:
+        """End all requests without a reply, and close the connections."""
+        for client in self._clients.values():
+            self._disconnect(client, reason)
+
+    def _disconnect(self, client: _Client, reason: str) -> None:
+        client.connection.abort(reason)
+        requests, client.open = client.open, {}
+        for process, _ in requests.values():
+            process.interrupt(KILLED)
+
+    def _drop(self, client: _Client, reason: str) -> None:
+        connection = client.connection
+        if not connection.closed:
+            self.dropped_count += 1
+            self._report(f"client {connection.peer.name} disconnected: {reason}")
+        self._disconnect(client, reason)
+
+    # Limits.
+
+    async def _check_clients(self) -> None:
+        while self._clients:
+            await trio.sleep(_CHECK_INTERVAL)
+            now = trio.current_time()
+            for client in self._clients.values():
+                connection = client.connection
+                if now - connection.last_received >= SILENCE_TIMEOUT:
+                    self._drop(client, f"it has sent nothing for {SILENCE_TIMEOUT:g} s")
+                elif connection.full and now - connection.last_sent >= READ_TIMEOUT:
+                    self._drop(client, f"it has read nothing for {READ_TIMEOUT:g} s")
+            self._limit_total()
+        self._is_checking = False
+
+    def _limit_total(self) -> None:
+        """Count the unread bytes, and disconnect the clients with the most until half fit."""
+        clients = [client for client in self._clients.values() if not client.connection.closed]
+        self._unread = sum(client.connection.queued_bytes for client in clients)
+        if self._unread > MAX_TOTAL_UNREAD:
+            clients.sort(key=lambda client: client.connection.queued_bytes)
+            while self._unread > MAX_TOTAL_UNREAD // 2:
+                client = clients.pop()
+                self._unread -= client.connection.queued_bytes
+                self._drop(
+                    client, f"the clients have {MAX_TOTAL_UNREAD >> 20} MiB of unread replies"
+                )
+
+    def send(self, connection: Connection, message: Message) -> None:
+        """Queue a message for a client, or disconnect it at a limit. Raises `TooLarge`."""
+        client = self._clients.get(connection)
+        if client is None or connection.closed:
+            return
+        before = connection.queued_bytes
+        if before > MAX_UNREAD:
+            self._drop(client, f"it has {MAX_UNREAD >> 20} MiB of unread replies")
+            return
+        connection.send(message)
+        self._unread += connection.queued_bytes - before
+        if self._unread > MAX_TOTAL_UNREAD:
+            self._limit_total()
+
+    # Requests.
+
+    def messages_received(self, connection: Connection, messages: list[Message]) -> None:
+        """Handle a client's messages."""
+        scheduler.hooks.in_turn(self._receive, self._clients[connection], messages)
+
+    def _receive(self, client: _Client, messages: list[Message]) -> None:
+        connection = client.connection
+        for message in messages:
+            if connection.closed:
+                return
+            if message.__class__ is ClientRequest and message.request not in client.open:
+                self._start(client, message)
+            elif message.__class__ is ClientCancel:
+                if (process := self._close(client, message.request)) is not None:
+                    process.interrupt(KILLED)
+            elif message.__class__ is ClientAcknowledgement:
+                entity_hooks.client_acknowledged(message.client, message.floor)
+            elif message.__class__ is Ping:
+                self.send(connection, Pong(message.token))
+            else:
+                self._drop(client, f"unexpected message {message.__class__.__name__}")
+
+    def _start(self, client: _Client, request: ClientRequest) -> None:
+        client.request_count += 1
+        self.request_count += 1
+        if len(client.open) >= MAX_REQUESTS:
+            status, text = OVERLOADED, f"the client has {MAX_REQUESTS} open requests"
+        elif client.request_bytes >= MAX_REQUEST_BYTES:
+            status, text = OVERLOADED, f"the client has {MAX_REQUEST_BYTES >> 20} MiB of requests"
+        elif self._is_draining:
+            status, text = REDIRECTED, ""
+        else:
+            process = spawn(self._perform, client, request)
+            process.at_exit(partial(self._on_exit, client, request))
+            client.open[request.request] = process, request
+            client.request_bytes += _size_of(request)
+            return
+        self.send(client.connection, ClientReply(request.request, status, text))
+
+    @preemptible_in_callback
+    def _perform(
+        self, me: Process, client: _Client, request: ClientRequest
+    ) -> Generator[Any, Any, None]:
+        try:
+            function = OPERATIONS.get(request.operation, _unknown_operation)
+            value = yield from function(me, client.connection, request)
+            self._reply(client, request, OK, value)
+        except RequestFailed as failure:
+            self._reply(client, request, failure.status, text_to_wire(str(failure.text)))
+
+    def _on_exit(self, client: _Client, request: ClientRequest, process: Process) -> None:
+        if scheduler.exiting:
+            # The client sends the request to another node, if that is safe.
+            self._disconnect(client, "the node is stopping")
+        elif request.request in client.open:
+            assert process.exit_reason is not None
+            self._reply(client, request, UNKNOWN, text_to_wire(process.exit_reason.text))
+
+    def _reply(self, client: _Client, request: ClientRequest, status: int, value: Any) -> None:
+        number = request.request
+        if number in client.open and client.open[number][1] is request:
+            self._close(client, number)
+            try:
+                self.send(client.connection, ClientReply(number, status, value))
+            except TooLarge as error:
+                self.send(client.connection, ClientReply(number, UNKNOWN, f"the reply: {error}"))
+
+    def _close(self, client: _Client, number: int) -> Process | None:
+        if number not in client.open:
+            return None
+        process, request = client.open.pop(number)
+        client.request_bytes -= _size_of(request)
+        return process
+
+    def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
+        """Disconnect the client, because it must serialize the program's values separately."""
+        self._drop(self._clients[connection], f"unexpected type {name}")
+
+    def connection_lost(self, connection: Connection, reason: str) -> None:
+        """End the requests of a closed connection."""
+        self._disconnect(self._clients.pop(connection), reason)
+        if not self._clients:
+            self._emptied.unpark_all()
+
+
+def _size_of(request: ClientRequest) -> int:
+    return sum([len(argument) for argument in request.args if argument.__class__ is bytes])
+
+
+def _unknown_operation(
+    _me: Process, _connection: Connection, request: ClientRequest
+) -> Generator[Any, Any, None]:
+    kind = request.operation.partition(".")[0]
+    raise RequestFailed(
+        INCOMPATIBLE,
+        f"the node's program does not serve `{kind}` requests. Check the address, and that the "
+        "client and the nodes are built from the same project with the same version of Mesh",
+    )
+
+
+@operation("hello")
+def _hello(
+    _me: Process, connection: Connection, _request: ClientRequest
+) -> Generator[Any, Any, None]:
+    """Confirm that the client is connected."""
+    yield from ()

@@ -1,0 +1,26 @@
+"""The statuses of replies to entity requests and to clients. The numbers are used on the wire."""
+
+from __future__ import annotations
+
+from typing import Final
+
+OK: Final = 0
+
+REDIRECTED: Final = 1
+"""The request has had no effect, and its sender should try another node."""
+
+PANICKED: Final = 2
+REFUSED: Final = 3
+OVERLOADED: Final = 4
+
+UNAVAILABLE: Final = 5
+"""The request has not reached its target in time, and has had no effect."""
+
+UNKNOWN: Final = 6
+"""The request may have taken effect."""
+
+INCOMPATIBLE: Final = 7
+"""The request was refused because the builds of its sender and its receiver differ."""
+
+UNAUTHENTICATED: Final = 8
+"""The request was not sent, because the nodes reject the client's cookie or certificate."""

@@ -1,0 +1,88 @@
+"""The connection of a Python program to a cluster, as a client."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.node.client.background import BackgroundClient
+from meshrt.node.client.current import HOST_CLIENT
+from meshrt.node.client.requests import Delivery, Request
+from meshrt.node.client.target import InvalidTarget, parse_target
+from meshrt.node.wire.statuses import INCOMPATIBLE, OK, UNAUTHENTICATED
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.program import check_host_settings
+from meshrt.python.errors import (
+    AuthenticationFailed,
+    ClientError,
+    ClusterUnreachable,
+    IncompatibleBuild,
+    NotConnected,
+)
+
+_ERRORS: Final = {UNAUTHENTICATED: AuthenticationFailed, INCOMPATIBLE: IncompatibleBuild}
+
+
+def connect(
+    address: str | None = None, *, cookie: str | None = None, timeout: int = 5000, wait: bool = True
+) -> None:
+    """Make this program a client of a cluster. It then hosts nothing, and opens no store.
+
+    The client reconnects by itself, and also works in a forked child. Calling this again with the
+    same arguments only checks the connection. Other arguments replace the client.
+
+    Args:
+        address: `HOST:PORT` of a node or of a TCP load balancer, or several of them with commas in
+            between. The default is `MESH_CONNECT`, and the default port is 4370.
+        cookie: The cluster's cookie, which gives full control of the cluster. The default is
+            `MESH_CLUSTER_COOKIE`, or the contents of `MESH_CLUSTER_COOKIE_FILE`.
+        timeout: The milliseconds for which to try to reach a node.
+        wait: Whether to connect now. Otherwise the first call connects.
+
+    Raises:
+        NotConnected: The address or the cookie is missing or invalid.
+        ClusterUnreachable: No node has answered in time.
+        AuthenticationFailed: The nodes reject the cookie or the certificate.
+        IncompatibleBuild: The nodes have an incompatible version of Mesh.
+        ClientError: This program is a node, or hosts entities.
+
+    After the three failures of the connection, the program is still a client, and later calls try
+    again.
+    """
+    if timeout.__class__ is not int or timeout <= 0:
+        raise ValueError(f"the timeout must be whole milliseconds, such as 5000, not {timeout!r}")
+    check_host_settings()
+    if entity_hooks.is_testing:
+        # The application under test uses the entities of the test.
+        return
+    node = entity_hooks.node.value
+    if entity_hooks.is_hosting() or (node is not None and node.cluster.is_started):
+        raise ClientError(
+            "this program is a node or hosts entities, so it cannot be a client. Call `connect` "
+            "before the first call, and remove `Node.start`"
+        )
+    try:
+        target = parse_target(address, cookie)
+    except InvalidTarget as error:
+        raise NotConnected(str(error)) from None
+    client = previous = HOST_CLIENT.get(None)
+    if client is None or client.target != target:
+        client = HOST_CLIENT[None] = BackgroundClient(target)
+        if previous is not None:
+            previous.close()
+    if wait:
+        future = client.submit(Request("hello", (), timeout / 1000, Delivery.REPEATABLE))
+        try:
+            status, text = future.result()
+        finally:
+            future.cancel()
+        if status != OK:
+            raise _ERRORS.get(status, ClusterUnreachable)(text)
+
+
+def disconnect() -> None:
+    """Close the client, if there is one. Open calls have 2 seconds to finish.
+
+    A program need not call this before it exits.
+    """
+    if (client := HOST_CLIENT.pop(None, None)) is not None:
+        client.close()

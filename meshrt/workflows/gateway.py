@@ -1,0 +1,111 @@
+"""The operations on runs that a node performs for its clients, and the clients' requests."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.gateway import driver_for, origin_of
+from meshrt.entities.rules import protocol
+from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
+from meshrt.entities.store.interface import encode_key
+from meshrt.node.client.current import Client, exchange
+from meshrt.node.client.requests import Delivery, Request
+from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.process.core.process import Process
+from meshrt.workflows import client
+from meshrt.workflows.client import Address
+from meshrt.workflows.rules.record import TYPE_PREFIX, Record
+
+if TYPE_CHECKING:
+    from meshrt.node.wire.connection import Connection
+    from meshrt.node.wire.messages import ClientRequest
+
+Steps = Generator[Any, Any, Any]
+
+_CHANGES: Final = ("start", "signal", "cancel")
+
+
+# The client.
+
+
+def change_run(
+    me: Process,
+    cluster: Client,
+    address: Address,
+    handler: str,
+    arguments: tuple[Any, ...],
+    id: bytes | None,
+) -> Generator[Any, Any, None]:
+    """Start, signal or cancel a run through a node. Raises `EntityCallFailed`."""
+    fields = (*address, handler, encode_term(arguments), id)
+    request = Request(
+        "workflow.change", fields, client.TIMEOUT, Delivery.EXACTLY_ONCE, address=address
+    )
+    status, text = yield from exchange(me, cluster, request)
+    if status != protocol.OK:
+        raise client.call_failure(address[0], handler, status, text)
+
+
+def read_run(
+    me: Process, cluster: Client, address: Address, ms: int | None
+) -> Generator[Any, Any, Record | None]:
+    """Return the record of a run through a node, or None if it does not exist.
+
+    Unless `ms` is None, wait for that many milliseconds until the run is settled. Raises
+    `EntityCallFailed`, whose status is `UNAVAILABLE` after a timeout.
+    """
+    timeout = client.TIMEOUT if ms is None else max(ms / 1000, client.ROUND_TRIP)
+    request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
+    status, reply = yield from exchange(me, cluster, request)
+    if status != protocol.OK:
+        raise client.call_failure(address[0], "status" if ms is None else "await", status, reply)
+    return None if reply is None else Record(*decode_term(reply))
+
+
+# The node.
+
+
+@operation("workflow.change")
+def _change(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    match request.args:
+        case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_) if (
+            handler in _CHANGES and type_.startswith(TYPE_PREFIX)
+        ):
+            driver, address = driver_for(type_, encode_key(run_id)), (type_, run_id)
+        case _:
+            raise malformed(request)
+    try:
+        arguments = decode_term(data)
+    except UnreadableState:
+        raise malformed(request) from None
+    seconds, origin = timeout_of(request), origin_of(request, driver)
+    send = partial(client.request, me, driver, address, handler, arguments, seconds, id_, origin)
+    try:
+        yield from client.to_existing(me, driver, address, send, seconds)
+    except EntityCallFailed as failure:
+        raise RequestFailed(failure.status, failure.text) from None
+
+
+@operation("workflow.read")
+def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    match request.args:
+        case (str(type_), str(run_id), int() | None as ms) if type_.startswith(TYPE_PREFIX):
+            driver, address = driver_for(type_, encode_key(run_id)), (type_, run_id)
+        case _:
+            raise malformed(request)
+    seconds = timeout_of(request)
+    try:
+        if ms is None:
+            record = yield from client.read_record(me, driver, address, "status", seconds)
+        else:
+            # A repetition has only the rest of the time.
+            ms = int(min(ms, seconds * 1000))
+            record = yield from client.await_record(me, driver, address, ms)
+    except TimeoutError:
+        raise RequestFailed(protocol.UNAVAILABLE, "it timed out") from None
+    except EntityCallFailed as failure:
+        raise RequestFailed(failure.status, failure.text) from None
+    return None if record is None else encode_term(record.to_state())

@@ -1,0 +1,145 @@
+"""A Python program as the client of a real node."""
+
+from __future__ import annotations
+
+import asyncio
+import multiprocessing
+import os
+from concurrent.futures import ThreadPoolExecutor
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+import pytest
+import trio
+
+from meshrt.process.core.scheduler import scheduler
+from meshrt.python import (
+    AuthenticationFailed,
+    ClusterUnreachable,
+    MeshCallError,
+    MeshError,
+    MeshPanic,
+    NotConnected,
+    WorkflowError,
+    connect,
+    disconnect,
+    stop,
+)
+from tests.clients.bank_nodes import COOKIE, BankNode
+from tests.support.free_ports import reserved_ports
+from tests.support.proxy import Proxy
+
+
+def test_client_calls_entities_without_a_scheduler_or_a_store(bank: Any, node: BankNode) -> None:
+    assert bank.Account.deposit("ann", 100) == 100
+    bank.Account.credit("ann", 5)
+    assert bank.Account.withdraw("ann", 30) == bank.Receipt(30, "paid")
+    assert [bank.Account.deposit("ann", 1, id="once") for _ in range(2)] == [76, 76]
+    with pytest.raises(MeshError, match="only 76 left"):
+        bank.Account.withdraw("ann", 1000)
+    with pytest.raises(MeshCallError, match="division by zero") as raised:
+        bank.Account.divide("ann", 0)
+    assert raised.value.kind == "Panicked"
+    assert "ann" in bank.Account.keys(None, 5000)
+    assert (bank.Account.host("ann"), bank.Account.peers("ann")) == (node.name, [])
+    assert scheduler.token is None and not Path(".mesh").exists()
+
+
+def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
+    run = bank.grant.start("grant-1", "bob", 7)
+    with pytest.raises(WorkflowError, match="Timeout"):
+        run.result(0)
+    run.signal(bank.approval(), True)
+    assert (run.result(60_000), run.status().state) == (7, "Completed")
+    other = bank.grant.start("grant-2", "bob", 7)
+    other.cancel()
+    with pytest.raises(WorkflowError, match="Cancelled"):
+        other.result(60_000)
+    with pytest.raises(WorkflowError, match="NotFound"):
+        bank.grant.handle("grant-3").status()
+
+
+def test_function_with_a_process_uses_the_client_but_not_the_store(bank: Any) -> None:
+    try:
+        bank.Account.deposit("cid", 9)
+        assert bank.transfer("cid", "dee", 4) == 4
+        with pytest.raises(MeshPanic, match="a client has no access to the store"):
+            bank.hold_lease()
+    finally:
+        stop()
+
+
+def test_threads_asyncio_and_trio_share_the_client(bank: Any) -> None:
+    account = import_module("bank.aio").Account
+
+    async def with_asyncio() -> list[int]:
+        return await asyncio.gather(*(account.deposit("eve", 1) for _ in range(50)))
+
+    with ThreadPoolExecutor(8) as pool:
+        results = [*pool.map(lambda _: bank.Account.deposit("eve", 1), range(200))]
+    results += [*asyncio.run(with_asyncio()), trio.run(account.deposit, "eve", 1)]
+    assert sorted(results) == list(range(1, 252))
+
+
+def test_calls_of_forked_children_are_not_taken_for_repetitions(bank: Any) -> None:
+    def deposit() -> None:
+        bank.Account.deposit("fay", 1)
+        os._exit(0)
+
+    bank.Account.deposit("fay", 1)
+    children = [multiprocessing.get_context("fork").Process(target=deposit) for _ in range(2)]
+    for child in children:
+        child.start()
+    for child in children:
+        child.join()
+    assert bank.Account.deposit("fay", 1) == 4
+
+
+def test_call_whose_reply_is_lost_takes_effect_once(bank: Any, proxy: Proxy) -> None:
+    proxy.drop_answer(b"")
+    assert bank.Account.deposit("gus", 5) == 5
+    assert proxy.dropped_answer.is_set() and bank.Account.balance("gus") == 5
+
+
+def test_timeout_says_whether_the_call_can_have_taken_effect(bank: Any, proxy: Proxy) -> None:
+    proxy.cut()
+    with pytest.raises(MeshCallError) as sent:
+        bank.Account.deposit("hal", 1, timeout=1)
+    proxy.disconnect()
+    connect(f"127.0.0.1:{proxy.port},127.0.0.1:{proxy.port}", cookie=COOKIE, wait=False)
+    with pytest.raises(MeshCallError) as unsent:
+        bank.Account.deposit("hal", 1, timeout=1)
+    assert (sent.value.kind, unsent.value.kind) == ("Unknown", "Unavailable")
+
+
+def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> None:
+    try:
+        with pytest.raises(NotConnected, match="Pass HOST:PORT, or set MESH_CONNECT"):
+            connect(cookie=COOKIE)
+        with pytest.raises(NotConnected, match="Use HOST:PORT"):
+            connect("http://shop:80", cookie=COOKIE)
+        with pytest.raises(NotConnected, match="set MESH_CLUSTER_COOKIE"):
+            connect(node.address)
+        with pytest.raises(AuthenticationFailed, match=r"rejected the cookie\. Pass the cookie"):
+            connect(node.address, cookie="another cookie", timeout=60_000)
+        unreachable = pytest.raises(ClusterUnreachable, match=r"refused\. Check that a node is")
+        with reserved_ports(1) as (port,), unreachable:
+            connect(f"127.0.0.1:{port}", cookie=COOKIE, timeout=300)
+    finally:
+        disconnect()
+
+
+def test_environment_alone_makes_a_client(
+    package: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_CONNECT", node.address)
+    monkeypatch.setenv("MESH_STORE", "sqlite:unused.db")
+    with pytest.raises(NotConnected, match="no cookie"):
+        package.Account.host("ida")
+    monkeypatch.setenv("MESH_CLUSTER_COOKIE", COOKIE)
+    try:
+        assert package.Account.host("ida") == node.name
+    finally:
+        disconnect()
+    assert not Path("unused.db").exists()
