@@ -103,7 +103,9 @@ class Run:
 
     def _on_message(self, line: bytearray, now: float) -> None:
         kind, self.phase, reply = json.loads(line)
-        self.watchdog.record_heartbeat(now, is_starting=self.phase == "starting")
+        self.watchdog.record_heartbeat(now)
+        if self.phase != "starting":
+            self.watchdog.finish_start()
         self.requests.pop(kind, None)
         if kind == HEALTH:
             self.failing = reply or []

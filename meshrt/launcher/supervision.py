@@ -99,6 +99,13 @@ class Supervision:
             if node.run:
                 node.run.kill(now)
 
+    def serve_port(self, node: Node) -> None:
+        """Handle a node's request to open or close a shared port."""
+        self.ports.serve(node.channel)
+        # The first request to the server may block the node before its next heartbeat.
+        if node.run:
+            node.run.watchdog.finish_start()
+
     def on_exit(self, node: Node, code: int, now: float) -> None:
         """Handle the exit of a node. `code` is its status, or the negated number of a signal."""
         assert node.run is not None

@@ -180,9 +180,9 @@ class _Launcher:
         for pipe in pipes:
             if pipe.reader in ready:
                 pipe.forward()
-        for channel in channels:
-            if channel in ready:
-                self._supervision.ports.serve(channel)
+        for node in self._nodes:
+            if node.channel in ready:
+                self._supervision.serve_port(node)
         for stream, run in runs.items():
             if stream in ready:
                 run.receive(stream, now)

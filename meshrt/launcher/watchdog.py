@@ -6,7 +6,6 @@ process kills it if they stop. Only the time in which the node could have sent o
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from enum import Enum, auto
 
 INTERVAL = 1.0
@@ -52,25 +51,28 @@ class Activity(Enum):
     """The node waits for a debugger, or for the reader of the launcher's output."""
 
 
-@dataclass
 class Watchdog:
     """The watchdog of one OS process. Times are in the seconds of an `AwakeClock`.
 
     Attributes:
         limit: The duration of the silence after which the node is stuck, or 0 for no limit.
         heartbeat_at: The time of the last heartbeat, or else of the node's start.
-        is_starting: Whether the node has yet to finish its start-up.
     """
 
-    limit: float
-    heartbeat_at: float
-    is_starting: bool = True
-    _silence: float = 0.0
-    _checked_at: float = 0.0
+    def __init__(self, limit: float, now: float) -> None:
+        self.limit = limit
+        self.heartbeat_at = self._checked_at = now
+        self._silence = 0.0
+        # A `main` that never returns must not have the allowance of a start forever.
+        self._starting_until = now + BUSY_START_FACTOR * limit
 
-    def record_heartbeat(self, now: float, *, is_starting: bool) -> None:
+    def record_heartbeat(self, now: float) -> None:
         """Restart the timeout."""
-        self.heartbeat_at, self.is_starting, self._silence = now, is_starting, 0.0
+        self.heartbeat_at, self._silence = now, 0.0
+
+    def finish_start(self) -> None:
+        """Apply the normal limit from now on, because the node has finished its start-up."""
+        self._starting_until = 0.0
 
     def is_late(self, now: float) -> bool:
         """Return whether the node has missed several heartbeats."""
@@ -81,7 +83,7 @@ class Watchdog:
         # Even under a short limit, the first check after a suspension must not suffice.
         elapsed = min(now - max(self._checked_at, self.heartbeat_at), self.limit / 2)
         self._checked_at = now
-        if activity is Activity.BUSY and self.is_starting:
+        if activity is Activity.BUSY and now <= self._starting_until:
             # Importing a large Python package blocks the scheduler's thread.
             self._silence += elapsed / BUSY_START_FACTOR
         elif activity is not Activity.EXCUSED:

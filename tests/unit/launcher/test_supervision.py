@@ -63,6 +63,18 @@ def test_start_may_take_longer_while_the_node_computes(
     assert fake.signals[0] == (1, DUMP_SIGNAL)
 
 
+def test_start_is_over_once_a_port_is_open_or_its_time_has_passed(fake: FakeNodes) -> None:
+    fake.activity = Activity.BUSY
+    with patch.object(fake.supervision.ports, "serve"):
+        fake.supervision.serve_port(fake.nodes[1])
+    for _ in range(300):
+        fake.wait(1)
+        fake.send(0, phase="starting")
+        assert bool(fake.signals) == (fake.now >= 30)
+    fake.wait(30)
+    assert fake.signals[-1] == (0, DUMP_SIGNAL)
+
+
 def test_node_that_waits_for_the_reader_of_the_output_is_not_stuck(fake: FakeNodes) -> None:
     fake.output.accepts.return_value = False
     writer = fake.nodes[0].pipes[0].writer
