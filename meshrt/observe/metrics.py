@@ -97,7 +97,7 @@ class Metric:
         self.check_labels(labels)
         is_full = len(self.series) >= MAX_SERIES
         if is_full:
-            labels = ("_other",) * len(labels)
+            labels = self._overflow_labels(labels)
         if labels not in self.series:
             self.series[labels] = [0] * (len(self.buckets) + 2) if self.kind == "histogram" else 0
         if is_full and not self.has_overflowed:
@@ -112,6 +112,10 @@ class Metric:
                 logger="mesh.runtime",
             )
         return labels
+
+    def _overflow_labels(self, labels: Labels) -> Labels:
+        """Return the series that records new label values once the metric is full."""
+        return ("_other",) * len(labels)
 
     def exported_names(self) -> list[str]:
         """Return the names that the metric occupies in Prometheus."""

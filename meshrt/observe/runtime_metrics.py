@@ -72,6 +72,16 @@ class _OptionalGauge(Metric):
         self.series.clear()
 
 
+class _RequestHistogram(Metric):
+    """A histogram whose last label is an HTTP status, which it keeps even when it is full.
+
+    The error rate would otherwise miss the first failures of a route. There are only 800 statuses.
+    """
+
+    def _overflow_labels(self, labels: Labels) -> Labels:
+        return (*super()._overflow_labels(labels[:-1]), labels[-1])
+
+
 def _register(metric: Metric) -> Metric:
     REGISTRY[metric.name] = metric
     DECLARED.append(metric)
@@ -129,12 +139,14 @@ PEER_RECEIVED = _counter("mesh_peer_received_bytes_total", "Bytes received from 
 PEER_QUEUED = _gauge("mesh_peer_queued_bytes", "Bytes waiting to be sent to a node.", "peer")
 PEER_LOSSES = _counter("mesh_peer_losses_total", "Times that a node was lost.", "peer")
 
-HTTP_DURATION = _duration(
-    "http_server_request_duration_seconds",
-    "Time to handle an HTTP request.",
-    "http_request_method",
-    "http_route",
-    "http_response_status_code",
+HTTP_DURATION = _register(
+    _RequestHistogram(
+        "histogram",
+        "http_server_request_duration_seconds",
+        "Time to handle an HTTP request.",
+        ("http_request_method", "http_route", "http_response_status_code"),
+        _SECONDS,
+    )
 )
 HTTP_ACTIVE = _gauge("http_server_active_requests", "HTTP requests in progress.")
 WEBSOCKETS = _gauge("mesh_websocket_connections", "Open WebSocket connections.")

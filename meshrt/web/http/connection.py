@@ -7,7 +7,7 @@ socket and a small object. The process handles requests sequentially and waits b
 from __future__ import annotations
 
 import types
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
@@ -57,15 +57,17 @@ class Server:
 
     Attributes:
         secure: Whether the server uses TLS.
+        on_rejection: A callback that receives the status of a request that reaches no handler.
         all_closed: None while the server accepts connections. Set when the last one has closed.
     """
 
-    __slots__ = ("all_closed", "connections", "parser", "reactor", "secure")
+    __slots__ = ("all_closed", "connections", "on_rejection", "parser", "reactor", "secure")
 
     def __init__(self, reactor: Reactor, parser: RequestParser, secure: bool = False) -> None:
         self.reactor = reactor
         self.parser = parser
         self.secure = secure
+        self.on_rejection: Callable[[int], object] | None = None
         self.connections: dict[HttpConnection, None] = {}
         self.all_closed: trio.Event | None = None
 
@@ -121,7 +123,7 @@ class HttpConnection(Connection):
         try:
             request = self._next()
         except HttpError as rejection:
-            self.refuse(rejection.status)
+            self._reject(rejection.status)
             return
         if request is None:
             return
@@ -152,8 +154,11 @@ class HttpConnection(Connection):
         """Handle a timeout: respond with 408 to a partial request, and otherwise close."""
         if self.unsent or (self._request is None and not self.buffer):
             self.close()
-        else:
+        elif self.is_handling:
+            # The handler of the upload reports the status.
             self.refuse(408)
+        else:
+            self._reject(408)
 
     def on_closed(self) -> None:
         """Unregister the closed connection and wake its process."""
@@ -208,6 +213,12 @@ class HttpConnection(Connection):
         self._request = None
         self._release()
         self.finish()
+
+    def _reject(self, status: int) -> None:
+        """Refuse a request that has not reached its handler, and report the status."""
+        if self.server.on_rejection is not None and not self.finishing:
+            self.server.on_rejection(status)
+        self.refuse(status)
 
     def _release(self) -> None:
         """Resume the process if it is waiting for any event on this connection."""
@@ -325,7 +336,7 @@ class HttpConnection(Connection):
             try:
                 request = self._next()
             except HttpError as rejection:
-                self.refuse(rejection.status)
+                self._reject(rejection.status)
                 return None
             if request is not None:
                 return request

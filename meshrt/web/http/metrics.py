@@ -29,8 +29,17 @@ _servers: Final[list[Server]] = per_run([])
 def measure(server: Server, find: Find) -> None:
     """Include `server`, whose parser routes with `find(method, path)`, in the metrics."""
     parsers = {False: server.parser, True: RequestParser(partial(_find_timed, find))}
-    follow_timing(lambda is_on: setattr(server, "parser", parsers[is_on]))
+
+    def switch(is_on: bool) -> None:
+        server.parser = parsers[is_on]
+        server.on_rejection = _record_rejection if is_on else None
+
+    follow_timing(switch)
     _servers.append(server)
+
+
+def _record_rejection(status: int) -> None:
+    HTTP_DURATION.observe(("_OTHER", "", str(status)), 0.0)
 
 
 def _find_timed(find: Find, method: str, path: str) -> Target:

@@ -21,7 +21,7 @@ from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.node import api
 from meshrt.node import metrics as node_metrics
-from meshrt.observe import collection, health, runtime_metrics, timing
+from meshrt.observe import collection, health, metrics, runtime_metrics, timing
 from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
@@ -344,6 +344,63 @@ def test_a_request_is_active_until_its_response_is_written() -> None:
         return [each["http_server_active_requests"] for each in (during, after)]
 
     assert result_of(body) == [1, 0]
+
+
+def test_responses_that_the_server_generates_are_counted_once() -> None:
+    def killed(process: Process, _request: Request) -> Steps:
+        process.interrupt(KILLED)
+        yield from process.receive()
+
+    def upload(process: Process, request: Request) -> Steps:
+        yield from request.origin.piece(process)
+
+    router = (
+        ROUTER.with_route("GET", "/panic", lambda _request: 1 // 0)
+        .with_route("GET", "/invalid", lambda _request: Response(7, "", ()))
+        .with_route("GET", "/killed", Suspending(killed))
+        .with_route("PUT", "/upload", Suspending(upload), upload=10)
+    )
+    requests = [
+        *(f"GET /{path} HTTP/1.1\r\nHost: a\r\n\r\n" for path in ("panic", "invalid", "killed")),
+        "GET / HTTP/2.0\r\n\r\n",
+        "GET /items/1 HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/2.0\r\n\r\n",
+        "GET / HT",
+        "PUT /upload HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\n",
+    ]
+
+    def body(me: Process) -> Steps:
+        timing.enable_timing()
+        server = serve(router)
+        for text in requests:
+            ours, theirs = socket.socketpair()
+            with ours, theirs:
+                ours.setblocking(False)
+                theirs.sendall(text.encode())
+                connection = HttpConnection(server, ours)
+                process = connection.process
+                yield from until(me, lambda at=process: not (at and at.alive) or at.awaiting)
+                connection.overdue(0)
+                connection.close()
+                yield from until(me, lambda at=process: not (at and at.alive))
+        return durations()
+
+    assert result_of(body) == {
+        **dict.fromkeys(["GET /panic 500", "GET /invalid 500", "GET /killed 500"], 1),
+        **dict.fromkeys(["GET /items/:id 200", "_OTHER  408", "PUT /upload 408"], 1),
+        "_OTHER  505": 2,
+    }
+
+
+def test_full_request_histogram_keeps_the_status(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(metrics, "MAX_SERIES", 1)
+
+    def body(me: Process) -> Steps:
+        yield from me.sleep(0)
+        for route, status in ("/a", "200"), ("/a", "500"), ("/b", "500"):
+            runtime_metrics.HTTP_DURATION.observe(("GET", route, status), 0)
+        return durations()
+
+    assert result_of(body) == {"GET /a 200": 1, "_other _other 500": 2}
 
 
 def test_pool_metrics_count_connections_waiters_and_timeouts() -> None:
