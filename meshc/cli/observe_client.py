@@ -58,6 +58,15 @@ _METRIC = {"name": str, "kind": str, "help": str, "labels": [str], "buckets": [f
 _HISTOGRAM = {"counts": [float], "sum": (float,)}
 _CRASH = {"time": float, "position": str, "process": str, "summary": str, "text": str, "count": int}
 _CRASH["cause"] = str
+_LEASE = {
+    "name": str,
+    "token": int,
+    "owner": (str,),
+    "holder": ({"pid": str, "seconds": float, "has_exited": bool},),
+    "waiters": int,
+    "waited_seconds": float,
+}
+_LEASES = {"total": int, "entries": [_LEASE]}
 
 # The runs in a page of the list, and the operations in a page of the timeline.
 _RUNS_PAGE = 50
@@ -156,14 +165,16 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
 
 
 def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
-    """Return the `metrics` and the `crashes` of the node `target`.
+    """Return the `metrics`, the `crashes` and the `leases` of the node `target`.
 
+    `leases` is None if the node runs an older build.
     Each series has `labels` by name, and a `value`, which is None if it is not finite. That of a
     histogram is its count, next to its `sum` and the cumulative `counts` of its buckets.
     The node may wait for a slow store, so `REFRESH_TIMEOUT` is added to the timeout.
     """
     reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
-    return _validate_reply(reply, {"metrics": [_metric], "crashes": [_CRASH]}, target)
+    shape = {"metrics": [_metric], "crashes": [_CRASH], "leases": (_LEASES,)}
+    return _validate_reply(reply, shape, target)
 
 
 def query_runs(fields: dict[str, str], target: str, cookie: str, timeout: float) -> dict[str, Any]:

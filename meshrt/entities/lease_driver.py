@@ -7,16 +7,19 @@ until it is quiescent (`meshrt.process.core.quiescence`).
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
 from functools import partial
+from heapq import nsmallest
 from typing import Any, Final
 
 from meshrt import log
 from meshrt.entities.driver import Driver
-from meshrt.entities.rules.leases import Leases
+from meshrt.entities.rules.leases import Leases, LeaseStatus
 from meshrt.entities.rules.turn import encode_name
 from meshrt.entities.runtime import current_driver
+from meshrt.observe.runtime_metrics import LEASE_WAITERS, LEASES_HELD, Sample, collector
 from meshrt.process.behaviours import job
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_quiescent
 from meshrt.process.core.reason import Reason
@@ -35,10 +38,17 @@ _LOG_DELAY: Final = 1.0
 
 
 class _Contender:
-    """One call of `hold` by `process`."""
+    """One call of `hold` by `process`.
+
+    Attributes:
+        since: The monotonic time of the call, and later that of the grant.
+        body: The process that runs under the lease, once it has started.
+    """
 
     def __init__(self, process: Process) -> None:
         self.process = process
+        self.since = time.monotonic()
+        self.body: Process | None = None
 
 
 class _Watchdog:
@@ -72,6 +82,7 @@ class _Watchdog:
         if host.store_conflict:
             self._refuse(host.store_conflict)
         for contender, token in self.leases.advance(time.monotonic(), self._may_run()):
+            contender.since = time.monotonic()
             contender.process.resume(contender, (host.membership.me.id, token))
 
     def _refuse(self, text: str) -> None:
@@ -189,6 +200,7 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
             withdraw()
     if body is None:
         return Err(LOST.text)
+    contender.body = body
     when_quiescent(body, withdraw)
     outcome: Variant = yield from job.wait(me, body)
     return outcome
@@ -206,3 +218,45 @@ def start_while_member(
     Returns None if the job would be killed at once.
     """
     return _current_watchdog().start(me, member, None, title, *call, is_spared=is_spared)
+
+
+def _statuses() -> list[LeaseStatus[_Contender]]:
+    return [] if _watchdog.value is None else _watchdog.value.leases.statuses()
+
+
+@collector
+def _samples() -> Iterator[Sample]:
+    # Lease names often contain an id, so they are not labels.
+    if _watchdog.value is not None:
+        statuses = _statuses()
+        yield LEASES_HELD, (), sum(status.holder is not None for status in statuses)
+        yield LEASE_WAITERS, (), sum(len(status.waiters) for status in statuses)
+
+
+def _list_leases(limit: int) -> dict[str, Any]:
+    """Return the `total` number of this node's leases, and up to `limit` of them as `entries`."""
+    statuses, now = _statuses(), time.monotonic()
+
+    def rank(status: LeaseStatus[_Contender]) -> tuple[bool, float]:
+        # A lease without a local holder may have none at all, so it must not be left out.
+        return status.holder is not None, status.waiters[0].since if status.waiters else now
+
+    def describe(holder: _Contender) -> dict[str, Any]:
+        process = holder.body or holder.process
+        return {"pid": str(process), "seconds": now - holder.since, "has_exited": not process.alive}
+
+    entries = [
+        {
+            "name": status.name,
+            "token": status.token,
+            "owner": status.owner,
+            "holder": None if status.holder is None else describe(status.holder),
+            "waiters": len(status.waiters),
+            "waited_seconds": now - status.waiters[0].since if status.waiters else 0,
+        }
+        for status in nsmallest(limit, statuses, rank)
+    ]
+    return {"total": len(statuses), "entries": entries}
+
+
+entity_hooks.list_leases = _list_leases

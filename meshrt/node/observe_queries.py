@@ -28,6 +28,9 @@ if TYPE_CHECKING:
 # HTTP timing stops this many seconds after the last snapshot.
 _TIMING_SECONDS: Final = 10
 
+# The number of leases in a snapshot, which the dashboard requests every second.
+_SNAPSHOT_LEASES: Final = 100
+
 _PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
 
 
@@ -94,7 +97,10 @@ async def _snapshot(shows_values: bool) -> dict[str, Any]:
         }
         for report in recent_reports()
     ]
-    return {"metrics": await collect() + _os_metrics(), "crashes": crashes}
+    metrics = await collect() + _os_metrics()
+    list_leases = entity_hooks.list_leases
+    leases = list_leases(_SNAPSHOT_LEASES) if list_leases else {"total": 0, "entries": []}
+    return {"metrics": metrics, "crashes": crashes, "leases": leases}
 
 
 def _os_metrics() -> list[dict[str, Any]]:

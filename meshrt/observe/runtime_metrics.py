@@ -243,6 +243,8 @@ ENTITY_CACHE = _gauge("mesh_entity_cache_bytes", "Stored size of the entities in
 ENTITY_UNREACHABLE = _gauge(
     "mesh_entity_node_unreachable", "1 if the other members cannot reach this node."
 )
+LEASES_HELD = _optional_gauge("mesh_leases_held", "Leases that this node holds.")
+LEASE_WAITERS = _optional_gauge("mesh_lease_waiters", "Processes waiting for a lease.")
 STORE_ERRORS = _counter("mesh_store_errors_total", "Failed operations of the store.", "operation")
 STORE_COMMIT_AGE = _optional_gauge(
     "mesh_store_last_commit_age_seconds", "Time since this node last committed to the store."

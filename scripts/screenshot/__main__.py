@@ -1,7 +1,7 @@
-"""The screenshot of the dashboard in the documentation.
+"""The screenshots of the dashboard in the documentation.
 
 Run `.venv/bin/python -m scripts.screenshot` on an idle machine. It needs Chromium, and takes about
-90 seconds. It runs five nodes under load, kills one, and replaces docs/images/dashboard.png.
+90 seconds. It runs five nodes under load, kills one, and replaces docs/images/dashboard*.png.
 """
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ from pathlib import Path
 
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.support.free_ports import reserved_ports
-from tests.web.browser import running_browser
+from tests.web.browser import Page, running_browser
 from tests.web.dashboard import running_dashboard
 
-IMAGE = Path(__file__).parents[2] / "docs" / "images" / "dashboard.png"
+IMAGES = Path(__file__).parents[2] / "docs" / "images"
 SHOPPERS = (12, 9, 7, 5, 3)
 WIDTH = 1200
 
@@ -48,8 +48,17 @@ def running_shop() -> Iterator[tuple[list[Program], str]]:
             yield nodes, url
 
 
+def capture(page: Page, last: str, name: str) -> None:
+    """Write the page down to the element with the selector `last` to the image `name`."""
+    bottom = page.value(f"document.querySelector('{last}').getBoundingClientRect().bottom")
+    clip = {"x": 0, "y": 0, "width": WIDTH, "height": round(bottom) + 13, "scale": 1}
+    image = page.command("Page.captureScreenshot", clip=clip)["data"]
+    (IMAGES / name).write_bytes(base64.b64decode(image))
+    print(f"wrote {IMAGES / name}")
+
+
 def main() -> None:
-    """Take the screenshot."""
+    """Take the screenshots."""
     with running_browser() as browser, running_shop() as (nodes, url):
         page = browser.open(url)
         size = {"width": WIDTH, "height": 1200, "deviceScaleFactor": 1, "mobile": False}
@@ -58,6 +67,7 @@ def main() -> None:
         # The charts show one minute.
         time.sleep(30)
         nodes[1].write("backlog")
+        nodes[0].write("errors")
         time.sleep(20)
         nodes[2].write("crash")
         nodes[4].write("leak")
@@ -65,12 +75,10 @@ def main() -> None:
         nodes[3].kill()
         time.sleep(9)
         page.wait("document.querySelector('.node.down')")
-        bottom = page.value("document.querySelector('.overview').getBoundingClientRect().bottom")
-        clip = {"x": 0, "y": 0, "width": WIDTH, "height": round(bottom) + 13, "scale": 1}
-        IMAGE.write_bytes(
-            base64.b64decode(page.command("Page.captureScreenshot", clip=clip)["data"])
-        )
-    print(f"wrote {IMAGE}")
+        capture(page, ".overview", "dashboard.png")
+        page.value("location.hash += '&view=http'")
+        page.wait("document.querySelector('.method')")
+        capture(page, ".card:has(table)", "dashboard-http.png")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 # A node of a small shop that sends requests to itself.
 # Arguments: node name, HTTP port, number of shoppers, and the names of the nodes to connect to.
-# Each line on standard input starts a fault: `crash`, `backlog` or `leak`.
+# Each line on standard input starts a fault: `crash`, `backlog`, `leak` or `errors`.
 let orders = Metric.counter("shop_orders_total", "Orders placed.", [])
 
 @entity service Cart do
@@ -63,9 +63,27 @@ fn order(_request) do
   HTTP.response(200, "${Cart.add(Random.int(1..5000), 250)}")
 end
 
+fn item(_request) do
+  Timer.sleep(Random.int(1..4))
+  HTTP.response(200, "tea")
+end
+
+fn search(_request) do
+  Timer.sleep(Random.int(10..90))
+  HTTP.response(200, "tea, teapot")
+end
+
+fn payment(_request) do
+  Timer.sleep(Random.int(100..400))
+  HTTP.response(502, "The payment provider is unavailable.")
+end
+
 actor server(port :: Int) do
   HTTP.router()
     |> HTTP.on_get("/order", order)
+    |> HTTP.on_get("/items/:id", item)
+    |> HTTP.on_get("/search", search)
+    |> HTTP.on_post("/payments/:order", payment)
     |> HTTP.serve(port)
 end
 
@@ -73,7 +91,25 @@ actor shopper(port :: Int) do
   let client = Http.client()
   while true do
     Timer.sleep(Random.int(100..500))
-    let _ = Http.send_with(client, Http.build(:get, "http://127.0.0.1:${port}/order"))
+    let path = case Random.int(0..10) do
+      0 -> "search"
+      1 | 2 | 3 -> "items/${Random.int(1..5000)}"
+      _ -> "order"
+    end
+    let _ = Http.send_with(client, Http.build(:get, "http://127.0.0.1:${port}/${path}"))
+  end
+end
+
+actor payer(port :: Int) do
+  let client = Http.client()
+  for order in 0..100000 do
+    let _ = Http.send_with(client, Http.build(:post, "http://127.0.0.1:${port}/payments/${order}"))
+  end
+end
+
+actor singleton(name :: String, ms :: Int) do
+  while true do
+    let _ = Lease.hold(name, fn _token -> Timer.sleep(ms) end)
   end
 end
 
@@ -99,6 +135,8 @@ fn main() do
   for _ in 0..String.to_int(args.get(2)).unwrap_or(0) do
     let _ = spawn(shopper, port)
   end
+  let _ = spawn(singleton, "nightly report", 3600000)
+  let _ = spawn(singleton, "stock import", 20000)
   println("ready")
   for fault in IO.lines() do
     case fault do
@@ -108,6 +146,9 @@ fn main() do
       end
       "leak" -> do
         let _ = spawn(repeat, fn n -> Archive.keep(archive, "${n}".repeat(20000)) end)
+      end
+      "errors" -> do
+        let _ = spawn(payer, port)
       end
       _ -> println("unknown fault: ${fault}")
     end

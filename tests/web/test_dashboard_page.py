@@ -15,8 +15,10 @@ import pytest
 import meshc
 from meshc.cli import observe_client
 from meshc.cli.dashboard import monitor
+from meshc.cli.dashboard.leases import LeaseTable
 from meshc.cli.dashboard.server import Server
 from meshrt.observe import runtime_metrics as metrics
+from meshrt.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import reserved_ports
@@ -162,6 +164,8 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
             ("Charts", ".chart:has(canvas)", "Memory"),
             ("Entities", "main", "No entities"),
             ("Workflows", "main", "No workflows"),
+            ("HTTP", "main", "No HTTP requests"),
+            ("Leases", "main", "No leases"),
             ("Overview", ".tiles", "3 of 3"),
         ]:
             click(page, "nav a", view)
@@ -179,7 +183,7 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
         assert [name for name in loaded if not name.startswith(url.partition("#")[0])] == []
 
 
-Readings = dict[str, dict[Any, dict[tuple[str, ...], float]]]
+Readings = dict[str, dict[Any, Any]]
 
 
 def healthy_readings() -> dict[Any, dict[tuple[str, ...], float]]:
@@ -195,17 +199,22 @@ def healthy_readings() -> dict[Any, dict[tuple[str, ...], float]]:
 
 @pytest.fixture
 def scripted(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Readings, str]]:
-    """Provide the metrics of three imaginary nodes, which a test can change, and the page's URL."""
+    """Provide the metrics of three imaginary nodes, which a test can change, and the page's URL.
+
+    A string in place of a metric names another field of the snapshot.
+    """
     readings = {name: healthy_readings() for name in "abc"}
     session = dict.fromkeys(("sent_bytes", "received_bytes", "queued_bytes", "round_trip_us"), 0)
 
     def status(target: str, *_: object) -> dict[str, Any]:
         peers = [{**session, "name": name, "state": "up"} for name in readings if name != target]
-        return {"name": target, "uptime_ms": 0, "sessions": peers}
+        return {"name": target, "creation": 1, "uptime_ms": 0, "sessions": peers}
 
     def snapshot(_subject: str, _key: str, _limit: int, target: str, *_: object) -> dict[str, Any]:
-        families = [metric.snapshot(values) for metric, values in list(readings[target].items())]
-        return {"metrics": families, "crashes": []}
+        reading = dict(readings[target])
+        fields = {name: reading.pop(name) for name in list(reading) if isinstance(name, str)}
+        families = [metric.snapshot(values) for metric, values in reading.items()]
+        return {"metrics": families, "crashes": [], **fields}
 
     monkeypatch.setattr(monitor, "query_status", status)
     monkeypatch.setattr(monitor, "INTERVAL", 0.1)
@@ -272,6 +281,60 @@ def test_banner_reports_an_outage_and_a_backlog_until_they_end(
 
         readings |= {name: healthy_readings() for name in readings}
         page.wait("!document.querySelector('#banner').textContent")
+
+
+class Traffic(Metric):
+    """A node's request histogram, which records the same requests again at each poll."""
+
+    def __init__(self, *requests: tuple[str, int, float]) -> None:
+        model = metrics.HTTP_DURATION
+        super().__init__(model.kind, model.name, model.help, model.labels, model.buckets)
+        self.requests = requests
+
+    def snapshot(self, collected: Any = None) -> dict[str, Any]:
+        for route, status, seconds in self.requests:
+            self.observe(("GET", route, str(status)), seconds)
+        return super().snapshot()
+
+
+@pytest.mark.external
+def test_page_shows_errors_routes_and_leases(
+    scripted: tuple[Readings, str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    readings, url = scripted
+    readings["a"][Traffic(("/items/:id", 500, 0.07), *[("/items/:id", 200, 0.002)] * 8)] = None
+    readings["b"][Traffic(("/items/:id", 503, 0.07), (MARKUP, 200, 60))] = None
+    lease = {"name": MARKUP, "token": 7, "owner": "a", "waiters": 0, "waited_seconds": 0}
+    holder = {"pid": "<0.9>", "seconds": 42, "has_exited": False}
+    readings["a"]["leases"] = {"total": 1, "entries": [lease | {"holder": holder}]}
+    readings["b"]["leases"] = {"total": 1, "entries": [lease | {"waiters": 3}]}
+    with running_browser() as browser:
+        page = browser.open(url)
+        # Of the 11 requests in a poll, 2 fail. The mean of the nodes' shares would be 31%.
+        page.wait("/responses1[789]/.test(document.querySelector('.tiles .bad')?.textContent)")
+        click(page, ".notice", "5xx responses on 2 nodes")
+        wait_for_text(page, "tbody tr:first-child", "/items/:id")
+        click(page, "th a", "p95")
+        wait_for_text(page, "tbody tr:first-child", f"GET{MARKUP}")
+        wait_for_text(page, "tbody tr:first-child", "60 s> 10 s")
+        click(page, ".choices a", "b")
+        wait_for_text(page, "tbody tr:last-child", "70 ms75 ms97.5 ms99.5 ms")
+        wait_for_text(page, ".chart .heading", "Share of 5xx responses50%")
+        page.resize(360, 700)
+        page.wait("document.documentElement.scrollWidth <= 360")
+
+        click(page, "nav a", "Leases")
+        wait_for_text(page, "tbody tr", f"{MARKUP}held42 sa<0.9>7b \N{MULTIPLICATION SIGN} 3")
+        wait_for_text(page, ".note", "do not report their leases: c.")
+        readings["a"]["leases"] = {"total": 0, "entries": []}
+        wait_for_text(page, "tbody tr", "no holder")
+        assert page.value("document.querySelector('#banner').textContent") == ""
+        merge = LeaseTable.merge
+        monkeypatch.setattr(
+            LeaseTable, "merge", lambda table, nodes, now: merge(table, nodes, now + 60)
+        )
+        wait_for_text(page, "#banner", f"No holder for the lease {MARKUP}3 contenders waiting")
+        assert page.value("document.querySelectorAll(':is(main, #banner) img').length") == 0
 
 
 WORKFLOWS = f"""\

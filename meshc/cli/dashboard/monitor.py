@@ -13,6 +13,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from meshc.cli.dashboard.leases import LeaseTable
+from meshc.cli.dashboard.routes import RouteHistory, count_routes, count_server_errors, merge_routes
 from meshc.cli.observe_client import entity_figures, query_snapshot
 from meshrt.node.admin_client import AdminRequestError, query_status
 from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
@@ -59,6 +61,7 @@ class Node:
     thread: threading.Thread | None = None
     latest: dict[str, Any] = field(default_factory=dict)
     samples: deque[dict[str, Any]] = field(default_factory=deque)
+    routes: RouteHistory = field(default_factory=RouteHistory)
 
 
 class Monitor:
@@ -73,6 +76,7 @@ class Monitor:
         self._cookie = cookie
         self._timeout = timeout
         self._nodes: dict[str, Node] = {}
+        self._leases = LeaseTable()
         self._target = ""
         self._viewed_at = -IDLE_TIMEOUT
         self._lock = threading.Lock()
@@ -95,7 +99,10 @@ class Monitor:
         return None if node is None else node.address
 
     def view(self, since: float) -> dict[str, Any]:
-        """Return all nodes with their samples after the Unix time `since`, and keep polling."""
+        """Return the leases, and all nodes with their samples after the Unix time `since`.
+
+        A call keeps the polling alive.
+        """
         with self._lock:
             self._viewed_at = time.monotonic()
             for name in self._nodes:
@@ -103,7 +110,16 @@ class Monitor:
             now = time.time()
             since = max(since, now - HISTORY)
             nodes = [_describe_node(name, node, since) for name, node in self._nodes.items()]
-        return {"time": now, "target": self._target, "nodes": nodes}
+            leases = self._leases.merge(nodes, time.monotonic())
+        return {"time": now, "target": self._target, "nodes": nodes, "leases": leases}
+
+    def recent_routes(self, only: str | None) -> list[dict[str, Any]]:
+        """Return the recent requests by route, of all nodes or of the node named `only`."""
+        with self._lock:
+            now = time.monotonic()
+            nodes = [node for name, node in self._nodes.items() if only in (None, name)]
+            increases = [increase for node in nodes for increase in node.routes.recent(now)]
+        return merge_routes(increases)
 
     def _discover(self, name: str, address: str) -> None:
         if name in self._nodes:
@@ -143,7 +159,9 @@ class Monitor:
             for peer in peers:
                 self._discover(peer["name"], peer["name"])
         snapshot = self.run_query(query_snapshot, node.address)
+        routes, creation = count_routes(snapshot["metrics"]), status["creation"]
         sample = summarize(snapshot["metrics"])
+        sample |= {"creation": creation, "server_errors": count_server_errors(routes)}
         if len(json.dumps(sample)) > MAX_SAMPLE_BYTES:
             raise AdminRequestError(f"{node.address} has too many metrics for the dashboard")
         with self._lock:
@@ -155,6 +173,7 @@ class Monitor:
                 "readiness": _readiness(snapshot["metrics"]),
                 "last_seen": now,
             }
+            node.routes.record(time.monotonic(), creation, routes)
             node.samples.append({"time": now, **sample})
             while node.samples[0]["time"] < now - HISTORY:
                 node.samples.popleft()
@@ -216,6 +235,7 @@ def _describe_node(name: str, node: Node, since: float) -> dict[str, Any]:
         "entities": [],
         "readiness": _readiness([]),
         "crashes": [],
+        "leases": None,
         **node.latest,
         "samples": [sample for sample in node.samples if sample["time"] > since],
     }

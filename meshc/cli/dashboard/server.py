@@ -134,6 +134,8 @@ class _Handler(BaseHTTPRequestHandler):
             if not re.fullmatch(r"[0-9]+(\.[0-9]+)?", since := query.get("since", "0")):
                 return 400, {"error": "`since` must be a Unix time in seconds"}
             return 200, monitor.view(float(since))
+        if path == "/api/routes":
+            return 200, {"routes": monitor.recent_routes(query.get("node"))}
         if path not in ("/api/processes", "/api/process", "/api/runs", "/api/run"):
             return 404, {"error": "no such route"}
         if (order := query.get("by", "mailbox")) not in ORDERS:

@@ -15,7 +15,8 @@ The rules perform no I/O, and all times are monotonic seconds.
 from __future__ import annotations
 
 from collections import deque
-from typing import Final, Generic, TypeVar
+from collections.abc import Sequence
+from typing import Final, Generic, NamedTuple, TypeVar
 
 from meshrt.entities.rules.host import Host
 
@@ -30,6 +31,7 @@ class _Lease(Generic[Contender]):
     Attributes:
         waiters: The local contenders, in the order of their arrival.
         holder: The contender that may still be running, or None.
+        token: The epoch that the last holder has received.
         safe_epoch: The epoch that directly follows a release, and so needs no wait.
         epoch: The last epoch that this member has won.
         usable_at: The time from which no holder of an earlier epoch can be running.
@@ -39,10 +41,29 @@ class _Lease(Generic[Contender]):
     def __init__(self) -> None:
         self.waiters: deque[Contender] = deque()
         self.holder: Contender | None = None
+        self.token = 0
         self.safe_epoch = 1
         self.epoch = 0
         self.usable_at = 0.0
         self.is_spent = False
+
+
+class LeaseStatus(NamedTuple, Generic[Contender]):
+    """A lease that this member holds or waits for.
+
+    Attributes:
+        holder: The local contender that may still be running, or None.
+        waiters: The local contenders, in the order of their arrival.
+        owner: The node that has the claim in the last view, "" for a member that is not a node, or
+            None if the name is free.
+        token: The token of the local holder. Without one, it is the claim's epoch, or 0.
+    """
+
+    name: str
+    holder: Contender | None
+    waiters: Sequence[Contender]
+    owner: str | None
+    token: int
 
 
 class Leases(Generic[Contender]):
@@ -59,6 +80,26 @@ class Leases(Generic[Contender]):
     def waiters(self) -> list[Contender]:
         """Return the contenders that are waiting."""
         return [waiter for lease in self._leases.values() for waiter in lease.waiters]
+
+    def statuses(self) -> list[LeaseStatus[Contender]]:
+        """Return the leases that have a local holder or local waiters."""
+        membership, statuses = self._host.membership, []
+        for name, lease in self._leases.items():
+            if lease.holder is None and not lease.waiters:
+                continue
+            claim = membership.claims.get(name)
+            owner = membership.members.get(claim.owner) if claim and claim.owner else None
+            epoch = claim.epoch if claim else 0
+            statuses.append(
+                LeaseStatus(
+                    name.removeprefix(_PREFIX),
+                    lease.holder,
+                    lease.waiters,
+                    None if owner is None else owner.node,
+                    epoch if lease.holder is None else lease.token,
+                )
+            )
+        return statuses
 
     def request(self, name: str, contender: Contender) -> None:
         """Add a contender for `name`. It must eventually be passed to `withdraw`."""
@@ -104,8 +145,8 @@ class Leases(Generic[Contender]):
             if is_held or now < lease.usable_at:
                 continue
             if is_wanted and not lease.is_spent:
-                lease.holder = lease.waiters.popleft()
-                granted.append((lease.holder, lease.epoch))
+                lease.holder, lease.token = lease.waiters.popleft(), lease.epoch
+                granted.append((lease.holder, lease.token))
             else:
                 host.to_release[name] = None
             lease.is_spent = True

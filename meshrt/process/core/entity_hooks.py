@@ -37,6 +37,7 @@ class EntityHooks:
         measure_memory: Awaited with a `Meter`. It returns the memory usage of each entity type.
         title_of: Returns the run or the step for which a process works, or "".
         query_runs: Awaited with a query of the dashboard about runs. It returns the reply.
+        list_leases: Called with a limit. It returns the leases of this node for the dashboard.
     """
 
     def __init__(self) -> None:
@@ -56,6 +57,7 @@ class EntityHooks:
         self.measure_memory: Callable[[Any], Awaitable[list[dict[str, Any]]]] | None = None
         self.title_of: Callable[[Any], str] = lambda _process: ""
         self.query_runs: Callable[..., Awaitable[dict[str, Any]]] | None = None
+        self.list_leases: Callable[[int], dict[str, Any]] | None = None
 
 
 entity_hooks: Final = EntityHooks()

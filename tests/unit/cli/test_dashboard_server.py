@@ -54,7 +54,7 @@ def test_server_listens_on_loopback_with_a_256_bit_token(server: Server) -> None
     assert len(server.token) * 6 >= 256
 
 
-@pytest.mark.parametrize("path", ["/api/cluster", "/api/processes", "/api/process"])
+@pytest.mark.parametrize("path", ["/api/cluster", "/api/routes", "/api/processes", "/api/process"])
 @pytest.mark.parametrize("header", ["X: TOKEN", "Authorization: Bearer é", "Authorization: TOKEN"])
 def test_data_needs_the_token(server: Server, path: str, header: str) -> None:
     assert status_of(server, f"GET {path}?token=TOKEN", HOST, header) == 401
@@ -182,7 +182,7 @@ def test_hung_node_is_marked_and_delays_no_other_node(monkeypatch: pytest.Monkey
         if target == "hung":
             released.wait()
         sessions = [{**session, "name": "hung", "state": "up"}]
-        return {"name": target, "uptime_ms": 0, "sessions": sessions}
+        return {"name": target, "creation": 1, "uptime_ms": 0, "sessions": sessions}
 
     def view_when(condition: Callable[..., bool]) -> Any:
         deadline = time.monotonic() + 60
@@ -233,7 +233,8 @@ def test_node_that_waits_for_its_store_is_up_but_not_ready(monkeypatch: pytest.M
         return {"metrics": metrics, "crashes": []}
 
     monkeypatch.setattr(monitor, "time", SimpleNamespace(monotonic=lambda: now, time=time.time))
-    monkeypatch.setattr(monitor, "query_status", lambda *_: {"uptime_ms": 0, "sessions": []})
+    status = {"creation": 1, "uptime_ms": 0, "sessions": []}
+    monkeypatch.setattr(monitor, "query_status", lambda *_: status)
     monkeypatch.setattr(observe_client, "query_subject", slow_snapshot)
     node.latest["last_seen"] = 0
     watcher._poll(node)

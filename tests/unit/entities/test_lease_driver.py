@@ -15,6 +15,7 @@ from meshrt.entities import lease_driver, runtime
 from meshrt.entities.lease_driver import hold, start_while_member
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.store.sqlite import SqliteStore
+from meshrt.node import observe_queries
 from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.core.reason import KILLED
@@ -163,6 +164,41 @@ def test_lease_is_kept_until_the_thread_of_a_killed_body_returns(
 
     assert result_of(main) is False
     assert capfd.readouterr().err.count("the release of the lease `export` is delayed") == 1
+
+
+def test_snapshot_lists_holders_and_waiters(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(observe_queries, "_SNAPSHOT_LEASES", 2)
+    call = BlockedCall()
+
+    def main(me: Process) -> Steps:
+        spawn(hold, "uncontended", endless(me))
+        yield from me.receive()
+        holder = yield from start_blocked_holder(me, call)
+        driver = runtime.current_driver()
+        # An earlier holder of this name has not released it, so the next one has to wait.
+        claim = (
+            "INSERT INTO _mesh_store_claims (name, epoch, released) VALUES ('lease:vacant', 4, 0)"
+        )
+        yield from me.trio(driver._store.select, claim)
+        waiters = [spawn(hold, name, token) for name in ("export", "export", "vacant")]
+        yield from views(me)
+        before = yield from me.trio(observe_queries._snapshot, False)
+        holder.interrupt(KILLED)
+        yield from views(me, 1)
+        after = yield from me.trio(observe_queries._snapshot, False)
+        call.released.set()
+        for waiter in waiters:
+            waiter.interrupt(KILLED)
+        return before, after["leases"]["entries"][1]
+
+    snapshot, releasing = result_of(main)
+    vacant, held = snapshot["leases"]["entries"]
+    assert snapshot["leases"]["total"] == 3
+    assert (vacant["name"], vacant["holder"], vacant["waiters"]) == ("vacant", None, 1)
+    assert (held["name"], held["token"], held["owner"], held["waiters"]) == ("export", 1, "", 2)
+    assert [lease["holder"]["has_exited"] for lease in (held, releasing)] == [False, True]
+    series = {metric["name"]: metric["series"] for metric in snapshot["metrics"]}
+    assert (series["mesh_leases_held"], series["mesh_lease_waiters"]) == ([[[], 2]], [[[], 3]])
 
 
 def test_drain_waits_for_the_thread_and_then_releases_the_lease(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from collections import deque
 from contextlib import suppress
 from itertools import count
 
@@ -98,6 +99,23 @@ def test_released_lease_passes_on_at_once_with_a_greater_token() -> None:
     b.leases.request("export", "remote")
     a.finish()
     assert cluster.run(0.3) == [("remote", 3)]
+
+
+def test_statuses_name_the_owner_of_the_claim_during_a_failover() -> None:
+    cluster = Cluster()
+    a, b, _ = cluster.nodes
+    a.leases.request("export", "a")
+    b.leases.request("export", "b")
+    assert b.leases.statuses() == [("export", None, deque("b"), None, 0)]
+    cluster.run(1)
+    assert a.leases.statuses() == [("export", "a", deque(), "a", 1)]
+    assert b.leases.statuses() == [("export", None, deque("b"), "a", 1)]
+    a.reaches_store = False
+    while b.leases.statuses()[0].owner != "b":
+        assert cluster.run(TICK) == []
+    assert b.leases.statuses() == [("export", None, deque("b"), "b", 2)]
+    cluster.run(6)
+    assert a.leases.statuses() == []
 
 
 def test_holder_stops_before_the_successor_of_its_evicted_node_starts() -> None:

@@ -5,11 +5,13 @@ import {charts, crashes, entities, overview, totalCrashes} from "./cluster_views
 import {empty, html, update} from "./dom.js"
 import {clock, compact} from "./format.js"
 import {banner} from "./health.js"
+import {http, routesQuery} from "./http_view.js"
+import {leases} from "./lease_view.js"
 import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 import {workflowNode, workflowQuery, workflowSearch, workflows} from "./workflow_views.js"
 
-const VIEWS = {overview, charts, processes, supervisors, entities, workflows, crashes}
+const VIEWS = {overview, charts, http, processes, supervisors, entities, workflows, leases, crashes}
 // The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
 const POLL_MS = 500
 const HISTORY_SECONDS = 600
@@ -17,11 +19,13 @@ const LISTED_PER_SECOND = 20_000
 // A query about runs can read much of the store, so the next one waits for a multiple of its time.
 const RUNS_REST_MS = 1500
 const RUNS_REST_FACTOR = 10
+const ROUTES_REST_MS = 750
 const COLORS = 8
 
 const main = document.querySelector("main")
 const currentView = () => Object.hasOwn(VIEWS, route().view) ? route().view : "overview"
 const capitalize = word => word[0].toUpperCase() + word.slice(1)
+const viewTitle = view => view === "http" ? "HTTP" : capitalize(view)
 
 async function get(path, timeoutMs) {
   const response = await fetch(`api/${path}`, {
@@ -34,11 +38,12 @@ async function get(path, timeoutMs) {
 }
 
 /** Merge a reply, which has only the new samples, into the state. */
-function merge({time, nodes}) {
+function merge({time, nodes, leases}) {
   const shortName = node => node.name.split("@")[0]
   const sameName = Map.groupBy(nodes, shortName)
   const known = new Map(state.nodes.map(node => [node.name, node]))
   state.time = time
+  state.leases = leases
   state.nodes = nodes.sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true})).map((node, at) => {
     const old = known.get(node.name), elapsed = node.last_seen - old?.last_seen
     const peers = node.peers.map(peer => {
@@ -75,6 +80,7 @@ async function poll() {
   query(order() === "memory" || polls++ % (seconds * 1000 / POLL_MS) ? null : "listing")
   const {took, repliedAt} = state.runs
   if (performance.now() - repliedAt > Math.max(RUNS_REST_MS, RUNS_REST_FACTOR * took)) query("runs")
+  if (performance.now() - state.routes.repliedAt > ROUTES_REST_MS) query("routes")
   render()
 }
 
@@ -89,13 +95,15 @@ function query(repeat) {
   const reader = currentView() === "workflows" && workflowNode()
   const paths = {
     runs: reader && workflowQuery(reader),
+    routes: currentView() === "http" && routesQuery(),
     listing: wanted && `processes?${new URLSearchParams({node: node.name, by: order()})}`,
     details: wanted && process && `process?${new URLSearchParams({node: node.name, process})}`,
   }
   for (const [name, path] of Object.entries(paths)) {
     if (state[name].path !== path) state[name] = {path}
     const reply = state[name]
-    if (!path || (name !== "runs" && node.state !== "up") || reply.pending || (reply.sent && name !== repeat)) continue
+    const needsNode = name === "listing" || name === "details"
+    if (!path || (needsNode && node.state !== "up") || reply.pending || (reply.sent && name !== repeat)) continue
     reply.pending = reply.sent = true
     const sentAt = performance.now()
     get(path, 120_000)
@@ -121,15 +129,15 @@ function content() {
 function render() {
   const {connection} = state, view = currentView(), crashCount = totalCrashes()
   document.body.className = connection
-  document.title = `${capitalize(view)} · Mesh dashboard`
+  document.title = `${viewTitle(view)} · Mesh dashboard`
   update(document.querySelector("nav"), Object.keys(VIEWS).map(name =>
-    html("a", {href: viewLink(name), "aria-current": name === view && "page"}, capitalize(name),
+    html("a", {href: viewLink(name), "aria-current": name === view && "page"}, viewTitle(name),
       name === "crashes" && crashCount > 0 && html("span.badge.down", compact(crashCount)))))
   update(document.querySelector("#status"), capitalize(connection))
   update(document.querySelector("#alert"), connection === "disconnected" && html("p",
     html("b", "The dashboard cannot reach meshc observe. "), "Check that the command is still running. ",
     state.time > 0 && `The data below is from ${clock(state.time)}.`))
-  update(document.querySelector("#banner"), connection === "live" && banner(state.nodes))
+  update(document.querySelector("#banner"), connection === "live" && banner(state))
   const diagramWidth = () => main.querySelector(".diagram")?.clientWidth
   const before = diagramWidth()
   const draw = () => update(main, html("div.stack", {"data-key": view}, content()))

@@ -1,11 +1,14 @@
-// Time series charts, with one line for each node.
+// Time series charts, with one line for each node, and for some figures one for the cluster.
 
 import {dot, html, update} from "./dom.js"
-import {history, overall, sum} from "./figures.js"
+import {history, overall, overallHistory, sum} from "./figures.js"
 import {clock} from "./format.js"
 
 const plots = new Map()
 const requested = new Map()
+const CLUSTER = {label: "Cluster", color: "text"}
+
+const hasClusterLine = (figure, nodes) => figure.hasClusterLine && nodes.length > 1
 
 /** Create a chart's card. `drawCharts` draws the lines once the card is in the page. */
 export function chart(figure, nodes, now, span) {
@@ -14,7 +17,8 @@ export function chart(figure, nodes, now, span) {
   const label = `${figure.title} over time, now ${current}`
   return html("section.card.chart", {"data-key": figure.title},
     html("div.heading", html("h2", {title: figure.help}, figure.title),
-      html("span", nodes.length > 1 && html("span.muted", figure.combine === sum ? "total " : "max "),
+      html("span", nodes.length > 1 && html("span.muted",
+        hasClusterLine(figure, nodes) ? [html("span.dashes"), "cluster "] : figure.combine === sum ? "total " : "max "),
         html("b", current))),
     html("div.plot", {"data-key": figure.title, role: "img", "aria-label": label}))
 }
@@ -28,16 +32,18 @@ export function drawCharts() {
   }
   for (const element of document.querySelectorAll(".plot")) {
     const {figure, nodes, now, span} = requested.get(element.dataset.key)
+    const lines = hasClusterLine(figure, nodes) ? [...nodes, CLUSTER] : nodes
     // A canvas does not follow the style sheet, so new colors need a new plot.
-    const look = JSON.stringify([dark, nodes.map(node => [node.label, node.color])])
+    const look = JSON.stringify([dark, lines.map(node => [node.label, node.color])])
     if (plots.get(element)?.look !== look) {
       plots.get(element)?.plot.destroy()
-      plots.set(element, {look, plot: createPlot(element, figure, nodes)})
+      plots.set(element, {look, plot: createPlot(element, figure, lines)})
     }
     const {plot} = plots.get(element)
     const times = Array.from({length: span + 1}, (_, at) => now - span + at)
     plot.setSize({width: element.clientWidth, height: element.clientHeight})
-    plot.setData([times, ...nodes.map(node => history(figure, node, times))])
+    plot.setData([times, ...lines.map(line =>
+      line === CLUSTER ? overallHistory(figure, nodes, times) : history(figure, line, times))])
   }
   requested.clear()
 }
@@ -69,7 +75,8 @@ function createPlot(element, figure, nodes) {
       {...axis, size: 60, space: 24, grid: {stroke: color("line"), width: 1},
         values: (_, ticks) => ticks.map(figure.format)},
     ],
-    series: [{}, ...nodes.map(node => ({stroke: color(node.color), width: 1.75, points: {show: false}}))],
+    series: [{}, ...nodes.map(node => (
+      {stroke: color(node.color), width: 1.75, dash: node === CLUSTER ? [5, 4] : [], points: {show: false}}))],
     hooks: {setCursor: [showValues]},
   }, [[], ...nodes.map(() => [])], element)
   tooltip.hidden = true

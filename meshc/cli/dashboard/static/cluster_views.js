@@ -3,20 +3,30 @@
 import {chart} from "./charts.js"
 import {card, dot, empty, html, svg, table} from "./dom.js"
 import {FIGURES, latest, overall, programFigures, steadyGrowth, sum} from "./figures.js"
-import {bytes, clock, duration, number, plural, seconds} from "./format.js"
+import {bytes, clock, duration, number, plural, rate, seconds, share} from "./format.js"
 import {OLD_BACKLOG_SECONDS, isHealthy, status, unreadyReason} from "./health.js"
 import {link, route, state, viewLink} from "./state.js"
 import {connections, topology} from "./topology.js"
 
 const ALWAYS_SHOWN = [FIGURES.cpu, FIGURES.memory, FIGURES.lag, FIGURES.processes, FIGURES.mailbox, FIGURES.crashes]
 
+// The share at which the overview warns. The alert `ServerErrors` in the guide uses the same.
+const HIGH_ERROR_SHARE = 0.05
+
 const processesLink = (node, by) => viewLink("processes", {node: node.name, by})
-const nodeName = node => html("a.plain", {href: processesLink(node), title: node.name}, dot(node), node.label)
+export const nodeName = node => html("a.plain", {href: processesLink(node), title: node.name}, dot(node), node.label)
 // The runtime reports zeros for the parts that a program does not use, such as HTTP.
-const hasData = figure => state.nodes.some(({samples}) => samples.some((_, at) => figure.read(samples, at)))
+export const hasData = figure => state.nodes.some(({samples}) => samples.some((_, at) => figure.read(samples, at)))
 const crashCount = crashes => sum(crashes.map(crash => crash.count ?? 1))
 export const totalCrashes = () => sum(state.nodes.map(node =>
   Math.max(node.samples.at(-1)?.values.mesh_crashes_total ?? 0, crashCount(node.crashes))))
+
+/** Return a note about the running nodes whose snapshots lack `field`, if there are any. */
+export function olderNodes(field) {
+  const older = state.nodes.filter(node => node.state === "up" && node[field] === null)
+  return older.length > 0 && html("p.muted.note",
+    `Nodes of an older build do not report their ${field}: ${older.map(node => node.label).join(", ")}.`)
+}
 
 export function overview() {
   const {nodes, time} = state
@@ -25,13 +35,19 @@ export function overview() {
   const web = hasData(FIGURES.requests)
   const tile = (title, value, classes = "") => html(`div.${classes}`, html("dt", title), html("dd", value))
   const figureTile = figure => tile(figure.title, figure.format(overall(figure, nodes)))
+  const errorShare = overall(FIGURES.errorShare, nodes)
+  const errorTile = tile(FIGURES.errors.title,
+    [share(errorShare), errorShare > 0 && html("small.wide", ` ${rate(overall(FIGURES.errors, nodes))}`)],
+    errorShare >= HIGH_ERROR_SHARE ? "bad" : "")
+  const hasEntities = hasData(FIGURES.entities)
   // The first render has no card to measure, and `app.js` renders again when the layout changes.
   const width = document.querySelector(".diagram")?.clientWidth || 600
   return [
     html("dl.card.tiles",
       tile("Healthy nodes", [`${healthy}`, html("small", ` of ${nodes.length}`)], hasProblem ? "bad" : ""),
-      (web ? [FIGURES.requests, FIGURES.latency] : [FIGURES.cpu, FIGURES.lag]).map(figureTile),
-      [FIGURES.processes, hasData(FIGURES.entities) ? FIGURES.entities : FIGURES.mailbox, FIGURES.memory].map(figureTile)),
+      web ? [figureTile(FIGURES.requests), errorTile, [FIGURES.latency, hasEntities ? FIGURES.entities : FIGURES.processes].map(figureTile)]
+        : [FIGURES.cpu, FIGURES.lag, FIGURES.processes, hasEntities ? FIGURES.entities : FIGURES.mailbox].map(figureTile),
+      figureTile(FIGURES.memory)),
     html("div.notices", notices()),
     html("div.overview",
       card("Topology", "Rings show CPU usage, lines show traffic",
@@ -48,9 +64,13 @@ function notices() {
     html(`a.notice.${level}`, {href, "data-key": title}, html("b", title), html("span", text))
   const each = make => state.nodes.map(make)
   const [recent] = allCrashes().filter(crash => state.time - crash.time < 600).map(origin)
+  const failing = state.nodes.filter(node => latest(FIGURES.errorShare, node) >= HIGH_ERROR_SHARE)
   return [
     each(node => node.state === "down" && notice("bad", processesLink(node), `${node.label} is down`,
       node.last_seen ? `Last seen ${duration(state.time - node.last_seen)} ago` : node.error)),
+    failing.length > 0 && notice("warning", viewLink("http", {by: "errors", only: null}),
+      `5xx responses on ${failing.length > 1 ? `${failing.length} nodes` : failing[0].label}`,
+      `${share(overall(FIGURES.errorShare, failing))} of ${failing.length > 1 ? "their" : "its"} requests`),
     recent && notice("warning", viewLink("crashes"), `Crash on ${recent.label}`,
       `${shortPath(recent.position)}, ${duration(state.time - recent.time)} ago`),
     each(node => steadyGrowth(FIGURES.mailbox, node) >= 50 && notice("warning", processesLink(node, "mailbox"),
@@ -79,6 +99,7 @@ function nodeTable() {
     column("Longest mailbox", FIGURES.mailbox, "wide"),
     column("Lag, p95", FIGURES.lag, "wide"),
     column("Requests", FIGURES.requests, "wide"),
+    column("5xx", FIGURES.errorShare, "wide"),
   ], state.nodes, node => node.name)
 }
 
@@ -91,19 +112,25 @@ const connectionTable = () => table([
   ["Queued", ({queued}) => bytes(queued), "number"],
 ], connections(state.nodes), ({a, b}) => `${a.name} ${b.name}`)
 
-export function charts() {
-  const {nodes, time} = state
-  const minutes = ["1", "5", "10"].find(choice => choice === route().minutes) ?? "1"
-  const shown = nodes.filter(node => node.name === route().only)
-  const grid = figures => html("div.grid", figures.map(figure =>
-    chart(figure, shown.length ? shown : nodes, time, 60 * minutes)))
+const MINUTES = ["1", "5", "10"]
+const onlyNode = () => state.nodes.find(node => node.name === route().only)
+export const chartedNodes = () => onlyNode() ? [onlyNode()] : state.nodes
+export const chartedSeconds = () => 60 * (MINUTES.find(choice => choice === route().minutes) ?? 1)
+
+/** Create the controls that select the nodes and the period of the charts. */
+export function chartToolbar() {
   const choice = (changes, current, ...label) => html("a", {href: link(changes), "aria-current": current}, label)
-  const own = programFigures(nodes)
+  return html("div.toolbar",
+    html("div.choices", choice({only: null}, !onlyNode(), "All nodes"),
+      state.nodes.map(node => choice({only: node.name}, node === onlyNode(), dot(node), node.label))),
+    html("div.choices", MINUTES.map(minutes => choice({minutes}, 60 * minutes === chartedSeconds(), `${minutes} min`))))
+}
+
+export function charts() {
+  const grid = figures => html("div.grid", figures.map(figure => chart(figure, chartedNodes(), state.time, chartedSeconds())))
+  const own = programFigures(state.nodes)
   return [
-    html("div.toolbar",
-      html("div.choices", choice({only: null}, !shown.length, "All nodes"),
-        nodes.map(node => choice({only: node.name}, shown.includes(node), dot(node), node.label))),
-      html("div.choices", ["1", "5", "10"].map(each => choice({minutes: each}, each === minutes, `${each} min`)))),
+    chartToolbar(),
     grid(Object.values(FIGURES).filter(figure => ALWAYS_SHOWN.includes(figure) || hasData(figure))),
     own.length > 0 && [html("h2.section", "Metrics of the program"), grid(own)],
   ]

@@ -1,14 +1,18 @@
 // Figures that are derived from a node's samples. `read(samples, index)` returns a number or null.
 
-import {bytes, compact, percent, rate, seconds} from "./format.js"
+import {bytes, compact, percent, rate, seconds, share} from "./format.js"
 
 // Rates and percentiles cover this many samples, which keeps the lines calm.
 const WINDOW = 5
 
 const gauge = name => (samples, at) => samples[at].values[name] ?? null
 
+/** Return the first sample of the window. A restart resets the counters, so the window starts after it. */
+const windowStart = (samples, at) =>
+  samples.slice(Math.max(0, at - WINDOW), at + 1).find(sample => sample.creation === samples[at].creation)
+
 const perSecond = total => (samples, at) => {
-  const first = samples[Math.max(0, at - WINDOW)], last = samples[at]
+  const first = windowStart(samples, at), last = samples[at]
   const increase = (total(last) ?? NaN) - (total(first) ?? 0)
   // A counter decreases only when its node restarts.
   return increase >= 0 && first !== last ? increase / (last.time - first.time) : null
@@ -16,14 +20,12 @@ const perSecond = total => (samples, at) => {
 
 const counter = name => perSecond(sample => sample.values[name])
 
-// Interpolates within a bucket, as `histogram_quantile` of Prometheus does.
-const percentile95 = name => (samples, at) => {
-  const first = samples[Math.max(0, at - WINDOW)].histograms[name], last = samples[at].histograms[name]
-  const rank = 0.95 * (last?.count - (first?.count ?? 0))
+/** Estimate a quantile. It interpolates within a bucket, as `histogram_quantile` of Prometheus does. */
+export function quantile(fraction, {count: total, buckets}) {
+  const rank = fraction * total
   if (!(rank > 0)) return null
   let lower = 0, below = 0
-  for (const [index, [upper, total]] of last.buckets.entries()) {
-    const count = total - (first?.buckets[index]?.[1] ?? 0)
+  for (const [upper, count] of buckets) {
     if (count >= rank) return lower + (upper - lower) * (rank - below) / (count - below)
     lower = upper
     below = count
@@ -31,11 +33,30 @@ const percentile95 = name => (samples, at) => {
   return lower
 }
 
+const percentile95 = name => (samples, at) => {
+  const first = windowStart(samples, at).histograms[name], last = samples[at].histograms[name]
+  return last ? quantile(0.95, {
+    count: last.count - (first?.count ?? 0),
+    buckets: last.buckets.map(([upper, count], index) => [upper, count - (first?.buckets[index]?.[1] ?? 0)]),
+  }) : null
+}
+
 export const sum = values => values.reduce((total, value) => total + value, 0)
 const max = values => Math.max(...values)
 const figure = (title, format, read, combine = sum) => ({title, format, read, combine})
 
+const divide = (part, total) => part !== null && total > 0 ? part / total : null
+
+// The ratio of a cluster is that of its sums, so a node with few requests has little weight.
+const ratio = (title, part, total) => ({
+  ...figure(title, share, (samples, at) => divide(part.read(samples, at), total.read(samples, at)), null),
+  parts: [part, total],
+  hasClusterLine: true,
+})
+
 const HTTP = "http_server_request_duration_seconds"
+const requests = figure("HTTP requests", rate, perSecond(sample => sample.histograms[HTTP]?.count))
+const errors = {...figure("5xx responses", rate, perSecond(sample => sample.server_errors)), hasClusterLine: true}
 
 export const FIGURES = {
   cpu: figure("CPU", percent, counter("process_cpu_seconds_total"), max),
@@ -44,7 +65,9 @@ export const FIGURES = {
   processes: figure("Processes", compact, gauge("mesh_processes")),
   mailbox: figure("Longest mailbox", compact, gauge("mesh_mailbox_longest"), max),
   crashes: figure("Crashes", rate, counter("mesh_crashes_total")),
-  requests: figure("HTTP requests", rate, perSecond(sample => sample.histograms[HTTP]?.count)),
+  requests,
+  errors,
+  errorShare: ratio("Share of 5xx responses", errors, requests),
   latency: figure("HTTP latency, p95", seconds, percentile95(HTTP), max),
   entities: figure("Active entities", compact, gauge("mesh_entities_active")),
   commits: figure("Entity commit latency, p95", seconds, percentile95("mesh_entity_commit_duration_seconds"), max),
@@ -52,6 +75,8 @@ export const FIGURES = {
   backlogAge: figure("Age of the entity backlog", seconds, gauge("mesh_entity_backlog_age_seconds"), max),
   commitAge: figure("Time since the last commit", seconds, gauge("mesh_store_last_commit_age_seconds"), max),
   storeErrors: figure("Store errors", rate, counter("mesh_store_errors_total")),
+  leases: figure("Leases held", compact, gauge("mesh_leases_held")),
+  leaseWaiters: figure("Waiting for a lease", compact, gauge("mesh_lease_waiters")),
   queueAge: figure("Age of the oldest queued run", seconds, gauge("mesh_workflow_queue_age_seconds"), max),
   steps: figure("Step attempts", rate, counter("mesh_workflow_steps_total")),
   stepDuration: figure("Step duration, p95", seconds, percentile95("mesh_workflow_step_duration_seconds"), max),
@@ -80,10 +105,23 @@ export const series = (nodes, name) => nodes.filter(node => node.state === "up")
 export const latest = (figure, {state, samples}) =>
   state === "up" && samples.length ? figure.read(samples, samples.length - 1) : null
 
-/** Return the sum or the maximum of the current values on all nodes. */
-export function overall(figure, nodes) {
-  const values = nodes.map(node => latest(figure, node)).filter(value => value !== null)
-  return values.length ? figure.combine(values) : null
+function combine(figure, values) {
+  const numbers = values.filter(value => value !== null)
+  return numbers.length ? figure.combine(numbers) : null
+}
+
+/** Return the current value for all nodes together: a sum, a maximum or a ratio of sums. */
+export const overall = (figure, nodes) => figure.parts ? divide(...figure.parts.map(part => overall(part, nodes)))
+  : combine(figure, nodes.map(node => latest(figure, node)))
+
+/** Return the value for all nodes together at each of `times`. */
+export function overallHistory(figure, nodes, times) {
+  if (figure.parts) {
+    const [part, total] = figure.parts.map(each => overallHistory(each, nodes, times))
+    return times.map((_, at) => divide(part[at], total[at]))
+  }
+  const lines = nodes.map(node => history(figure, node, times))
+  return times.map((_, at) => combine(figure, lines.map(line => line[at])))
 }
 
 /** Return the value at each of `times`, or null where the node has no recent sample. */

@@ -9,6 +9,8 @@ export const compact = format(value => value < 1e4 ? digits(value)
   : value.toLocaleString("en", {notation: "compact", maximumSignificantDigits: 3}))
 export const rate = format(value => `${compact(value)}/s`)
 export const percent = format(value => `${Math.round(value * 100)}%`)
+// Unlike `percent`, this keeps a small share distinct from zero.
+export const share = format(value => `${digits(value * 100)}%`)
 export const seconds = format(value => value >= 1 ? `${digits(value)} s` : `${digits(value * 1000)} ms`)
 export const clock = time => new Date(time * 1000).toLocaleTimeString("en-GB")
 export const plural = (count, one, many = `${one}s`) => `${number(count)} ${count === 1 ? one : many}`

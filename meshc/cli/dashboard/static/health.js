@@ -2,7 +2,7 @@
 
 import {html} from "./dom.js"
 import {FIGURES, latest, overall, series, sum} from "./figures.js"
-import {duration, plural} from "./format.js"
+import {duration, plural, printable} from "./format.js"
 import {viewLink} from "./state.js"
 
 // A node commits several times a second, even while it is idle.
@@ -10,6 +10,8 @@ const STORE_SILENCE_SECONDS = 3
 // A single failed operation is repeated at once, and needs no attention.
 const STORE_ERRORS_PER_SECOND = 1.5
 export const OLD_BACKLOG_SECONDS = 60
+// By default, a lease passes on 5 seconds after the eviction of its holder's node.
+const VACANT_LEASE_SECONDS = 10
 const MAX_NAMES = 5
 
 const CHECKS = new Map([
@@ -45,7 +47,7 @@ function list(names) {
 const labels = nodes => list(nodes.map(node => node.label))
 
 /** Return the notices of the banner, most serious first. */
-export function banner(nodes) {
+export function banner({nodes, leases}) {
   const notice = (level, view, title, ...text) =>
     html(`a.notice.${level}`, {href: viewLink(view)}, html("b", title), html("span", text))
   const running = nodes.filter(node => node.state === "up"), silent = running.filter(lacksStore)
@@ -56,6 +58,7 @@ export function banner(nodes) {
   const waiting = sum(entities.filter(row => old.some(({type}) => type === row.type)).map(row => row.backlog))
   const aside = entities.filter(row => row.set_aside > 0), asideCount = sum(aside.map(row => row.set_aside))
   const blocked = series(nodes, "mesh_workflow_unfinished_runs").filter(({labels, value}) => labels.state === "blocked" && value > 0)
+  const vacant = leases.entries.filter(lease => lease.state === "vacant" && lease.seconds >= VACANT_LEASE_SECONDS)
   const silence = duration(Math.min(...silent.map(node => latest(FIGURES.commitAge, node))))
   // Only a node with entity types uses the store.
   const isOutage = running.every(node => lacksStore(node) || !node.entities.length)
@@ -67,6 +70,9 @@ export function banner(nodes) {
       notice("bad", "overview", `${labels(group)} ${group.length > 1 ? "are" : "is"} not ready`, `Reason: ${reason}.`)),
     failing.length > 0 && notice("warning", "entities", `Store operations fail on ${labels(failing)}`,
       "A row or a table may be locked. The log of the node has the error."),
+    vacant.length > 0 && notice("warning", "leases",
+      `No holder for the ${vacant.length > 1 ? "leases" : "lease"} ${list(vacant.map(({name}) => printable(name, 40)))}`,
+      `${plural(sum(vacant.flatMap(lease => lease.contenders).map(({count}) => count)), "contender")} waiting.`),
     old.length > 0 && notice("warning", "entities", `Old backlog in ${types(old)}`,
       `${plural(waiting, "message")} waiting, the oldest for ${duration(overall(FIGURES.backlogAge, nodes))}.`),
     aside.length > 0 && notice("warning", "entities", `${plural(asideCount, "message")} set aside in ${types(aside)}`,

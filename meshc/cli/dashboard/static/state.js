@@ -4,11 +4,13 @@ export const state = {
   connection: "loading", // or "live", "disconnected", "unauthorized"
   time: 0,
   nodes: [],
+  leases: {entries: []},
   filter: "",
   // The replies to the queries of the current view: {path, data, error, sent, pending, repliedAt, took}.
   listing: {},
   details: {},
   runs: {},
+  routes: {},
 }
 
 export const route = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
