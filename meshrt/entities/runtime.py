@@ -293,6 +293,12 @@ def _reaches_peers() -> bool:
     return driver is None or not driver.host.membership.is_isolated
 
 
+def _is_cut_off() -> bool:
+    if (driver := running_driver()) is None:
+        return False
+    return driver.host.is_cut_off(max(driver.writer.committed_at, driver.started_at))
+
+
 REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _reaches_store
 health.BUILT_IN["entity_peers"] = _reaches_peers
@@ -303,6 +309,7 @@ entity_hooks.connections_changed = _connections_changed
 entity_hooks.received = _on_batch
 entity_hooks.client_acknowledged = _client_acknowledged
 entity_hooks.is_hosting = lambda: running_driver() is not None
+entity_hooks.is_cut_off = _is_cut_off
 entity_hooks.exit_requested = _exit_requested
 entity_hooks.reset_test = _reset_test
 entity_hooks.measure_memory = _measure_memory

@@ -60,6 +60,9 @@ READ_TIMEOUT: Final = 10.0
 _DRAIN_TIMEOUT: Final = 5.0
 _CHECK_INTERVAL: Final = 1.0
 
+_STOPPING: Final = "the node is stopping"
+_CUT_OFF: Final = "the node cannot reach the store or its peers"
+
 
 class ClientStatus(NamedTuple):
     """A connected client. `name` is the client's own claim, and `requests` counts all so far."""
@@ -81,6 +84,7 @@ class _Client:
         self.connected_at = trio.current_time()
         self.open: dict[int, tuple[Process, ClientRequest]] = {}
         self.request_count = self.request_bytes = 0
+        self.is_dismissed = False
 
 
 class ClientServer:
@@ -103,9 +107,11 @@ class ClientServer:
         self.request_count = self.dropped_count = 0
 
     @property
-    def is_open(self) -> bool:
-        """Whether the node accepts further clients."""
-        return not (self._is_draining or scheduler.draining)
+    def refusal(self) -> str:
+        """The reason why clients should use another node, or ""."""
+        if self._is_draining or scheduler.draining:
+            return _STOPPING
+        return _CUT_OFF if entity_hooks.is_cut_off() else ""
 
     def statuses(self) -> list[ClientStatus]:
         """Return the connected clients, oldest first."""
@@ -132,19 +138,24 @@ class ClientServer:
         if not self._is_checking:
             self._is_checking = True
             scheduler.nursery.start_soon(self._check_clients, name="clients")
-        if not self.is_open:
-            connection.abort("the node is stopping")
+        if refusal := self.refusal:
+            connection.abort(refusal)
         await connection.run(self)
 
     async def drain(self) -> None:
         """Ask the clients to move, and serve their requests for a few seconds until they have."""
         self._is_draining = True
-        for connection in self._clients:
-            connection.send(Goodbye("the node is stopping", True))
+        self._dismiss(_STOPPING)
         with trio.move_on_after(_DRAIN_TIMEOUT):
             while self._clients:
                 await self._emptied.park()
-        self.disconnect_all("the node is stopping")
+        self.disconnect_all(_STOPPING)
+
+    def _dismiss(self, reason: str) -> None:
+        for client in self._clients.values():
+            if not client.is_dismissed:
+                client.is_dismissed = True
+                client.connection.send(Goodbye(reason, reason == _STOPPING))
 
     def reopen(self) -> None:
         """Accept clients again, because the node has been started."""
@@ -173,15 +184,20 @@ class ClientServer:
     async def _check_clients(self) -> None:
         while self._clients:
             await trio.sleep(_CHECK_INTERVAL)
-            now = trio.current_time()
-            for client in self._clients.values():
-                connection = client.connection
-                if now - connection.last_received >= SILENCE_TIMEOUT:
-                    self._drop(client, f"it has sent nothing for {SILENCE_TIMEOUT:g} s")
-                elif connection.full and now - connection.last_sent >= READ_TIMEOUT:
-                    self._drop(client, f"it has read nothing for {READ_TIMEOUT:g} s")
-            self._limit_total()
+            self.check(trio.current_time())
         self._is_checking = False
+
+    def check(self, now: float) -> None:
+        """Enforce the limits, and ask the clients to move if other nodes can serve them better."""
+        for client in self._clients.values():
+            connection = client.connection
+            if now - connection.last_received >= SILENCE_TIMEOUT:
+                self._drop(client, f"it has sent nothing for {SILENCE_TIMEOUT:g} s")
+            elif connection.full and now - connection.last_sent >= READ_TIMEOUT:
+                self._drop(client, f"it has read nothing for {READ_TIMEOUT:g} s")
+        self._limit_total()
+        if refusal := self.refusal:
+            self._dismiss(refusal)
 
     def _limit_total(self) -> None:
         """Count the unread bytes, and disconnect the clients with the most until half fit."""
@@ -240,7 +256,7 @@ class ClientServer:
             status, text = OVERLOADED, f"the client has {MAX_REQUESTS} open requests"
         elif client.request_bytes >= MAX_REQUEST_BYTES:
             status, text = OVERLOADED, f"the client has {MAX_REQUEST_BYTES >> 20} MiB of requests"
-        elif self._is_draining:
+        elif client.is_dismissed:
             status, text = REDIRECTED, ""
         else:
             process = spawn(self._perform, client, request)
@@ -264,7 +280,7 @@ class ClientServer:
     def _on_exit(self, client: _Client, request: ClientRequest, process: Process) -> None:
         if scheduler.exiting:
             # The client sends the request to another node, if that is safe.
-            self._disconnect(client, "the node is stopping")
+            self._disconnect(client, _STOPPING)
         elif request.request in client.open:
             assert process.exit_reason is not None
             self._reply(client, request, UNKNOWN, text_to_wire(process.exit_reason.text))

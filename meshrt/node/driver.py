@@ -374,10 +374,10 @@ class Node:
         return rejection_for(self.cluster.admit(peer.name, peer.creation), self.cluster.name)
 
     def _confirm(self, peer: PeerInfo) -> tuple[Rejection, str] | None:
-        from meshrt.node.handshake_errors import STOPPING, rejection_for
+        from meshrt.node.handshake_errors import rejection_for, rejection_of_client
 
         if peer.is_tool:
-            return STOPPING if peer.is_client and not self.clients.is_open else None
+            return rejection_of_client(self.clients.refusal) if peer.is_client else None
         decision = self.cluster.confirm(peer.name, peer.creation, self.now)
         self.flush()
         return rejection_for(decision, self.cluster.name)

@@ -6,9 +6,6 @@ from meshrt.node.state.session import Outcome
 from meshrt.node.state.session import Rejection as Decision
 from meshrt.node.wire.handshake import Rejection
 
-STOPPING = Rejection.STOPPING, "it is stopping"
-"""The rejection of a client by a node that is stopping."""
-
 _WORDS = {
     Decision.OWN_NAME: Rejection.OWN_NAME,
     Decision.CONNECTED: Rejection.ALREADY_CONNECTED,
@@ -35,3 +32,8 @@ def outcome_of_rejection(reason: int | None) -> Outcome:
     if reason == Rejection.NAME_IN_USE:
         return Outcome.NAME_IN_USE
     return Outcome.REFUSED
+
+
+def rejection_of_client(refusal: str) -> tuple[Rejection, str] | None:
+    """Return the handshake rejection for a `ClientServer.refusal`, or None to admit the client."""
+    return (Rejection.UNAVAILABLE, refusal) if refusal else None

@@ -80,6 +80,8 @@ class Host:
         # The inputs of the last rebalancing that left nothing to do.
         self._balanced: object = None
         self._isolated_since = inf
+        # The time at which another member has last announced a change in the store.
+        self._announced_at = -inf
         self._reset()
 
     @property
@@ -206,7 +208,7 @@ class Host:
             elif isinstance(item, Acknowledgement):
                 self.membership.client_floors.raise_to(*item, now)
             elif item == protocol.CLAIMS_CHANGED:
-                self.wants_view = True
+                self.wants_view, self._announced_at = True, now
             elif item == protocol.MESSAGES_STORED:
                 self.inbox.scanner.poll_at = 0.0
         self.client.resend_suspects(now)
@@ -228,6 +230,15 @@ class Host:
         if 2 * len(foreign) > len(self._peer_stores):
             self.store_conflict = text
             self.fail_calls(protocol.REFUSED, text)
+
+    def is_cut_off(self, committed_at: float) -> bool:
+        """Return whether other members can serve calls, but this one cannot.
+
+        `committed_at` is the time of its last commit. The member that evicts it announces that,
+        which distinguishes the loss of its own connection from an outage of the whole store.
+        """
+        is_left_behind = self._announced_at - committed_at >= self.settings.lease / 2
+        return is_left_behind or self.membership.is_isolated
 
     def acknowledge(self, client: int, floor: int, now: float) -> None:
         """Tell all members that a client will not repeat its calls below `floor`."""

@@ -47,13 +47,22 @@ class _Activity(trio.abc.Instrument):
 class _Thread:
     """A driver and its thread in one OS process."""
 
-    def __init__(self, target: Target) -> None:
-        self.driver = ClientDriver(target)
+    def __init__(self, client: BackgroundClient) -> None:
+        self.key = client, os.getpid()
+        self.driver = ClientDriver(client.target)
         self.activity = _Activity()
         self.thread = threading.Thread(target=self._run, name="mesh-client", daemon=True)
 
     def _run(self) -> None:
-        trio.run(self.driver.run, instruments=[self.activity])
+        try:
+            trio.run(self.driver.run, instruments=[self.activity])
+        finally:
+            self.unregister()
+
+    def unregister(self) -> None:
+        """Make the next request start another thread."""
+        if _threads.get(self.key) is self:
+            _threads.pop(self.key, None)
 
 
 # The threads by client and OS process. A server such as uWSGI forks without Python's hooks.
@@ -66,25 +75,27 @@ class BackgroundClient:
 
     def __init__(self, target: Target) -> None:
         self.target = target
-        self._is_closed = False
 
     def submit(self, request: Request) -> Future[Outcome]:
-        """Send a request, like `ClientDriver.submit`."""
-        key = self, os.getpid()
-        running = _threads.get(key)
+        """Send a request, like `ClientDriver.submit`. Raises RuntimeError without a free thread."""
+        running = _threads.get((self, os.getpid()))
         if running is None:
             # A lock could be held by another thread during a fork, but `setdefault` is atomic.
-            created = _Thread(self.target)
-            if (running := _threads.setdefault(key, created)) is created:
-                if self._is_closed:
-                    del _threads[key]
-                    created.driver.close()
-                created.thread.start()
+            created = _Thread(self)
+            if (running := _threads.setdefault(created.key, created)) is created:
+                try:
+                    created.thread.start()
+                except RuntimeError:
+                    created.unregister()
+                    created.driver.abandon()
+                    raise
         return running.driver.submit(request)
 
     def close(self) -> None:
-        """Close the connection, and wait a few seconds at most. Later requests fail."""
-        self._is_closed = True
+        """Close the connection, and wait a few seconds at most.
+
+        A later request opens a new one, because a program's exit handlers may still make calls.
+        """
         if (running := _threads.pop((self, os.getpid()), None)) is not None:
             running.driver.close()
             if running.thread.is_alive():

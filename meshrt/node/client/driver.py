@@ -95,6 +95,12 @@ class ClientDriver:
         self._is_closing = True
         self._wake()
 
+    def abandon(self) -> None:
+        """Fail all requests, also later ones, because `run` has returned or will not be called."""
+        self._is_stopped = True
+        self._open.fail_all(UNAVAILABLE, _CLOSED)
+        self._fail_queued()
+
     def _on_future_done(self, request: Request, future: Future[Outcome]) -> None:
         # This also breaks the reference cycle between the request and its future.
         request.waiter = None
@@ -125,9 +131,7 @@ class ClientDriver:
                     await self._stay_connected()
                     self._scope.cancel()
         finally:
-            self._is_stopped = True
-            self._open.fail_all(UNAVAILABLE, _CLOSED)
-            self._fail_queued()
+            self.abandon()
 
     def _take_queued(self) -> None:
         if self._is_stopped:

@@ -93,7 +93,7 @@ class Rejection(enum.IntEnum):
     ALREADY_CONNECTED = 4
     ALREADY_CONNECTING = 5
     NAME_IN_USE = 6
-    STOPPING = 7
+    UNAVAILABLE = 7
 
 
 _NAMING = (Rejection.ALREADY_CONNECTED, Rejection.ALREADY_CONNECTING)

@@ -32,6 +32,7 @@ class EntityHooks:
         received: Called with a message for `ENTITY_RECEIVER`.
         client_acknowledged: Called with the id and the floor from a client's acknowledgement.
         is_hosting: Returns whether the entity runtime is running.
+        is_cut_off: Returns whether this node cannot serve entity calls, although others can.
         exit_requested: Called when the running process stops the program.
         reset_test: Called before and after each test.
         measure_memory: Awaited with a `Meter`. It returns the memory usage of each entity type.
@@ -52,6 +53,7 @@ class EntityHooks:
         self.received: Callable[[object], None] = _nothing
         self.client_acknowledged: Callable[[int, int], None] = _nothing
         self.is_hosting: Callable[[], bool] = bool
+        self.is_cut_off: Callable[[], bool] = bool
         self.exit_requested: Callable[[], None] = _nothing
         self.reset_test: Callable[[], None] = _nothing
         self.measure_memory: Callable[[Any], Awaitable[list[dict[str, Any]]]] | None = None

@@ -15,7 +15,7 @@ from typing import Any
 
 from meshrt.entities.admission import Admission, Step
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.client import Call, ClientOrigin
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import decode_state, decode_term, encode_term
@@ -173,11 +173,14 @@ class Node:
         timeout: float = 15.0,
         is_read_only: bool = False,
         is_retained: bool = False,
+        origin: ClientOrigin | None = None,
     ) -> Call:
         """Start a call of the entity `target`, which is a type and a key."""
         fields = (target[0], encode_key(target[1]), handler, "", encode_term(arguments), id, None)
         call = Call(fields, arguments, self.now() + timeout, None)
         call.is_read_only, call.is_retained = is_read_only, is_retained
+        if origin is not None:
+            call.set_origin(origin)
         definition = self.cluster.types.get(target[0])
         if definition is not None and handler in definition.handlers:
             call.is_long_poll = definition.handlers[handler].guard is not None

@@ -670,6 +670,20 @@ async def test_purge_deletes_the_tombstones_of_an_earlier_life(nodes: Nodes) -> 
 
 
 @conformance
+async def test_tombstone_with_replies_lasts_into_the_next_life(nodes: Nodes) -> None:
+    former = await nodes.join(1)
+    former.member = former.member._replace(age=10**9)
+    await former.commit(states=[state(b"earlier", None)._replace(replies=b"replies")])
+    await former.store.evict(1, 1)
+    node = await nodes.join(2)
+    await node.commit(claim=[SHARD])
+    await node.commit(purge=-1)
+    assert await node.states(b"earlier")
+    await node.commit(purge=1)
+    assert not await node.states(b"earlier")
+
+
+@conformance
 async def test_keys_are_listed_in_their_natural_order(nodes: Nodes) -> None:
     node = await nodes.join(1)
     texts = ["", "\0", "B", "_", "a", "a\0", "a b", "ab", "é", "\uffff", "\U00010000"]

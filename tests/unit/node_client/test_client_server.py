@@ -1,0 +1,132 @@
+"""The limits of a node's server for clients, with fake connections."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Generator
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+import trio
+from trio.testing import wait_all_tasks_blocked
+
+from meshrt.entities import gateway, runtime  # noqa: F401 - `gateway` registers its operations
+from meshrt.node import client_server
+from meshrt.node.client_operations import OPERATIONS
+from meshrt.node.client_server import MAX_TOTAL_UNREAD, MAX_UNREAD, ClientServer
+from meshrt.node.wire.messages import ClientCancel, ClientRequest, Goodbye, Message, Send
+from meshrt.node.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.program import run
+from tests.unit.node_client.fake_connection import FakeConnection
+
+
+def request(number: int, operation: str = "hello", *arguments: object) -> ClientRequest:
+    return ClientRequest(number, operation, arguments, None, 1, 0, None, ())
+
+
+async def connect(server: ClientServer, size: int = 0) -> Any:
+    connection: Any = FakeConnection()
+    connection.size = size
+    scheduler.nursery.start_soon(server.serve, connection)
+    await wait_all_tasks_blocked()
+    return connection
+
+
+async def statuses(connection: FakeConnection, *messages: Message) -> list[int]:
+    """Deliver `messages`, and return the statuses of the replies."""
+    connection.sent.clear()
+    connection.receive(*messages)
+    await wait_all_tasks_blocked()
+    return [reply.status for reply in connection.sent]
+
+
+def with_server(test: Callable[[ClientServer, pytest.MonkeyPatch], Awaitable[None]]) -> Any:
+    def run_test(monkeypatch: pytest.MonkeyPatch) -> None:
+        monkeypatch.setitem(OPERATIONS, "wait", lambda me, *_: me.receive())
+        monkeypatch.setitem(OPERATIONS, "crash", lambda *_: [][0])
+        monkeypatch.setattr(entity_hooks, "is_testing", True)
+
+        def main(me: Process) -> Generator[Any, Any, None]:
+            server = ClientServer(lambda _text: None)
+            try:
+                yield from me.trio(test, server, monkeypatch)
+            finally:
+                server.disconnect_all("the test is over")
+
+        assert run(main) == 0
+
+    return run_test
+
+
+@with_server
+async def test_bad_request_fails_alone(server: ClientServer, _: pytest.MonkeyPatch) -> None:
+    client, hostile = await connect(server), await connect(server)
+    requests = [request(1, "crash"), request(2, "other"), request(3, "entity.call", 1), request(4)]
+    await statuses(client, *requests)
+    by_number = {reply.request: reply.status for reply in client.sent}
+    assert by_number == {1: UNKNOWN, 2: INCOMPATIBLE, 3: INCOMPATIBLE, 4: OK}
+    await statuses(hostile, Send(1, 1, "message"))
+    assert hostile.closed and not client.closed
+
+
+@with_server
+async def test_open_requests_are_limited(server: ClientServer, patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(client_server, "MAX_REQUESTS", 2)
+    patch.setattr(client_server, "MAX_REQUEST_BYTES", 10)
+    many, large = await connect(server), await connect(server)
+    assert await statuses(many, request(1, "wait"), request(2, "wait"), request(3)) == [OVERLOADED]
+    assert await statuses(large, request(1, "wait", bytes(10)), request(2)) == [OVERLOADED]
+    assert await statuses(large, ClientCancel(1), request(3)) == [OK]
+    many.abort("reset")
+    await wait_all_tasks_blocked()
+    assert len(PROCESSES) == 1 and len(server.statuses()) == 1
+
+
+@with_server
+async def test_unread_replies_are_limited(server: ClientServer, _: pytest.MonkeyPatch) -> None:
+    reader, stuck = await connect(server), await connect(server, MAX_UNREAD // 2)
+    assert len(await statuses(stuck, *map(request, range(1, 10)))) == 3 and stuck.closed
+    crowd = [await connect(server, MAX_TOTAL_UNREAD // 8) for _ in range(9)]
+    for client in crowd:
+        await statuses(client, request(1))
+    assert 0 < sum(client.queued_bytes for client in crowd if not client.closed) <= MAX_TOTAL_UNREAD
+    assert await statuses(reader, request(1)) == [OK]
+
+
+@with_server
+async def test_silent_and_stalled_clients_are_dropped(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    clients = silent, stalled, slow = [await connect(server) for _ in range(3)]
+    now = trio.current_time() + 100
+    stalled.full = slow.full = True
+    stalled.last_received = slow.last_received = slow.last_sent = now
+    server.check(now)
+    assert [client.closed for client in clients] == [True, True, False]
+    assert "sent nothing" in silent.reason and server.dropped_count == 2
+
+
+@with_server
+async def test_node_that_is_cut_off_sends_its_clients_away(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    client = await connect(server)
+    patch.setattr(entity_hooks, "is_cut_off", lambda: True)
+    server.check(trio.current_time())
+    assert isinstance(client.sent[-1], Goodbye) and "cannot reach the store" in server.refusal
+    assert await statuses(client, request(1)) == [REDIRECTED]
+
+
+@with_server
+async def test_eviction_discards_the_requests_of_clients(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    client, driver = await connect(server), runtime.current_driver()
+    await statuses(client, request(1, "wait"))
+    entity_hooks.node.value = SimpleNamespace(clients=server)
+    driver.writer.discard("evicted")
+    entity_hooks.node.value = None
+    assert client.closed and not client.sent
