@@ -39,6 +39,8 @@ class EntityCallFailed(CallPanic):
         error: The `EntityError` for them.
     """
 
+    status: int
+
     def __init__(self, target: str, status: int, text: str) -> None:
         # A later version of Mesh may have further statuses.
         status = status if status in _SUMMARIES else protocol.UNKNOWN

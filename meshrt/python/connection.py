@@ -2,24 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from meshrt.node.client.background import BackgroundClient
 from meshrt.node.client.current import HOST_CLIENT
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
-from meshrt.node.wire.statuses import INCOMPATIBLE, OK, UNAUTHENTICATED
+from meshrt.node.wire.statuses import OK
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.program import check_host_settings
-from meshrt.python.errors import (
-    AuthenticationFailed,
-    ClientError,
-    ClusterUnreachable,
-    IncompatibleBuild,
-    NotConnected,
-)
-
-_ERRORS: Final = {UNAUTHENTICATED: AuthenticationFailed, INCOMPATIBLE: IncompatibleBuild}
+from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected
+from meshrt.python.exception_mapping import client_error_class
 
 
 def connect(
@@ -76,7 +67,7 @@ def connect(
         finally:
             future.cancel()
         if status != OK:
-            raise _ERRORS.get(status, ClusterUnreachable)(text)
+            raise (client_error_class(status) or ClusterUnreachable)(text)
 
 
 def disconnect() -> None:

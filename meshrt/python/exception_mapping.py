@@ -6,7 +6,12 @@ from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal
 
 from meshrt.crash.report import message_of
 from meshrt.python.errors import (
-    MeshCallError,
+    AuthenticationFailed,
+    CallInDoubt,
+    CallRejected,
+    CallUnavailable,
+    ClientError,
+    IncompatibleBuild,
     MeshError,
     MeshPanic,
     Mismatch,
@@ -104,12 +109,26 @@ def to_python_exception(failure: Exception) -> Exception:
         return failure
     if isinstance(failure, NoStorePanic):
         return NotConnected(failure.message)
-    panic = MeshPanic(message_of(failure))
-    if isinstance(failure, CallPanic):
-        panic = MeshCallError(*panic.args)
-        panic.kind = failure.error.mesh_name
-    panic.__cause__ = failure.__cause__
-    return panic.with_traceback(failure.__traceback__)
+    message = message_of(failure)
+    error = _call_error(failure, message) if isinstance(failure, CallPanic) else MeshPanic(message)
+    error.__cause__ = failure.__cause__
+    return error.with_traceback(failure.__traceback__)
+
+
+def _call_error(failure: CallPanic, message: str) -> Exception:
+    if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
+        return cls(message)
+    kind = failure.error.mesh_name
+    if kind in ("Unavailable", "Overloaded", "NoProcess"):
+        return CallUnavailable(message, kind)
+    return (CallRejected if kind in ("Panicked", "Refused") else CallInDoubt)(message, kind)
+
+
+def client_error_class(status: int) -> type[ClientError] | None:
+    """Return the exception for a status that calls for a change of the client, or else None."""
+    from meshrt.node.wire.statuses import INCOMPATIBLE, UNAUTHENTICATED
+
+    return {UNAUTHENTICATED: AuthenticationFailed, INCOMPATIBLE: IncompatibleBuild}.get(status)
 
 
 def raise_mesh_error(error: object) -> NoReturn:

@@ -32,6 +32,9 @@ from meshrt.workflows.rules.record import RETRYING, WAITING, signal_name
 
 Later = Generator[Any, Any, Any]
 
+OnTimeout = Callable[[EntityCallFailed], Any]
+"""A function that returns the outcome for a request that has not been answered in time."""
+
 
 # Requests to runs.
 
@@ -85,7 +88,11 @@ def _send(
     yield from client.to_existing(me, driver, address, send)
 
 
-def status(me: Process, run: Run) -> Later:
+def _timed_out(_failure: EntityCallFailed) -> Any:
+    return outcomes.TIMED_OUT
+
+
+def status(me: Process, run: Run, on_timeout: OnTimeout = _timed_out) -> Later:
     """Implement `Workflow.status`."""
     address = _address(run)
     if (execution := EXECUTIONS.get(me)) is not None:
@@ -99,17 +106,17 @@ def status(me: Process, run: Run) -> Later:
     except EntityCallFailed as failure:
         if failure.is_permanent:
             raise
-        return outcomes.TIMED_OUT
+        return on_timeout(failure)
     return outcomes.status_of(record)
 
 
-def await_run(me: Process, run: Run, ms: int) -> Later:
+def await_run(me: Process, run: Run, ms: int, on_timeout: OnTimeout = _timed_out) -> Later:
     """Implement `Workflow.await`."""
     address = _address(run)
     if (execution := EXECUTIONS.get(me)) is not None:
         return (yield from execution.await_run(me, run, ms))
     if (cluster := current_client()) is not None:
-        return (yield from _await_as_client(me, cluster, run, ms))
+        return (yield from _await_as_client(me, cluster, run, ms, on_timeout))
     _reject_uncommitted(me, address)
     try:
         record = yield from client.await_record(me, current_driver(), address, ms)
@@ -120,13 +127,15 @@ def await_run(me: Process, run: Run, ms: int) -> Later:
     return outcomes.result_of(run, record)
 
 
-def _await_as_client(me: Process, cluster: Client, run: Run, ms: int) -> Later:
+def _await_as_client(
+    me: Process, cluster: Client, run: Run, ms: int, on_timeout: OnTimeout
+) -> Later:
     try:
         record = yield from gateway.read_run(me, cluster, _address(run), ms)
     except EntityCallFailed as failure:
         if failure.is_permanent:
             raise
-        return outcomes.TIMED_OUT
+        return on_timeout(failure)
     return outcomes.result_of(run, record)
 
 

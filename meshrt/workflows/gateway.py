@@ -14,6 +14,7 @@ from meshrt.entities.store.interface import encode_key
 from meshrt.node.client.current import Client, exchange
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.workflows import client
 from meshrt.workflows.client import Address
@@ -105,7 +106,7 @@ def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps
             ms = int(min(ms, seconds * 1000))
             record = yield from client.await_record(me, driver, address, ms)
     except TimeoutError:
-        raise RequestFailed(protocol.UNAVAILABLE, "it timed out") from None
+        raise RequestFailed(protocol.UNAVAILABLE, TIMED_OUT) from None
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
     return None if record is None else encode_term(record.to_state())

@@ -12,22 +12,35 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Any, Generic, Never, Self, TypeVar
+from typing import Any, Final, Generic, Never, NoReturn, Self, TypeVar
 
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.node.wire.statuses import TIMED_OUT
+from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import to_int, to_str, wrong
-from meshrt.python.errors import Mismatch, WorkflowError
+from meshrt.python.errors import (
+    Mismatch,
+    RunBlocked,
+    RunCancelled,
+    RunNotFound,
+    RunTimeout,
+    WorkflowError,
+)
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.values import Ok, Variant, workflow_error, workflow_state
 from meshrt.values.structs import workflows as values
 from meshrt.workflows import api
+from meshrt.workflows.client import is_not_found
 
 S = TypeVar("S")
 T_co = TypeVar("T_co", covariant=True)
 
 # The arguments of `in_cluster`: the conversion of the result, the function and its arguments.
 _Request = tuple[Any, ...]
+
+_ERRORS: Final = {cls.kind: cls for cls in (RunTimeout, RunNotFound, RunCancelled, RunBlocked)}
 
 
 class RunState(StrEnum):
@@ -108,23 +121,23 @@ class _Handle(Generic[T_co]):
 
         if not hasattr(timeout, "__index__"):
             wrong(timeout, "a timeout in whole milliseconds, such as 5000")
-        return convert, Suspending(api.await_run), self.run, to_int(timeout)
+        return convert, Suspending(api.await_run), self.run, to_int(timeout), _raise_timeout
 
     def _status(self) -> _Request:
         def convert(outcome: Any) -> RunStatus:
             return from_run_status(unwrap_outcome(outcome))
 
-        return convert, Suspending(api.status), self.run
+        return convert, Suspending(api.status), self.run, _raise_timeout
 
     def _signal(self, signal: SignalHandle[S], value: S, id: str | None) -> _Request:
         if not isinstance(signal, SignalHandle):
             wrong(signal, "Signal")
         arguments = signal.signal, copy_for_thread(signal.convert(value))
         request_id = None if id is None else to_str(id)
-        return _discard, Suspending(api.signal), self.run, *arguments, request_id
+        return _discard, Suspending(_change), api.signal, self.run, *arguments, request_id
 
     def _cancel(self) -> _Request:
-        return _discard, Suspending(api.cancel), self.run
+        return _discard, Suspending(_change), api.cancel, self.run
 
 
 class RunHandle(_Handle[T_co]):
@@ -138,13 +151,13 @@ class RunHandle(_Handle[T_co]):
         Raises:
             Mismatch: The timeout is not an integer.
             MeshError: The workflow returned `Err`.
-            WorkflowError: The time is up, or the run is missing, cancelled or blocked.
+            RunTimeout, RunNotFound, RunCancelled, RunBlocked: The run has no result.
         """
         result: T_co = in_cluster(*self._result(timeout))
         return result
 
     def status(self) -> RunStatus:
-        """Return the status of the run. Raises `WorkflowError` if it is missing or unreachable."""
+        """Return the status of the run. Raises `RunNotFound`, or `RunTimeout` if unreachable."""
         status: RunStatus = in_cluster(*self._status())
         return status
 
@@ -153,12 +166,13 @@ class RunHandle(_Handle[T_co]):
 
         Raises:
             Mismatch: The value does not have the type of the signal.
-            MeshPanic: The run does not exist.
+            RunNotFound: The run does not exist.
+            MeshCallError: The request has failed.
         """
         in_cluster(*self._signal(signal, value, id))
 
     def cancel(self) -> None:
-        """Request the cancellation of the run. Raises `MeshPanic` if it does not exist."""
+        """Request the cancellation of the run. Raises `RunNotFound` or `MeshCallError`."""
         in_cluster(*self._cancel())
 
 
@@ -186,6 +200,20 @@ class AsyncRunHandle(_Handle[T_co]):
         await in_cluster_async(*self._cancel())
 
 
+def _raise_timeout(failure: EntityCallFailed) -> NoReturn:
+    raise RunTimeout("" if failure.text == TIMED_OUT else failure.text)
+
+
+def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> api.Later:
+    """Signal or cancel a run. Raises `RunNotFound`, where Mesh code would panic."""
+    try:
+        yield from request(me, *arguments)
+    except EntityCallFailed as failure:
+        if is_not_found(failure):
+            raise RunNotFound(failure.text) from None
+        raise
+
+
 def _discard(_result: object) -> None:
     return None
 
@@ -202,7 +230,7 @@ def unwrap_outcome(outcome: Any) -> Any:
 
 def from_workflow_error(error: Any) -> WorkflowError:
     """Convert Mesh's `WorkflowError` to the exception."""
-    return WorkflowError(error.mesh_name, getattr(error, "_0", ""))
+    return _ERRORS[error.mesh_name](getattr(error, "_0", ""))
 
 
 def from_run_state(state: Variant) -> RunState:

@@ -21,7 +21,9 @@ from meshrt.python import (
     MeshError,
     MeshPanic,
     NotConnected,
-    WorkflowError,
+    RunCancelled,
+    RunNotFound,
+    RunTimeout,
     connect,
     disconnect,
     stop,
@@ -48,16 +50,18 @@ def test_client_calls_entities_without_a_scheduler_or_a_store(bank: Any, node: B
 
 def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
     run = bank.grant.start("grant-1", "bob", 7)
-    with pytest.raises(WorkflowError, match="Timeout"):
+    with pytest.raises(RunTimeout, match=r"^Timeout$"):
         run.result(0)
     run.signal(bank.approval(), True)
     assert (run.result(60_000), run.status().state) == (7, "Completed")
     other = bank.grant.start("grant-2", "bob", 7)
     other.cancel()
-    with pytest.raises(WorkflowError, match="Cancelled"):
+    with pytest.raises(RunCancelled):
         other.result(60_000)
-    with pytest.raises(WorkflowError, match="NotFound"):
+    with pytest.raises(RunNotFound):
         bank.grant.handle("grant-3").status()
+    with pytest.raises(RunNotFound):
+        bank.grant.handle("grant-3").signal(bank.approval(), True)
 
 
 def test_function_with_a_process_uses_the_client_but_not_the_store(bank: Any) -> None:
@@ -123,9 +127,13 @@ def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> Non
             connect(node.address)
         with pytest.raises(AuthenticationFailed, match=r"rejected the cookie\. Pass the cookie"):
             connect(node.address, cookie="another cookie", timeout=60_000)
+        with pytest.raises(AuthenticationFailed, match="rejected the cookie"):
+            package.grant.handle("any").status()
         unreachable = pytest.raises(ClusterUnreachable, match=r"refused\. Check that a node is")
         with reserved_ports(1) as (port,), unreachable:
             connect(f"127.0.0.1:{port}", cookie=COOKIE, timeout=300)
+        with pytest.raises(RunTimeout, match=r"refused\. Check that a node is"):
+            package.grant.handle("any").result(0)
     finally:
         disconnect()
 

@@ -3,18 +3,12 @@
 from __future__ import annotations
 
 import os
-import pickle
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules import protocol
-from meshrt.process.behaviours.call_failure import CallFailed
-from meshrt.python import MeshCallError
-from meshrt.python.exception_mapping import to_python_exception
 from tests.support import forking
 
 BANK = """\
@@ -102,21 +96,6 @@ for call in (
 def test_failed_call_raises_an_error_with_its_kind(tmp_path: Path) -> None:
     kinds = run_caller(tmp_path, FAILING_CALLER).stdout.split()
     assert kinds == ["Panicked", "Refused"]
-
-
-@pytest.mark.parametrize(
-    ("failure", "kind"),
-    [
-        (EntityCallFailed("Total.get", protocol.UNKNOWN, "no reply"), "Unknown"),
-        (EntityCallFailed("Total.get", protocol.UNAVAILABLE, "no owner"), "Unavailable"),
-        (CallFailed("timeout: no reply"), "Timeout"),
-        (CallFailed("exit: noproc"), "Crashed"),
-    ],
-)
-def test_kind_is_the_name_of_the_variant(failure: Exception, kind: str) -> None:
-    error = pickle.loads(pickle.dumps(to_python_exception(failure)))
-    assert isinstance(error, MeshCallError)
-    assert (error.kind, str(error)) == (kind, str(failure))
 
 
 def test_stubs_declare_keys_and_options(tmp_path: Path) -> None:

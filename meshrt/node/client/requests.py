@@ -23,7 +23,7 @@ from meshrt.node.wire.messages import (
     Message,
     TooLarge,
 )
-from meshrt.node.wire.statuses import OK, REDIRECTED, REFUSED, UNAVAILABLE, UNKNOWN
+from meshrt.node.wire.statuses import OK, REDIRECTED, REFUSED, TIMED_OUT, UNAVAILABLE, UNKNOWN
 
 # The seconds for which a request outlasts its timeout once it is sent. The node's reply says
 # whether the request can have taken effect, which the client cannot know.
@@ -254,7 +254,7 @@ class OpenRequests:
         """Fail the overdue requests. `cause` is the reason why there is no connection, or ""."""
         for request in [request for request in self.requests.values() if now >= request.due]:
             is_sent = request.is_in_flight or not cause
-            self.fail(request, UNAVAILABLE, "it timed out" if is_sent else cause)
+            self.fail(request, UNAVAILABLE, TIMED_OUT if is_sent else cause)
 
     def fail_all(self, status: int, text: str) -> None:
         """Fail all open requests."""

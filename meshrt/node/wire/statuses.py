@@ -24,3 +24,6 @@ INCOMPATIBLE: Final = 7
 
 UNAUTHENTICATED: Final = 8
 """The request was not sent, because the nodes reject the client's cookie or certificate."""
+
+TIMED_OUT: Final = "it timed out"
+"""The text of a failure that has no other cause than the request's timeout."""

@@ -9,7 +9,7 @@ import saga
 import trio
 from saga import aio
 
-from meshrt.python import MeshError, MeshPanic, Mismatch, WorkflowError
+from meshrt.python import MeshError, MeshPanic, Mismatch, RunNotFound, WorkflowError
 from meshrt.workflows.python import AsyncRunHandle, RunHandle, RunState
 
 E = TypeVar("E", bound=Exception)
@@ -43,7 +43,7 @@ assert failure(MeshError, lambda: saga.wait(refused)).error == "not approved"
 missing = saga.checkout.handle("missing")
 assert failure(WorkflowError, missing.status).kind == "NotFound"
 assert failure(WorkflowError, lambda: saga.wait(missing)).kind == "NotFound"
-assert "does not exist" in str(failure(MeshPanic, missing.cancel))
+assert "does not exist" in str(failure(RunNotFound, missing.cancel))
 
 blocked = saga.broken.start("c")
 error = pickle.loads(pickle.dumps(failure(WorkflowError, lambda: blocked.result(LONG))))
