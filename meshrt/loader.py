@@ -33,6 +33,14 @@ UNTESTED_ATTRIBUTE = "__mesh_untested__"
 EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
 
+CLIENT_MODULES: list[str] = []
+"""The loaded modules that can start a client. Each one adds its name when it is imported."""
+
+
+def declare_client(module: str) -> None:
+    """Register a module that uses `Node.start_client` or `Node.start_client_from_env`."""
+    CLIENT_MODULES.append(module)
+
 
 class ProgramFinder:
     """A finder and loader for the code objects of one program.
@@ -110,6 +118,7 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
         roots |= finder.roots
     for name in [name for name in sys.modules if name.partition(".")[0] in roots]:
         del sys.modules[name]
+    CLIENT_MODULES.clear()
     finder = ProgramFinder(codes)
     sys.meta_path.insert(0, finder)
     return finder

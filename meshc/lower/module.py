@@ -133,7 +133,7 @@ def lower(
     if typed.globals:
         body += _initializer(module)
     if effects.uses_processes:
-        body += _registration(module) + _cluster_declarations(module)
+        body += _registration(module) + _cluster_declarations(module) + _client_declaration(module)
     if typed.name == "Main":
         body += _start(module)
     body = _without_unused(module, body)
@@ -403,6 +403,18 @@ def _cluster_declarations(module: ModuleContext) -> list[ast.stmt]:
         py.expression(py.call(module.runtime("meshrt.process.cluster_functions", name), [value]))
         for name, value in declarations.items()
     ]
+
+
+def _client_declaration(module: ModuleContext) -> list[ast.stmt]:
+    """Return code that tells the runtime that the module can start a client, if it can."""
+    typed, py = module.typed, module.python
+    if not any(
+        isinstance(ref, LibraryRef) and ref.function.name.startswith("Node.start_client")
+        for ref in typed.refs.values()
+    ):
+        return []
+    declare = module.runtime("meshrt.loader", "declare_client")
+    return [py.expression(py.call(declare, [py.constant(typed.name)]))]
 
 
 def _start(module: ModuleContext) -> list[ast.stmt]:

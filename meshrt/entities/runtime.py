@@ -4,7 +4,8 @@ The runtime starts with the first call or with the node, whichever comes first. 
 neither starts it after a second, so that its timers fire. No stored message runs before the
 top-level `let`s are initialized. `Node.stop` stops the runtime, and a later call starts a new one.
 A program that is configured as a node joins the store only while its node runs. A Python host
-has a runtime only if `MESH_STORE` is set, and a client never has one.
+has a runtime only if `MESH_STORE` is set, and a client never has one. A Mesh program that may
+still become a client starts it only with a call, and only if `MESH_STORE` is set.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.store.opening import configured_store, memory_store
 from meshrt.loader import EVALUATING_LETS
-from meshrt.node.client.current import is_client
+from meshrt.node.client.current import is_client, may_become_client
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
@@ -85,11 +86,12 @@ def running_driver() -> Driver | None:
 
 
 def has_store() -> bool:
-    """Return false for a client, and for a Python host that has not chosen a store."""
+    """Return false for a client, and for a program that may be one and has not chosen a store."""
     if is_client():
         return False
     is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
-    return not is_python_host or entity_hooks.is_testing or STORE.is_set()
+    must_choose = is_python_host or may_become_client()
+    return not must_choose or entity_hooks.is_testing or STORE.is_set()
 
 
 def require_store() -> None:
@@ -98,6 +100,12 @@ def require_store() -> None:
         raise Panic(
             "a client has no access to the store, so it cannot use a lease, `Entity.database` or "
             "clustered work. Call a service or an entity that does so on a node"
+        )
+    if may_become_client() and not has_store():
+        raise NoStorePanic(
+            "this program can be a client, but has not started its client yet. Call "
+            "`Node.start_client` or `Node.start_client_from_env` first. To host the entities and "
+            f"workflows in this program, call `Node.start_from_env` or set {STORE}"
         )
     if not has_store():
         raise NoStorePanic(
@@ -197,7 +205,7 @@ def _start_later() -> None:
         node = entity_hooks.node.value
         if EVALUATING_LETS or (node is not None and node.is_starting):
             _start_later()
-        else:
+        elif running_driver() or not may_become_client():
             start_hosting()
 
     if TYPES:

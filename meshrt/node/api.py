@@ -14,6 +14,7 @@ import trio
 
 from meshrt.crash.report import report_failed_call
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
+from meshrt.node.client.current import IS_SERVER, is_client, may_become_client
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.joining import wait_for_peers
 from meshrt.node.remote_pid import RemotePid, pid_to_triple
@@ -23,6 +24,7 @@ from meshrt.node.state.name_table import is_global_name
 from meshrt.node.state.session import CONNECTED, REFUSED
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
@@ -70,6 +72,9 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     except BadEnvironment as error:
         return Err(str(error))
     if not startup_plan.name:
+        if may_become_client() and not is_client():
+            IS_SERVER.value = True
+            entity_hooks.program_started()
         return Ok(BootstrapStatus("standalone", "", "", startup_plan.port))
     code = yield from start(me, startup_plan.name, startup_plan.cookie, startup_plan.cookie_file)
     if code == STARTED:
@@ -82,6 +87,8 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
         started()
         yield from me.trio(wait_for_peers, node, startup_plan.peers)
         return Ok(status)
+    if is_client():
+        return Err("this program is a client, so it cannot be a node. Start only one of the two")
     if code == ALREADY_STARTED:
         return Err("this node is already started")
     if code == CANNOT_BIND:

@@ -24,7 +24,7 @@ import trio
 from meshrt import log
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import bind_address, describe_bind
-from meshrt.node.client.current import is_client
+from meshrt.node.client.current import IS_SERVER, is_client
 from meshrt.node.client_server import ClientServer
 from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
 from meshrt.node.groups import SERVICE, Groups
@@ -238,6 +238,7 @@ class Node:
             self.discovery.on_change = self._announce_change
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
+        IS_SERVER.value = True
         entity_hooks.node_started()
         return STARTED
 

@@ -45,8 +45,7 @@ def connect(
     if entity_hooks.is_testing:
         # The application under test uses the entities of the test.
         return
-    node = entity_hooks.node.value
-    if entity_hooks.is_hosting() or (node is not None and node.cluster.is_started):
+    if entity_hooks.is_node_or_host():
         raise ClientError(
             "this program is a node or hosts entities, so it cannot be a client. Call `connect` "
             "before the first call, and remove `Node.start`"

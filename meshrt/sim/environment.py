@@ -63,6 +63,7 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
     defaults = {
         settings.NODE_NAME.name: f"{name}@{host}:{port}",
         settings.DISCOVERY_SEED.name: _DEFAULT_SEED,
+        settings.CONNECT.name: _DEFAULT_SEED,
         settings.STORE.name: "sqlite:" + files.shared_path("store.db"),
         # The trace has its own events for peers that join and leave.
         settings.LOG.name: "mesh.node=warning",
@@ -149,3 +150,13 @@ def _discover_machines(module: Any) -> None:
 
     real = patches.replace(module, "configured_discovery", configured_discovery)
     patches.replace(module, "_resolve", _resolve_seed)
+
+
+@patches.each_copy("meshrt.node.client.target")
+def _resolve_for_clients(module: Any) -> None:
+    async def look_up(host: str, _port: int) -> list[str]:
+        return await _resolve_seed(host)
+
+    patches.replace(module, "_look_up", look_up)
+    # The real name depends on the command that started the test.
+    patches.replace(module, "_program_name", lambda: "client")

@@ -316,6 +316,7 @@ def _wait_for_simulated_sockets() -> None:
 @patches.each_copy("meshrt.node.wire.dialling")
 def _use_simulated_sockets(dialling: Any) -> None:
     patches.replace(dialling, "_connect", _connect)
+    patches.replace(dialling, "client_context", lambda: _NoTls)
     patches.replace(dialling, "bind", lambda name: dialling.Listener([_listen(*name.address)]))
 
 
@@ -340,11 +341,11 @@ def _use_no_tls(driver: Any) -> None:
     patches.replace(driver, "_make_credentials", make_credentials)
 
 
-@patches.each_copy("meshrt.node.api")
-def _reject_mutual_tls(api: Any) -> None:
+@patches.each_copy("meshrt.node.api", "meshrt.node.client.program")
+def _reject_mutual_tls(module: Any) -> None:
     def start(*arguments: object) -> object:
         if settings.TLS_CA.is_set() or settings.TLS_CERT.is_set() or settings.TLS_KEY.is_set():
             sim.fail("not simulated", "not simulated: mutual TLS. Remove the MESH_TLS_ variables")
         return real(*arguments)
 
-    real = patches.replace(api, "start", start)
+    real = patches.replace(module, "start", start)

@@ -78,6 +78,43 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     return (yield from api.start_from_env(me, lambda: _node_started(from_environment=True)))
 
 
+@mesh("Node.start_client", "(String, String) -> Result<(), String>", suspends=True)
+def start_client(me: Process, address: str, cookie: str) -> Generator[Any, Any, Any]:
+    """Make this program a client of the cluster at `address`, with the cluster's `cookie`.
+
+    `address` is `HOST:PORT` of a node or of a TCP load balancer, or several of them with commas in
+    between. A client calls entities and workflows as a node does, but hosts nothing and opens no
+    store. It reconnects by itself, and does not keep the program running after `main` returns.
+
+    Returns `Err` if this program is already a client, is a node or hosts entities. It also returns
+    `Err` if an argument is invalid, the cookie is rejected, or no node answers within 5 seconds.
+    After these three failures, the program is still a client, and can call this function again.
+    In a test, the function returns `Ok` and has no effect, except on a simulated machine.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
+        Sim.start("b", fn -> Node.start_client("a:4370", Env.get("MESH_CLUSTER_COOKIE", "")) end),
+        Timer.sleep(100)] end) == ()
+    """
+    from meshrt.node.client import program
+
+    return (yield from program.start(me, address, cookie))
+
+
+@mesh("Node.start_client_from_env", "() -> Result<(), String>", suspends=True)
+def start_client_from_env(me: Process) -> Generator[Any, Any, Any]:
+    """Make this program a client like `Node.start_client`, with settings from the environment.
+
+    `MESH_CONNECT` provides the address, and `MESH_CLUSTER_COOKIE` or `MESH_CLUSTER_COOKIE_FILE`
+    the cookie. Returns `Err` if either is missing, and in the same cases as `Node.start_client`.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
+        Sim.start("b", Node.start_client_from_env), Timer.sleep(100)] end) == ()
+    """
+    from meshrt.node.client import program
+
+    return (yield from program.start(me, None, None))
+
+
 @mesh("Node.read_cookie", "(String) -> Result<String, String>")
 def read_cookie(path: str) -> Any:
     """Read a cookie for `Node.start` from a file.

@@ -26,6 +26,7 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal, current_turn
 from meshrt.loader import untested_modules
+from meshrt.node.client.current import may_become_client
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
@@ -151,7 +152,8 @@ def _warn_of_exit() -> None:
     node = entity_hooks.node.value
     is_node = node is not None and node.cluster.is_started
     names = ", ".join(source_name(workflow.name) for workflow in _scheduled_workflows())
-    if names and RUN_MODE.is_standalone and not (is_node or entity_hooks.is_testing):
+    is_exempt = is_node or entity_hooks.is_testing or may_become_client()
+    if names and RUN_MODE.is_standalone and not is_exempt:
         text = (
             f"workflows: the schedules of {names} will not run, because `main` has returned and "
             "the program exits. To keep it running, start a node or a server in `main`, or wait "

@@ -4,6 +4,7 @@
     requests    the open requests of a client, without I/O
     target      the addresses and the cookie, and the explanation of a failed connection
     driver      the connection and the timers, on Trio
+    program     the client of a Mesh program
     background  the thread that runs the driver of a Python program
 
 `meshrt.node.client_server` is the other end. docs/internals/clients.md describes the design.

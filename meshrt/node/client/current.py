@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
+from meshrt.loader import CLIENT_MODULES
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
@@ -39,6 +40,15 @@ PROGRAM_CLIENT: Final[RunLocal[Client]] = RunLocal()
 
 HOST_CLIENT: Final[dict[None, BackgroundClient]] = {}
 """The client of a Python program, if it has one. It outlives the runs of the scheduler."""
+
+IS_SERVER: Final[RunLocal[bool]] = RunLocal()
+"""Whether this run has started a node, or has chosen to run standalone in place of one."""
+
+
+def may_become_client() -> bool:
+    """Return whether a Mesh program has code that starts a client, and has not chosen to serve."""
+    is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
+    return bool(CLIENT_MODULES) and not (is_python_host or IS_SERVER.value)
 
 
 def is_client() -> bool:

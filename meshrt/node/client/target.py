@@ -7,6 +7,7 @@ import re
 import secrets
 import socket
 import sys
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -108,13 +109,16 @@ def _transport(target: Target) -> TransportConfig:
 
 def _client_name() -> str:
     """Return `PROGRAM.PID@HOST`, by which an operator can find this OS process."""
-    path = sys.argv[0] if sys.argv else ""
-    program = os.path.basename(path.removesuffix(f"{os.sep}__main__.py"))
     program, host = (
         re.sub(r"[^\w.-]", "_", text, flags=re.ASCII)[:64]
-        for text in (program, socket.gethostname())
+        for text in (_program_name(), socket.gethostname())
     )
     return f"{program or 'python'}.{os.getpid()}@{host or 'localhost'}"
+
+
+def _program_name() -> str:
+    path = sys.argv[0] if sys.argv else ""
+    return os.path.basename(path.removesuffix(f"{os.sep}__main__.py"))
 
 
 class Dialler:
@@ -151,17 +155,19 @@ class Dialler:
 
 async def _resolve(address: names.NodeName) -> list[names.NodeName]:
     """Return an entry for each IP address, because the first may accept connections and hang."""
-    with trio.move_on_after(_DIAL_TIMEOUT):
-        try:
-            entries = await trio.socket.getaddrinfo(*address.address, type=socket.SOCK_STREAM)
-        except (OSError, UnicodeError):
-            entries = []
-        # The addresses of one family are likely to be different nodes, unlike those of `localhost`.
-        hosts = {str(entry[4][0]) for entry in entries if entry[0] == entries[0][0]}
-        if len(hosts) > 1:
-            return [names.NodeName(address.text, "", host, address.port) for host in sorted(hosts)]
-    # Dialling reports the failure of the lookup.
+    with trio.move_on_after(_DIAL_TIMEOUT), suppress(OSError, UnicodeError):
+        if hosts := await _look_up(*address.address):
+            return [names.NodeName(address.text, "", host, address.port) for host in hosts]
+    # Dialling looks the name up again, and reports a failure.
     return [address]
+
+
+async def _look_up(host: str, port: int) -> list[str]:
+    """Return the IP addresses of `host` if they belong to several nodes, or else no address."""
+    entries = await trio.socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+    # The addresses of one family are likely to be different nodes, unlike those of `localhost`.
+    hosts = {str(entry[4][0]) for entry in entries if entry[0] == entries[0][0]}
+    return sorted(hosts) if len(hosts) > 1 else []
 
 
 def _explain(failure: DialFailed, address: names.NodeName) -> ConnectFailed:

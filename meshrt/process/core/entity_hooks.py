@@ -61,5 +61,11 @@ class EntityHooks:
         self.query_runs: Callable[..., Awaitable[dict[str, Any]]] | None = None
         self.list_leases: Callable[[int], dict[str, Any]] | None = None
 
+    def is_node_or_host(self) -> bool:
+        """Return whether the program runs or is starting a node, or hosts entities."""
+        node = self.node.value
+        is_node = node is not None and (node.cluster.is_started or node.is_starting)
+        return is_node or self.is_hosting()
+
 
 entity_hooks: Final = EntityHooks()

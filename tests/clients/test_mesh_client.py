@@ -1,0 +1,84 @@
+"""A Mesh program as the client of a real node."""
+
+from __future__ import annotations
+
+import signal
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from tests.clients.bank_nodes import BANK, COOKIE, BankNode
+from tests.cluster.mesh_programs import Program, killing_programs
+
+_ADDITIONS = """
+@workflow(cron: "* * * * *") fn tick(at :: DateTime) = println("tick")
+
+fn show<T>(value :: T) where T: Display = println("${value}")
+"""
+
+
+@pytest.fixture(autouse=True)
+def _programs(node: BankNode) -> Iterator[None]:
+    with killing_programs():
+        yield
+
+
+def _start(folder: Path, main: str, **environment: str) -> Program:
+    """Run the definitions of the bank with another `main`, which hosting may overtake at once."""
+    definitions = (BANK / "main.mpl").read_text().partition("fn main() do")[0]
+    path = folder / "main.mpl"
+    path.write_text(f"{definitions}{_ADDITIONS}\nfn main() do\n{main}\nend\n")
+    constants = {"meshrt.entities.runtime._START_DELAY": 0.0}
+    return Program(path, constants=constants, **environment)
+
+
+def test_late_client_opens_no_store_and_exits_after_main(node: BankNode, tmp_path: Path) -> None:
+    main = f"""
+      Timer.sleep(20)
+      show(Node.start_client_from_env())
+      show(Job.await(Job.async(fn -> Account.deposit("mesh", 1) end)))
+      show(Node.start_client("{node.address}", "wrong"))
+      show(Node.start_client("{node.address}", "{COOKIE}"))
+      show(Node.start_client("{node.address}", "{COOKIE}"))
+      let run = Workflow.start("mesh-grant", grant, "mesh", 7)
+      Workflow.signal(run, approval(), true)
+      show(Workflow.await(run, 30000))
+      show(Account.withdraw("mesh", 2))
+      show(Account.peers("mesh"))
+    """
+    client = _start(tmp_path, main, MESH_STORE=f"sqlite:{tmp_path}/local.db")
+    status, lines, errors = client.end()
+    assert status == 0 and "schedules" not in errors
+    assert lines[0].startswith("Err(the client has no address")
+    assert "was refused: the client could not start" in lines[1]
+    assert "has rejected the cookie" in lines[2]
+    assert lines[3] == "Ok(())"
+    assert "already a client" in lines[4]
+    assert lines[5:] == ["Ok(Ok(7))", "Ok(Receipt { cents: 2, note: paid })", "[]"]
+    assert not (tmp_path / "local.db").exists()
+
+
+def test_call_before_the_start_fails_and_ctrl_c_is_clean(node: BankNode, tmp_path: Path) -> None:
+    main = """
+      show(Job.await(Job.async(fn -> Account.balance("early") end)))
+      show(Node.start_client_from_env())
+      Workflow.await(Workflow.start("mesh-endless", grant, "early", 7), 600000)
+    """
+    client = _start(tmp_path, main, MESH_CONNECT=node.address, MESH_CLUSTER_COOKIE=COOKIE)
+    assert "has not started its client yet" in client.first_line()
+    client.expect("Ok(())")
+    status, _, errors = client.end(signal.SIGINT)
+    assert status == 130 and "Traceback" not in errors and "client:" not in errors
+
+
+@pytest.mark.slow
+def test_standalone_server_hosts_and_cannot_become_a_client(tmp_path: Path) -> None:
+    main = """
+      Node.start_from_env()
+      show(Account.deposit("local", 1))
+      show(Node.start_client_from_env())
+    """
+    status, lines, _ = _start(tmp_path, main, MESH_STORE=f"sqlite:{tmp_path}/local.db").end()
+    assert (status, lines[0]) == (0, "1")
+    assert "is a node or hosts entities" in lines[1]
