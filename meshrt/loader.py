@@ -21,6 +21,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from types import CodeType, ModuleType
+    from typing import Any
 
 PACKAGE = "mesh"
 
@@ -32,6 +33,9 @@ UNTESTED_ATTRIBUTE = "__mesh_untested__"
 
 EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
+
+LAZY_GLOBALS: list[Any] = []
+"""The program's instances of `meshrt.lazy_globals.LazyGlobal`, in the order of their definition."""
 
 CLIENT_MODULES: list[str] = []
 """The loaded modules that can start a client. Each one adds its name when it is imported."""
@@ -119,6 +123,7 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
     for name in [name for name in sys.modules if name.partition(".")[0] in roots]:
         del sys.modules[name]
     CLIENT_MODULES.clear()
+    LAZY_GLOBALS.clear()
     finder = ProgramFinder(codes)
     sys.meta_path.insert(0, finder)
     return finder

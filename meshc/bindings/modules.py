@@ -36,7 +36,7 @@ def compile_package(inputs: Inputs, package: str) -> Program:
     The program does not need a `main`. Raises CompilationFailed or ProjectError, like
     `compile_program`.
     """
-    analysis = analyse_program(inputs, needs_main=False)
+    analysis = analyse_program(inputs, needs_main=False, is_hosted=True)
     program = program_of(analysis)
     for binding in bindings(analysis, inputs, package):
         # The marker lets `meshrt.python.thread_copy` reach a Mesh closure through its wrapper.

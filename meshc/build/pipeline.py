@@ -197,11 +197,13 @@ def analyse_program(
     needs_main: bool = True,
     entry_last: bool = False,
     shared: ModuleCache | None = None,
+    is_hosted: bool = False,
 ) -> Analysis:
     """Parse, resolve and type-check a program, or a module and its imports.
 
-    `shared` implies `entry_last`, so that its modules cannot depend on the entry module. The other
-    arguments and the errors are those of `compile_program`.
+    `shared` implies `entry_last`, so that its modules cannot depend on the entry module.
+    `is_hosted` selects the build that a Python program imports. The other arguments and the errors
+    are those of `compile_program`.
     """
     with compiling():
         project = load(inputs, shared.parsed if shared is not None else None)
@@ -209,7 +211,8 @@ def analyse_program(
         stop_on_errors(diagnostics)
         if needs_main:
             require_main(project, modules)
-        return Analysis(modules, analyse(modules), diagnostics, package_name(inputs))
+        effects = analyse(modules, is_hosted=is_hosted)
+        return Analysis(modules, effects, diagnostics, package_name(inputs))
 
 
 def lower_program(

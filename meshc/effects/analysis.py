@@ -63,6 +63,10 @@ class Effects:
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
         replayed_lets: None, unless the build only replays workflows. Such a build evaluates only
             these top-level `let`s, and imports no Python package.
+        has_lazy_globals: Whether top-level `let`s are evaluated, and Python packages imported, on
+            first use (`meshrt.lazy_globals`). The next two sets are empty otherwise.
+        needing_process: The units that must run in a process, counting the `let`s that they read.
+        using_processes: The subset that uses process operations, and does not merely wait.
     """
 
     suspending: set[Unit] = field(default_factory=set)
@@ -81,6 +85,9 @@ class Effects:
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
     after_terminate: set[ActorRef] = field(default_factory=set)
     replayed_lets: set[tree.Let] | None = None
+    has_lazy_globals: bool = False
+    needing_process: set[Unit] = field(default_factory=set)
+    using_processes: set[Unit] = field(default_factory=set)
 
     def trait_suspends(self, ref: TraitRef) -> bool:
         return ("trait", ref.trait, ref.method) in self.suspending
@@ -99,13 +106,19 @@ class Effects:
         return ref.unit in self.suspending
 
 
-def analyse(modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = None) -> Effects:
+def analyse(
+    modules: list[TypedModule],
+    facts: Iterable[ProgramFacts] | None = None,
+    *,
+    is_hosted: bool = False,
+) -> Effects:
     """Colour every function, actor and closure of a program.
 
     Args:
         modules: All typed modules of the program, in any order.
         facts: The result of `facts_of` for each module, which the analysis modifies. If it is
             given, the analysis reads no function body, and any hashable value can replace a unit.
+        is_hosted: Whether a Python program imports the program.
     """
     program = _collect(modules, facts)
     effects = Effects(
@@ -127,10 +140,23 @@ def analyse(modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = N
         if effects.library_suspends(ref.function):
             effects.value_arities.add(_library_arity(ref))
     _colour(program, effects)
-    effects.inline_handlers = _inline_handlers(program, modules, effects.suspending)
     if program.uses_jobs:
         effects.portable = _portable(program, modules)
+    if is_hosted or _is_client(program):
+        effects.has_lazy_globals = True
+        # A read may now run the initializer. It never changes a colour, because it parks instead.
+        for unit_facts in program.facts.values():
+            unit_facts.calls |= unit_facts.lets
+        effects.needing_process = _bound(program, modules, effects.suspending)
+        effects.using_processes = _bound(program, modules, ())
+    effects.inline_handlers = _inline_handlers(program, modules, effects.suspending)
     return effects
+
+
+def _is_client(program: ProgramFacts) -> bool:
+    """Return whether a program can become a client of a cluster, and cannot become a node."""
+    names = program.library_names
+    return not names.isdisjoint(_STARTING_CLIENTS) and names.isdisjoint(_STARTING_NODES)
 
 
 def _declaring_modules(modules: list[TypedModule]) -> dict[str, str]:
@@ -146,11 +172,15 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
     These units may suspend, spawn or send, directly or through a callee. All other units can be
     called from any thread.
     """
-    program = _collect(modules)
+    return _bound(_collect(modules), modules, effects.suspending)
+
+
+def _bound(program: ProgramFacts, modules: list[TypedModule], others: Iterable[Unit]) -> set[Unit]:
+    """Return the units that may reach a process operation or one of `others`."""
     users = _users(program)
     bound: set[Unit] = set()
     process_units = [unit for unit, facts in program.facts.items() if facts.processes]
-    _propagate([*process_units, *effects.suspending], users, bound)
+    _propagate([*process_units, *others], users, bound)
     if not bound.isdisjoint(_stdlib_callbacks(modules)):
         _propagate(
             [unit for unit, facts in program.facts.items() if facts.may_call_impls], users, bound
@@ -167,6 +197,10 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
             return bound
         _propagate(callers, users, bound)
 
+
+_STARTING_CLIENTS = ("Node.start_client", "Node.start_client_from_env")
+# Each machine of a simulation evaluates its own `let`s when it starts.
+_STARTING_NODES = ("Node.start", "Node.start_from_env", "Sim.run")
 
 # The library functions after which the runtime sends system messages to the caller.
 _SUBSCRIBING = ("Process.monitor", "Process.trap_exit", "Node.monitor", *TYPED_MONITORS)

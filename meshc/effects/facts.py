@@ -13,6 +13,7 @@ from typing import Literal
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import children
+from meshc.types.declarations.declarations import pattern_names
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -69,6 +70,7 @@ class Facts:
         calls: The units that it calls directly.
         values: The units that it references as values.
         value_calls: The argument counts of its indirect calls.
+        lets: The units of the top-level `let`s that it reads.
     """
 
     suspends: bool = False
@@ -80,6 +82,7 @@ class Facts:
     calls: set[Unit] = field(default_factory=set)
     values: set[Unit] = field(default_factory=set)
     value_calls: set[int] = field(default_factory=set)
+    lets: set[Unit] = field(default_factory=set)
 
 
 @dataclass(slots=True)
@@ -151,6 +154,11 @@ def view_unit(module: str, entity: str) -> Unit:
     return module, f"view of {entity}", 1
 
 
+def let_unit(module: str, name: str) -> Unit:
+    """Return the unit of the initializer of the top-level `let` that binds `name`."""
+    return module, f"let {name}", 0
+
+
 def facts_of(module: TypedModule) -> ProgramFacts:
     """Return the facts of one module, which depend on no other module's code."""
     program = ProgramFacts()
@@ -205,7 +213,10 @@ class Collector:
                     self.visit(child.start, facts, {})
             self.needs_processes(facts)
         for let in module.globals:
-            self.visit(let.value, Facts(), {})
+            facts = Facts()
+            self.visit(let.value, facts, {})
+            for name in pattern_names(let.pattern):
+                self.program.facts[let_unit(module.name, name)] = facts
         self.program.remote_targets.update(start.target for start in module.remote_starts.values())
         self.program.library_names.update(
             ref.function.name
@@ -463,6 +474,8 @@ class Collector:
         if isinstance(ref, FunctionRef):
             self.add_value((ref.module, ref.name, ref.arity), ref.arity, facts)
             facts.is_slow = True
+        elif isinstance(ref, GlobalRef):
+            facts.lets.add(let_unit(ref.module, ref.name))
         elif isinstance(ref, ClientRef):
             program.values[ref.unit] = ref.arity
             self.needs_processes(facts)

@@ -8,7 +8,6 @@ from collections.abc import Collection, Mapping, Sequence
 from meshc.effects import Effects
 from meshc.lower.assertions import Assertions
 from meshc.lower.core import (
-    DISCARD,
     Cycle,
     Lowerer,
     ModuleContext,
@@ -16,6 +15,7 @@ from meshc.lower.core import (
     Optimization,
     Statements,
 )
+from meshc.lower.definitions.lets import top_level_lets
 from meshc.lower.definitions.services import service
 from meshc.lower.definitions.supervisors import supervisor
 from meshc.lower.definitions.types import struct, sum_type
@@ -30,13 +30,12 @@ from meshc.lower.dictionaries.references import (
     table,
     target,
 )
-from meshc.lower.expressions.blocks import let
 from meshc.lower.expressions.functions import actor, function
 from meshc.lower.expressions.remote_entry_points import entry_of, entry_points, wire_name
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.pyast.builder import AstBuilder
-from meshc.lower.pyast.global_names import Exports, bound_names, plan
+from meshc.lower.pyast.global_names import Exports, plan
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.walking import parts_of, walk
@@ -130,8 +129,7 @@ def lower(
         body.append(supervisor(module, supervisor_))
     python.place = {"lineno": 1, "col_offset": 0}
     body += impls(module)
-    if typed.globals:
-        body += _initializer(module)
+    body += top_level_lets(module)
     if effects.uses_processes:
         body += _registration(module) + _cluster_declarations(module) + _client_declaration(module)
     if typed.name == "Main":
@@ -327,36 +325,6 @@ def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
             target(f, passed)
 
 
-def _initializer(module: ModuleContext) -> Statements:
-    """Return `__mesh_init__`, which evaluates top-level `let`s after imports, before `main`."""
-    typed, py = module.typed, module.python
-    f = Lowerer(module, Locals(module.names, None), None, False)
-    out: Statements = []
-    names: list[str] = []
-    renamed: dict[str, str] = {}
-    selected = module.effects.replayed_lets
-    for node in typed.globals:
-        if selected is not None and node not in selected:
-            continue
-        before = py.at(node.span)
-        let(f, node, DISCARD, out)
-        for name in bound_names(node.pattern, typed.refs):
-            python_name = module.own_exports.names[("let", name)]
-            names.append(python_name)
-            if python_name != name:
-                renamed[python_name] = name
-            out.append(py.assign(python_name, f.env[name].value))
-        py.back(before)
-    body: Statements = [*([py.global_(sorted(set(names)))] if names else []), *out]
-    statements: Statements = [py.function("__mesh_init__", py.arguments([]), body)]
-    if renamed:
-        # The panic for reading a `let` before its initialization needs the Mesh name.
-        keys: list[ast.expr | None] = [py.constant(python_name) for python_name in renamed]
-        values: list[ast.expr] = [py.constant(name) for name in renamed.values()]
-        statements.append(py.assign("__mesh_lets__", ast.Dict(keys, values, **py.place)))
-    return statements
-
-
 def _registration(module: ModuleContext) -> list[ast.stmt]:
     """Return code that registers the actors and functions that other nodes may start."""
     typed, py = module.typed, module.python
@@ -435,7 +403,7 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
                 body.append(py.import_(name))
     inits: Statements = []
     for other in effects.modules.values():
-        if not other.globals:
+        if not other.globals or effects.has_lazy_globals:
             continue
         if other.name == typed.name:
             init: ast.expr = py.name("__mesh_init__")

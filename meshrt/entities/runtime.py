@@ -25,20 +25,23 @@ from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.store.opening import configured_store, memory_store
-from meshrt.loader import EVALUATING_LETS
+from meshrt.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.node.client.current import is_client, may_become_client
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
 from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
 from meshrt.schema import registry
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import NoStorePanic, Panic, StartupFailure
+from meshrt.values.preemption_marks import preemptible_passthrough
 
 TYPES: Final[dict[str, Behaviour]] = {}
 """The entity types of the loaded modules, by stored name."""
@@ -190,14 +193,38 @@ def sandbox() -> Sandbox:
 
 
 def start_hosting() -> None:
-    """Start to host the entity types, if there are any."""
+    """Start to host the entity types, if there are any, after all top-level `let`s."""
     may_start = not (entity_hooks.is_testing or scheduler.stopping or _refusal.value)
-    if running_driver() or (TYPES and may_start and has_store()):
-        try:
-            current_driver().synchronize()
-            _announce_start()
-        except Panic as failure:
-            log.write("error", f"entities: {failure.message}", logger="mesh.entities")
+    if running_driver() or (may_start and _will_host()):
+        if any(definition.values is None for definition in LAZY_GLOBALS):
+            spawn(_host_after_lets)
+        else:
+            _host()
+
+
+def _will_host() -> bool:
+    return bool(TYPES) and has_store()
+
+
+@preemptible_passthrough
+def _host_after_lets(_me: Process) -> None:
+    from meshrt.lazy_globals import evaluate_all
+
+    try:
+        evaluate_all()
+    except Panic as failure:
+        log.write("error", f"entities: {failure.message}", logger="mesh.entities")
+    else:
+        # The program may have connected to a cluster, or begun to stop, in the meantime.
+        start_hosting()
+
+
+def _host() -> None:
+    try:
+        current_driver().synchronize()
+        _announce_start()
+    except Panic as failure:
+        log.write("error", f"entities: {failure.message}", logger="mesh.entities")
 
 
 def _start_later() -> None:
@@ -289,7 +316,7 @@ def _reaches_store() -> bool:
     """
     driver = _driver.value
     if driver is None:
-        return not (TYPES and has_store()) or entity_hooks.is_testing
+        return not _will_host() or entity_hooks.is_testing
     if driver.is_stopped:
         return not driver.writer.refusal
     silence = time.monotonic() - driver.writer.confirmed_at
@@ -310,6 +337,7 @@ def _is_cut_off() -> bool:
 REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _reaches_store
 health.BUILT_IN["entity_peers"] = _reaches_peers
+entity_hooks.will_host = _will_host
 entity_hooks.program_started = _start_later
 entity_hooks.node_started = start_hosting
 entity_hooks.node_stopping = _leave

@@ -22,6 +22,8 @@ from typing import Any, Final
 import trio
 
 import meshrt
+from meshrt.lazy_globals import LazyLet
+from meshrt.loader import LAZY_GLOBALS
 from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode
@@ -180,4 +182,8 @@ def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, byt
             if used in names:
                 with suppress(NotPortable):
                     lets.append((name, used, encode(names[used])))
+    for let in LAZY_GLOBALS:
+        if isinstance(let, LazyLet) and let.values is not None:
+            with suppress(NotPortable):
+                lets.append((*let.key, encode(let.values)))
     return sys.argv, codes, lets

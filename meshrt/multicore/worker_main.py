@@ -22,7 +22,8 @@ from types import GeneratorType
 from typing import Any, Final, NoReturn
 
 from meshrt.crash.report import export_panic
-from meshrt.loader import install, start_logging
+from meshrt.lazy_globals import LazyLet
+from meshrt.loader import LAZY_GLOBALS, install, start_logging
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, frame
 from meshrt.multicore.serialization import decode, encode
 from meshrt.process.core.process import Process
@@ -129,10 +130,20 @@ def _load(arguments: list[str], codes: dict[str, Any], lets: list[tuple[str, str
     install(codes)
     for module in codes:
         __import__(module)
+    lazy_lets = {let.key: let for let in LAZY_GLOBALS if isinstance(let, LazyLet)}
+    for let in lazy_lets.values():
+        # An initializer runs only once, so it must run in the main OS process.
+        let.initializer = _need_scheduler
     for module, name, value in lets:
         names = sys.modules[module].__dict__
-        if name not in names:
+        if (module, name) in lazy_lets:
+            lazy_lets[module, name].values = decode(value)
+        elif name not in names:
             names[name] = decode(value)
+
+
+def _need_scheduler() -> NoReturn:
+    raise NeedsScheduler
 
 
 def handle_request(

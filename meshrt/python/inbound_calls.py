@@ -16,6 +16,8 @@ from outcome import capture
 from sniffio import current_async_library
 from trio.lowlevel import Abort, current_trio_token, reschedule, wait_task_rescheduled
 
+from meshrt import lazy_globals
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
@@ -36,8 +38,11 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
     future: Future[R] = Future()
     future.add_done_callback(_preempt_if_cancelled)
     token = ensure()
+    # Like `main`, a call in a program that hosts entities starts after all top-level `let`s.
+    needs_lets = lazy_globals.is_incomplete() and entity_hooks.will_host()
+    task = convert, function, arguments, needs_lets
     with suppress(trio.RunFinishedError):
-        token.run_sync_soon(scheduler.hooks.in_turn, _begin, future, convert, function, arguments)
+        token.run_sync_soon(scheduler.hooks.in_turn, _begin, future, *task)
         return future
     return submit(convert, function, *arguments)
 
@@ -73,8 +78,11 @@ def _work(
     convert: Callable[[Any], Any],
     function: Callable[..., Any],
     arguments: tuple[Any, ...],
+    needs_lets: bool,
 ) -> Generator[Any, Any, None]:
     try:
+        if needs_lets:
+            lazy_globals.evaluate_all()
         result = convert((yield from call(me, function, *arguments)))
     except ExitSignal as signal:
         _finish(future, MeshPanic(signal.reason.text))

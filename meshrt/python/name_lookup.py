@@ -12,15 +12,16 @@ from importlib import import_module
 from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
 
-from meshrt.loader import EVALUATING_LETS, ProgramFinder
+from meshrt.loader import ProgramFinder
 from meshrt.python.exception_mapping import text_of
 from meshrt.python.module_path import add_project
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
     from types import ModuleType
     from typing import Any
 
@@ -31,9 +32,22 @@ def package(dotted: str) -> Any:
     The first component is a module. Each further component is an attribute or, failing that, a
     submodule. Panics if the name cannot be resolved.
     """
-    first, *rest = dotted.split(".")
     importer = sys._getframe(1).f_globals
-    _find_project(importer, first)
+    _find_project(importer, dotted.partition(".")[0])
+    return _resolve(importer, dotted)
+
+
+def lazy_package(dotted: str) -> Callable[[], Any]:
+    """Return a function that returns `package(dotted)`. Its first call imports the package."""
+    from meshrt.lazy_globals import LazyGlobal
+
+    importer = sys._getframe(1).f_globals
+    _find_project(importer, dotted.partition(".")[0])
+    return LazyGlobal(lambda: (_resolve(importer, dotted),)).reader(0)
+
+
+def _resolve(importer: dict[str, Any], dotted: str) -> Any:
+    first, *rest = dotted.split(".")
     target: Any = _module(importer, first)
     path = first
     for part in rest:
@@ -65,20 +79,32 @@ def placeholder(dotted: str) -> Any:
 
 
 def load_program(modules: Sequence[str]) -> None:
-    """Import a program for a Python host, and evaluate its top-level `let`s.
+    """Import a program for a Python host, without evaluating its top-level `let`s.
 
     `modules` are Python names, with dependencies first."""
+    from meshrt.lazy_globals import LazyLet
+
     RUN_MODE.is_hosted = True
-    EVALUATING_LETS.append(None)
-    try:
-        for name in modules:
-            __import__(name)
-        for name in modules:
-            initialise = sys.modules[name].__dict__.get("__mesh_init__")
-            if initialise is not None:
-                initialise()
-    finally:
-        EVALUATING_LETS.pop()
+    LazyLet.run_in_process = _run_in_process
+    for name in modules:
+        __import__(name)
+
+
+def _run_in_process(function: Callable[[], Any]) -> Any:
+    """Call `function` in a new process for Mesh code in a thread, and re-raise its panic."""
+    from meshrt.python.inbound_calls import in_process
+
+    @preemptible_in_callback
+    def attempt() -> Any:
+        try:
+            return function()
+        except Panic as failure:
+            return failure
+
+    result = in_process(lambda value: value, attempt)
+    if isinstance(result, Panic):
+        raise result
+    return result
 
 
 def import_wrappers(names: Sequence[str]) -> None:

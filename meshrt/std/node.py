@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
+from meshrt.loader import LAZY_GLOBALS
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.system import settings
 
@@ -20,6 +21,14 @@ if TYPE_CHECKING:
 # The file from which `Node.read_cookie` read each cookie. Python code may read a cookie before the
 # run that starts the node, so this is not per-run state.
 _cookie_files: dict[str, str] = {}
+
+
+def _evaluate_lets() -> None:
+    """Evaluate the `let`s that a Python host has not needed yet, before other nodes can call it."""
+    if LAZY_GLOBALS:
+        from meshrt.lazy_globals import evaluate_all
+
+        evaluate_all()
 
 
 def _node_started(from_environment: bool) -> None:
@@ -50,6 +59,7 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
     """
     from meshrt.node import api
 
+    _evaluate_lets()
     code = yield from api.start(me, name, cookie, _cookie_files.get(cookie, ""))
     if code == 0:
         _node_started(from_environment=False)
@@ -75,6 +85,7 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     """
     from meshrt.node import api
 
+    _evaluate_lets()
     return (yield from api.start_from_env(me, lambda: _node_started(from_environment=True)))
 
 

@@ -65,6 +65,7 @@ async def load_project(
         analysis = analyse_program(discover(path), needs_main=False)
         readers = state_readers(analysis.modules) if reads_states else StateReaders(set(), set())
         analysis.effects.replayed_lets = lets_of_workflows(analysis.modules) | readers.lets
+        analysis.effects.has_lazy_globals = False
         program = program_of(analysis)
     except CompilationFailed as failure:
         Reporter(json=json).diagnostics(failure.diagnostics)

@@ -1,1 +1,1 @@
-"""Lowering of type, service and supervisor definitions."""
+"""Lowering of types, services, supervisors, workflows and top-level `let`s."""

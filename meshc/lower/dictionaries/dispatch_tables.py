@@ -66,6 +66,7 @@ def _tables(f: Lowerer) -> Statements:
     for trait, method in sorted(effects.dispatched):
         if effects.traits.get(trait) == module.typed.name:
             entries[trait, method] = []
+    deferred: Statements = []
     for impl in module.typed.impls:
         selected = effects.selected.get((impl.trait, impl.class_name))
         if selected not in (None, (module.typed.name, impl.title)):
@@ -78,7 +79,13 @@ def _tables(f: Lowerer) -> Statements:
             if (impl.trait, method) in effects.dispatched:
                 function = target(f, PartialRef(ref, impl.passed.get(method, [])))
                 rows = entries.setdefault((impl.trait, method), [])
-                rows += [(cls, function) for cls in classes(f, impl)[skipped:]]
+                if effects.has_lazy_globals and class_of(module, impl.target) is not None:
+                    # Looking up the class would import its package.
+                    find = py.lambda_(py.arguments([]), classes(f, impl)[0])
+                    by_class = table(f, TraitRef(impl.trait, method, 0))
+                    deferred.append(py.expression(py.method(by_class, "defer", [find, function])))
+                else:
+                    rows += [(cls, function) for cls in classes(f, impl)[skipped:]]
     out: Statements = []
     for (trait, method), rows in entries.items():
         name = table(f, TraitRef(trait, method, 0))
@@ -91,7 +98,7 @@ def _tables(f: Lowerer) -> Statements:
             out.append(py.assign(name.id, content))
         else:
             out += [py.assign_item(name, key, function) for key, function in rows]
-    return out
+    return out + deferred
 
 
 def _has_impl_with_subclasses(f: Lowerer, trait: str) -> bool:

@@ -293,10 +293,12 @@ def global_let(f: Lowerer, ref: GlobalRef) -> ast.expr:
     """Return a reference to a top-level `let`.
 
     A `let` in another module is read through the module object, because it is initialized only
-    after all imports have finished.
+    after all imports have finished. A lazy `let` is read by calling it.
     """
     module = f.module
     if ref.module == module.typed.name:
-        return f.py.name(module.definition(ref.module, ("let", ref.name)))
-    name = module.exports(ref.module).names[("let", ref.name)]
-    return f.py.attribute(f.py.name(module.import_module(ref.module)), name)
+        value = f.py.name(module.definition(ref.module, ("let", ref.name)))
+    else:
+        name = module.exports(ref.module).names[("let", ref.name)]
+        value = f.py.attribute(f.py.name(module.import_module(ref.module)), name)
+    return f.py.call(value, []) if module.effects.has_lazy_globals else value

@@ -30,16 +30,18 @@ def relocate(f: Lowerer, expression: ast.expr) -> ast.expr:
 def resolve_dotted(f: Lowerer, dotted: str) -> str:
     """Return source that evaluates a dotted Python name.
 
-    The name is a built-in or belongs to a package, which is imported when the module is loaded. As
-    in Python, the last component is looked up on each use.
+    The name is a built-in or belongs to a package, which is imported when the module is loaded, or
+    on first use in a build with lazy globals. As in Python, the last component is looked up on each
+    use.
     """
     if hasattr(builtins, dotted.partition(".")[0]):
         return dotted
     before, _, last = dotted.rpartition(".")
     package = before or dotted
-    is_replay = f.module.effects.replayed_lets is not None
-    find = f.runtime("meshrt.python.name_lookup", "placeholder" if is_replay else "package")
+    is_lazy = f.module.effects.has_lazy_globals
+    finder = "package" if f.module.effects.replayed_lets is None else "placeholder"
+    find = f.runtime("meshrt.python.name_lookup", "lazy_package" if is_lazy else finder)
     lookup = parse_expression(f, f"{find}({package!r})")
     constant = module_constant(f, f"Python {package}", package.replace(".", "_"), lookup)
-    alias = ast.unparse(constant)
+    alias = ast.unparse(constant) + "()" * is_lazy
     return f"{alias}.{last}" if before else alias

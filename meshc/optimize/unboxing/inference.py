@@ -84,8 +84,9 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
     followed = {*module.private_functions(), *(cycle.name for cycle in module.cycles)}
     # Skip unreferenced functions, since nothing would constrain their shapes.
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
-    # The entry module is never imported, so its top-level `let`s are private.
-    if module.typed.name == ENTRY:
+    # The entry module is never imported, so its top-level `let`s are private. The value of a lazy
+    # `let` passes through the runtime.
+    if module.typed.name == ENTRY and not module.effects.has_lazy_globals:
         followed |= _lets(module)
     inference = _Inference(module, {name: Shape() for name in followed})
     for node in body:

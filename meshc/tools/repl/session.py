@@ -366,6 +366,8 @@ class Session:
         analysis.effects.uses_system_messages = analysis.effects.uses_typed_monitors = True
         # It can also pass this code a value from another node.
         analysis.effects.decodes_terms = True
+        # An input that starts a client must read the `let`s of the earlier inputs.
+        analysis.effects.has_lazy_globals = False
         return analysis
 
     def _used_modules(self, module: ProjectModule) -> list[InputFile]:

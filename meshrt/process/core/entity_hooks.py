@@ -25,6 +25,7 @@ class EntityHooks:
         node: The program's `Node`, once it exists.
         is_testing: Whether entities use an in-memory store and a clock that tests control.
         stubs: The function values that replace steps in the running test, by the name of the step.
+        will_host: Returns whether the program has entity types and hosts them while it runs.
         program_started, node_started: Called after the start.
         program_finished: Called when the program stops because it has nothing left to do.
         node_stopping: Awaited before the node closes its connections.
@@ -45,6 +46,7 @@ class EntityHooks:
         self.node: RunLocal[Any] = RunLocal()
         self.is_testing = False
         self.stubs: dict[str, Callable[..., Any]] = per_run({})
+        self.will_host: Callable[[], bool] = lambda: False
         self.program_started: Callable[[], None] = _nothing
         self.program_finished: Callable[[], None] = _nothing
         self.node_started: Callable[[], None] = _nothing
