@@ -12,6 +12,8 @@ from itertools import count as numbers
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
+import trio
+
 from meshrt.continuity import http_codec
 from meshrt.continuity.event_log import events_as_json, log_event
 from meshrt.node import api
@@ -43,10 +45,16 @@ _LOST: Final = (NOCONNECTION.text, f"exit: {PROGRAM_END.text}")
 # The delay in milliseconds before a name registration is retried.
 _PAUSE: Final = 100
 
+# The seconds for which a shutdown waits until the peers have confirmed the withdrawals.
+_WITHDRAWAL_TIMEOUT: Final = 2.0
+
 _numbers: Final = numbers(1)
 
 # For each offered handler, the process that holds its global name.
 _offers: Final[dict[str, Process]] = per_run({})
+
+# The processes that are removing the global name of an offer.
+_withdrawals: Final[dict[Process, None]] = per_run({})
 
 # The processes that are handling requests.
 _handling: Final[dict[Process, None]] = per_run({})
@@ -74,7 +82,11 @@ def _global_name(handler: str, node: str) -> str:
 
 def _peers(handler: str) -> list[str]:
     """Return the other nodes that offer `handler`."""
-    return [node for node in api.nodes() if api.whereis(_global_name(handler, node)).maybe_alive]
+    return [node for node in api.nodes() if _is_offered(handler, node)]
+
+
+def _is_offered(handler: str, node: str) -> bool:
+    return api.whereis(_global_name(handler, node)).maybe_alive
 
 
 def _forward(
@@ -85,6 +97,9 @@ def _forward(
     local_node, values = api.self_name(), http_codec.request_to_wire(request)
     deadline = monotonic() + CLUSTER_ANSWER_MS.seconds()
     for node in rank_nodes(key, [local_node, *_peers(handler)]):
+        if node != local_node and not _is_offered(handler, node):
+            # The node has begun to stop while an earlier one was being tried.
+            continue
         arguments = (handler, node == local_node, values)
         reply = yield from api.call(me, node, max(deadline - monotonic(), 0), _FUNCTION, arguments)
         if reply.__class__ is Ok:
@@ -132,7 +147,10 @@ def _update_offers() -> None:
     for handler in [
         offered_handler for offered_handler in _offers if offered_handler not in DECLARED.served
     ]:
-        _offers.pop(handler).interrupt(SHUTDOWN)
+        name = _global_name(handler, api.self_name())
+        withdrawal = spawn(_withdraw, name, _offers.pop(handler))
+        _withdrawals[withdrawal] = None
+        withdrawal.at_exit(_withdrawals.pop)
     for handler in DECLARED.served:
         if handler not in _offers:
             _offers[handler] = spawn(_offer, _global_name(handler, api.self_name()))
@@ -147,7 +165,24 @@ def _offer(me: Process, name: str) -> Generator[Any, Any, None]:
         yield from me.receive()
 
 
+def _withdraw(me: Process, name: str, offer: Process) -> Generator[Any, Any, None]:
+    """Stop `offer`, and return once no peer can send a further request for its name."""
+    try:
+        if api.whereis(name) is offer:
+            # A peer's confirmation arrives after all the requests that it has sent before.
+            yield from api.unregister(me, name)
+    finally:
+        offer.interrupt(SHUTDOWN)
+
+
 async def _finish_requests() -> None:
-    """Wait for in-flight requests during graceful shutdown, as the HTTP server does."""
+    """Wait for in-flight requests during graceful shutdown, as the HTTP server does.
+
+    This includes the requests that peers send before they see the withdrawal of an offer.
+    """
+    with trio.move_on_after(_WITHDRAWAL_TIMEOUT):
+        # The hooks of the servers withdraw the offers, and may run after this one.
+        while processes := [*_offers.values(), *_withdrawals]:
+            await exit_of(processes[0])
     for process in list(_handling):
         await exit_of(process)
