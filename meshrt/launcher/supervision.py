@@ -85,6 +85,7 @@ class Supervision:
         self.status = status
         self._drained_due = now + SHUTDOWN_TIMEOUT_MS.seconds()
         self.exit_due = self._drained_due + EXIT_SECONDS
+        self.ports.hand_over({node.channel for node in self.nodes if node.run})
         for node in self.nodes:
             node.due = math.inf
             if node.run:

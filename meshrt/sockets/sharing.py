@@ -73,6 +73,16 @@ class SharedPorts:
             elif only in (None, key):
                 users -= {channel}
 
+    def hand_over(self, channels: set[socket.socket]) -> None:
+        """Close the launcher's copy of each socket that all these stopping nodes already have.
+
+        The socket then closes with its last node. Until the launcher is notified, its copy would
+        otherwise queue connections that no node accepts.
+        """
+        for key, (_, users) in list(self._open.items()):
+            if channels <= users:
+                self.release(None, key)
+
 
 class _SharedSocket(socket.socket):
     on_close: Callable[[], None]

@@ -165,6 +165,15 @@ def test_port_is_exclusive_and_closes_with_its_last_user() -> None:
             ports.serve(pairs[node][0])
         socket.create_server(("127.0.0.1", port)).close()
 
+        # During a shutdown, a port closes with its last node, unless a node may still ask for it.
+        ports.hand_over({channel for channel, _ in pairs})
+        shared, single = first.getsockname(), other.getsockname()
+        for stream in (first, other, same):
+            stream.close()
+        socket.create_server(shared).close()
+        with pytest.raises(OSError, match=f"Errno {errno.EADDRINUSE}"):
+            socket.create_server(single)
+
 
 def test_node_that_asks_first_does_not_take_a_whole_burst(monkeypatch: pytest.MonkeyPatch) -> None:
     class Shared(socket.socket):
