@@ -26,6 +26,9 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 # leave, whose order depends on timing.
 os.environ["MESH_LOG"] = "mesh.supervisor=warning,mesh.node=warning"
 
+# Many tests stop a server while one of their connections is still open.
+os.environ["MESH_HTTP_DRAIN_MS"] = "50"
+
 # Programs that run inside this process log as they do on their own, although pytest has handlers.
 logging.getLogger("mesh").addHandler(HANDLER)
 logging.getLogger("mesh").setLevel(logging.INFO)

@@ -184,6 +184,7 @@ class _Program:
             os._exit(128 + number)
         self.interrupted = True
         self.signalled = 128 + number
+        scheduler.stop_signal = number
         # The streams of a Python host outlive the run.
         if RUN_MODE.is_standalone:
             discard_when_stalled()

@@ -104,7 +104,7 @@ class Listener:
 
     With `tls`, the call happens after the TLS handshake. While the reactor has as many sockets as
     `connection_limit` allows, new connections wait in the accept queue. `extra_connections` raises
-    that limit for this listener.
+    that limit for this listener. `handshakes` holds the TLS handshakes in progress.
     """
 
     def __init__(
@@ -116,6 +116,9 @@ class Listener:
     ) -> None:
         self.due = NEVER
         self.extra_connections = 0
+        self.handshakes: dict[Handshake, None] = {}
+        # The maximum number of further connections, once the listener is closing.
+        self._remaining: int | None = None
         self._reactor = reactor
         self._stream = stream
         self._connected = connected
@@ -141,33 +144,59 @@ class Listener:
 
     def ready(self, _events: int) -> None:
         """Accept a batch of pending connections."""
+        if self._remaining is not None:
+            self.close_when_empty()
+            return
         rotation = self._rotation
         if rotation and not rotation.may_accept(monotonic()):
             # The event repeats until a node has accepted. That node may be waiting for this core.
             os.sched_yield()
             return
-        for _ in range(1 if rotation else _ACCEPT_BATCH):
+        self._accept(1 if rotation else _ACCEPT_BATCH)
+
+    def close_when_empty(self) -> None:
+        """Accept the connections in the accept queue, which a close would reset, and then close.
+
+        At the connection limit, the listener stays open until it has room for them.
+        """
+        if self._remaining is None:
+            # Linux queues one connection more than the backlog. Later clients cannot delay the end.
+            self._remaining = _BACKLOG + 1
+        if self._stream.fileno() >= 0 and self._accept(self._remaining):
+            self.close()
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the listener has closed, and will not call `connected` again."""
+        return self._stream.fileno() < 0 and not self.handshakes
+
+    def _accept(self, count: int) -> bool:
+        """Accept at most `count` connections. Return False if the listener had to pause."""
+        for _ in range(count):
             if len(self._sockets) >= self._limit and self._is_full():
                 self._pause()
-                return
+                return False
             try:
                 descriptor, _address = self._stream._accept()  # type: ignore[attr-defined]
             except BlockingIOError:
-                return
+                break
             except OSError as failure:
                 if is_exhausted(failure):
                     self._pause()
-                    return
+                    return False
                 # The client disconnected while it was in the accept queue.
                 continue
-            if rotation:
-                rotation.record_accept(monotonic())
+            if self._rotation:
+                self._rotation.record_accept(monotonic())
+            if self._remaining:
+                self._remaining -= 1
             stream = self._socket(descriptor)
             stream.setblocking(False)
             if self._tls is None:
                 self._connected(stream)
             else:
                 self._start_handshake(stream, self._tls.current())
+        return True
 
     def _is_full(self) -> bool:
         """Return whether the connection limit is reached, and log a warning if so."""
@@ -198,7 +227,7 @@ class Listener:
             # The client has already disconnected.
             stream.close()
         else:
-            Handshake(self._reactor, wrapped, self._connected)
+            Handshake(self._reactor, wrapped, self._connected, self.handshakes)
 
     def overdue(self, _now: float) -> None:
         """Resume accepting, because file descriptors may be available again."""

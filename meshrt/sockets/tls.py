@@ -101,21 +101,27 @@ class EncryptedSocket:
 
 
 class Handshake:
-    """A server-side TLS handshake in progress. Calls `on_success(socket)` when it completes."""
+    """A server-side TLS handshake in progress. Calls `on_success(socket)` when it completes.
 
-    __slots__ = ("_on_success", "_reactor", "_stream", "due")
+    The handshake is a key of `pending` until it completes or fails.
+    """
+
+    __slots__ = ("_on_success", "_pending", "_reactor", "_stream", "due")
 
     def __init__(
         self,
         reactor: Reactor,
         stream: ssl.SSLSocket,
         on_success: Callable[[EncryptedSocket], object],
+        pending: dict[Handshake, None],
     ) -> None:
         self.due = monotonic() + HANDSHAKE
         self._on_success = on_success
         self._reactor = reactor
         self._stream = stream
+        self._pending = pending
         reactor.add(stream.fileno(), self, READ)
+        pending[self] = None
 
     def ready(self, _events: int) -> None:
         """Continue the handshake."""
@@ -129,7 +135,7 @@ class Handshake:
             # The client does not speak TLS, or does not trust the certificate.
             self.close()
         else:
-            self._reactor.remove(self._stream.fileno())
+            self._unregister()
             self._on_success(EncryptedSocket(self._stream))
 
     def overdue(self, _now: float) -> None:
@@ -138,5 +144,9 @@ class Handshake:
 
     def close(self) -> None:
         """Abort the handshake and close the socket."""
-        self._reactor.remove(self._stream.fileno())
+        self._unregister()
         self._stream.close()
+
+    def _unregister(self) -> None:
+        self._pending.pop(self, None)
+        self._reactor.remove(self._stream.fileno())

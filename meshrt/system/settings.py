@@ -298,6 +298,9 @@ CLUSTER_RETENTION_MS = Milliseconds("MESH_CLUSTER_RETENTION_MS", default=86_400_
 CLUSTER_DRAIN_MS = Milliseconds("MESH_CLUSTER_DRAIN_MS", default=30_000, minimum=0)
 CLUSTER_ANSWER_MS = Milliseconds("MESH_CLUSTER_ANSWER_MS", default=5000, minimum=1)
 
+# HTTP servers. The maximum leaves time for the last requests within the shutdown's 10 seconds.
+HTTP_DRAIN_MS = Milliseconds("MESH_HTTP_DRAIN_MS", default=3000, minimum=0, maximum=8000)
+
 # The command line.
 COLOR = Choice("MESH_COLOR", "auto", "always", "never", default="auto")
 REGISTRY = Verbatim("MESH_REGISTRY")

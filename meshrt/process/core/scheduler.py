@@ -125,6 +125,7 @@ class Scheduler:
         operations: The number of pending Trio operations of processes.
         at_breakpoint: The number of processes at a breakpoint.
         draining: Whether the shutdown has begun. Servers first finish their requests.
+        stop_signal: The number of the signal that has asked the program to stop, or 0.
         stopping: Whether the program has started to stop its supervision trees and services.
         thread: The identifier of the thread that runs processes.
         token: The token of Trio's loop while it runs.
@@ -151,6 +152,7 @@ class Scheduler:
         "running",
         "sockets",
         "starting",
+        "stop_signal",
         "stopping",
         "thread",
         "timers",
@@ -190,6 +192,7 @@ class Scheduler:
         self.starting = 0
         self.at_breakpoint = 0
         self.operations = 0
+        self.stop_signal = 0
         self.draining = self.stopping = self.exiting = False
         self._holds: dict[str, int] = {}
         self._last_hooks: list[Callable[[], Awaitable[object]]] = []

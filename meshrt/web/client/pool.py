@@ -24,6 +24,14 @@ from meshrt.web.client.trailing_bytes import CheckedBody
 
 MAX_REDIRECTS: Final = 10
 
+KEEP_ALIVE: Final = 2.0
+"""The seconds for which an idle connection may be reused.
+
+A request fails if the server closes the connection at the same moment, and it is not safe to retry.
+The value is therefore below the default of `MESH_HTTP_DRAIN_MS`, and below the keep-alive timeout
+of most servers.
+"""
+
 _NAME: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
 _CONTROL: Final = re.compile(r"[\0\n\v\f\r]")
 
@@ -49,7 +57,9 @@ class Pool:
 
     def __init__(self, max_idle: int) -> None:
         h11_limits.install()
-        self._limits = httpx2.Limits(max_connections=None, max_keepalive_connections=max_idle)
+        self._limits = httpx2.Limits(
+            max_connections=None, max_keepalive_connections=max_idle, keepalive_expiry=KEEP_ALIVE
+        )
         self._clients: dict[str, httpx2.AsyncClient] = {}
         self.is_closed = False
 
@@ -129,8 +139,7 @@ async def _close_all() -> None:
             await pool.close()
 
 
-# The maximum number of idle connections in a pool that the program creates. Each expires after 5
-# seconds, a common keep-alive timeout of servers.
+# The maximum number of idle connections in a pool that the program creates.
 _MAX_IDLE: Final = 100
 
 _CLIENT: Final = ssl.PROTOCOL_TLS_CLIENT

@@ -11,6 +11,7 @@ uploads                      request bodies that are written to a file
 middleware                   compression and the access log
 routes                       the router
 connection                   a client connection and the process that serves it
+drain                        the graceful shutdown of connections
 server                       the listener
 spans                        the tracing of requests
 admin                        the admin port, with metrics and probes

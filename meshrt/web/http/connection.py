@@ -11,8 +11,6 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-import trio
-
 from meshrt import log
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
@@ -29,6 +27,8 @@ from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.response_writer import failure_response, plain, protocol_error_response, render
 
 if TYPE_CHECKING:
+    import trio
+
     from meshrt.sockets.reactor import Reactor
     from meshrt.web.http.request_parser import RequestParser
 
@@ -58,10 +58,20 @@ class Server:
     Attributes:
         secure: Whether the server uses TLS.
         on_rejection: A callback that receives the status of a request that reaches no handler.
-        all_closed: None while the server accepts connections. Set when the last one has closed.
+        all_closed: None until the server drains. Set when the last connection has closed.
+        pipeline_deadline: The monotonic time at which a draining server stops handling pipelined
+            requests.
     """
 
-    __slots__ = ("all_closed", "connections", "on_rejection", "parser", "reactor", "secure")
+    __slots__ = (
+        "all_closed",
+        "connections",
+        "on_rejection",
+        "parser",
+        "pipeline_deadline",
+        "reactor",
+        "secure",
+    )
 
     def __init__(self, reactor: Reactor, parser: RequestParser, secure: bool = False) -> None:
         self.reactor = reactor
@@ -70,15 +80,7 @@ class Server:
         self.on_rejection: Callable[[int], object] | None = None
         self.connections: dict[HttpConnection, None] = {}
         self.all_closed: trio.Event | None = None
-
-    async def finish(self) -> None:
-        """Shut down gracefully: complete the requests in flight and close all connections."""
-        self.all_closed = trio.Event()
-        for connection in list(self.connections):
-            if connection.idle or connection.streaming:
-                connection.close()
-        if self.connections:
-            await self.all_closed.wait()
+        self.pipeline_deadline = NEVER
 
 
 class HttpConnection(Connection):
@@ -330,6 +332,16 @@ class HttpConnection(Connection):
             yield
         self.due = NEVER
 
+    def continues_pipeline(self) -> bool:
+        """Return whether another request has arrived that a draining server will handle."""
+        if monotonic() >= self.server.pipeline_deadline:
+            return False
+        if not self.buffer:
+            self.watch(True)
+            self.ready(READ)
+        # Some clients send an empty line after a body.
+        return bool(self.buffer.strip(b"\r\n"))
+
     def next_request(self) -> Request | None:
         """Return the next request if it is already buffered. Otherwise resume reading."""
         if self.buffer or self._request is not None:
@@ -374,7 +386,9 @@ def handle_requests(
                 return
             except Exception as failure:
                 response = failure_response(failure, request)
-            if server.all_closed is not None or connection.body_left:
+            if connection.body_left or (
+                server.all_closed is not None and not connection.continues_pipeline()
+            ):
                 request.closing = True
             if response.__class__ is Response:
                 connection.respond(request, response)
@@ -391,7 +405,8 @@ def handle_requests(
             if connection.unsent:
                 yield from connection.wait_flushed(me)
             if request.closing:
-                connection.finish(lingering=connection.expecting)
+                # During a drain, the client did not expect the close and may still be sending.
+                connection.finish(lingering=connection.expecting or server.all_closed is not None)
                 return
             next_request = connection.next_request()
             if next_request is not None:

@@ -16,6 +16,7 @@ from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import current_reactor
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.web.http.connection import HttpConnection, Server
+from meshrt.web.http.drain import Drain, grace_period
 from meshrt.web.http.metrics import measure
 from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
@@ -52,19 +53,19 @@ def serve(
             "warning", "mesh.http", f"HTTP route that never matches: {route}", prefix=log.PREFIX
         )
     scheduler.hold("HTTP server")
-    listening = ExitStack()
-    listening.callback(listener.close)
-    listening.enter_context(offering(router.clustered_names()))
+    offers = ExitStack()
+    offers.enter_context(offering(router.clustered_names()))
     DECLARED.begin()
 
     async def finish() -> None:
-        listening.close()
-        await server.finish()
+        offers.close()
+        await Drain(server, listener, grace_period(scheduler.stop_signal)).run()
 
     scheduler.before_shutdown(finish)
     me.awaiting = server
     try:
         yield
     finally:
-        listening.close()
+        offers.close()
+        listener.close()
         scheduler.release("HTTP server")

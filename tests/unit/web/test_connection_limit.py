@@ -85,3 +85,12 @@ def test_paused_listener_can_be_closed(site: Site) -> None:
     for connection in site.accepted:
         connection.close()
     assert not site.events
+
+
+def test_closing_listener_accepts_its_queue_as_room_becomes_available(site: Site) -> None:
+    site.listener.close_when_empty()
+    assert (len(site.accepted), site.listener.is_finished) == (2, False)
+    for connection in site.accepted:
+        connection.close()
+    site.listener.ready(READ)
+    assert (len(site.accepted), site.listener.is_finished) == (3, True)

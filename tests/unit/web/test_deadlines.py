@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import socket
 from collections.abc import Iterator
 from time import monotonic
@@ -11,7 +12,10 @@ from unittest.mock import Mock
 import pytest
 
 from meshrt.sockets.reactor import Handler
+from meshrt.system.settings import HTTP_DRAIN_MS
+from meshrt.web.client.pool import Pool
 from meshrt.web.http.connection import IDLE, REQUEST_TIMEOUT, HttpConnection, Server
+from meshrt.web.http.drain import Drain, grace_period
 from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
 from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER
@@ -78,6 +82,34 @@ def test_slow_request_times_out_with_408(
     assert not connection.closed
     connection.overdue(connection.due)
     assert connection.closed
+
+
+@pytest.mark.parametrize("is_streaming", [False, True])
+def test_drain_closes_a_connection_and_a_handshake_after_the_grace_period(
+    endpoints: tuple[Any, socket.socket], is_streaming: bool
+) -> None:
+    connection, handshake = endpoints[0], Mock()
+    connection.streaming = is_streaming
+    drain = Drain(connection.server, Mock(handshakes=[handshake]), 3)
+    for now, is_closed in ((10, False), (12.9, False), (13, True)):
+        drain.close_expired(now)
+        assert connection.closed is handshake.close.called is is_closed
+
+
+def test_drain_reads_once_more_before_it_closes(endpoints: tuple[Any, socket.socket]) -> None:
+    connection, client = endpoints
+    client.sendall(b"GET / HT")
+    Drain(connection.server, Mock(handshakes=[]), 0).close_expired(0)
+    assert not connection.closed
+
+
+def test_grace_period_depends_on_the_signal(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("MESH_HTTP_DRAIN_MS")
+    assert [*map(grace_period, (signal.SIGTERM, signal.SIGINT, 0))] == [3, 0.5, 0]
+
+
+def test_client_stops_reusing_a_connection_before_a_draining_server_closes_it() -> None:
+    assert Pool(1)._limits.keepalive_expiry < HTTP_DRAIN_MS.default / 1000
 
 
 def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPatch) -> None:
