@@ -14,7 +14,14 @@ from collections.abc import Callable
 from functools import partial
 
 from tests.cluster.acceptance import beside_limit, run_command, running, say
-from tests.entities import faults, message_faults, scenarios, store_faults, view_upgrade
+from tests.entities import (
+    faults,
+    message_faults,
+    rolling_update,
+    scenarios,
+    store_faults,
+    view_upgrade,
+)
 from tests.entities.cluster import Cluster
 from tests.entities.view_upgrade import Warehouse
 from tests.support.postgres.replication import replicated_pair
@@ -42,6 +49,9 @@ _FAULTS: dict[str, tuple[faults.Fault, float | None, float | None]] = {
     "isolate": (faults.isolate, None, None),
     "wrong-clocks": (faults.wrong_clocks, 1, None),
 }
+
+# The rolling updates, each with its number of servers and their value of `--nodes`.
+_ROLLING = {"rolling": (3, 0), "rolling-launchers": (2, 2)}
 
 # SQLite locks no single rows and has no replica.
 _NEED_POSTGRES = ("locked-row", "failover")
@@ -114,13 +124,27 @@ _SCENARIOS: dict[str, Callable[[Cluster, float], str]] = {
 
 
 def _run(store: str, names: list[str], scale: float) -> None:
-    if shared := [name for name in names if name not in ("failover", "views")]:
+    if shared := [name for name in names if name not in ("failover", "views", *_ROLLING)]:
         _run_in_one_cluster(store, shared, scale)
     # A failover uses up its replica, so each has a cluster of its own.
     for _ in range(names.count("failover")):
         _run_in_one_cluster(store, ["failover"], scale)
     for _ in range(names.count("views")):
         say(f"  {'views':20}{_views(store, scale)}")
+    for name in names:
+        if name in _ROLLING:
+            say(f"  {name:20}{_rolling(store, scale, *_ROLLING[name])}")
+
+
+def _rolling(store: str, scale: float, servers: int, nodes: int) -> str:
+    updates = max(1, round(10 * scale))
+    with running(Cluster, store, temporary_server) as cluster:
+        report = rolling_update.run(
+            cluster.url, updates=updates, servers=servers, nodes=nodes, idle=1.5
+        )
+    text = f"{updates} updates, {report}"
+    assert report.is_correct, text
+    return text
 
 
 def _views(store: str, scale: float) -> str:
@@ -153,7 +177,9 @@ def _run_in_one_cluster(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    return run_command("entities", [*_SCENARIOS, "views"], _NEED_POSTGRES, _run, arguments)
+    return run_command(
+        "entities", [*_SCENARIOS, "views", *_ROLLING], _NEED_POSTGRES, _run, arguments
+    )
 
 
 if __name__ == "__main__":

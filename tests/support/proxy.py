@@ -67,7 +67,7 @@ class Proxy:
     def _serve(self, client: socket.socket) -> None:
         self._connected.wait()
         with suppress(OSError), client, socket.socket() as server:
-            server.connect(("127.0.0.1", self._target))
+            self._connect(server)
             self._sockets += (client, server)
             doomed = threading.Event()
             answers = threading.Thread(
@@ -76,6 +76,9 @@ class Proxy:
             answers.start()
             self._forward(client, server, doomed, True)
             answers.join()
+
+    def _connect(self, server: socket.socket) -> None:
+        server.connect(("127.0.0.1", self._target))
 
     def _forward(
         self, source: socket.socket, sink: socket.socket, doomed: threading.Event, is_request: bool
