@@ -32,6 +32,7 @@ from meshrt.system.ownership import is_shared
 
 _MAIN = """\
 # A compiled Mesh program. The modules beside this file are sourceless byte code.
+import os
 import sys
 
 BUILT_FOR = {version!r}
@@ -43,6 +44,10 @@ if sys.version_info[:2] != BUILT_FOR:
         % (BUILT_FOR + (sys.executable,) + tuple(sys.version_info[:2]))
     )
 try:
+    if os.getpid() == 1:
+        from meshrt.system.init_process import fork_under_init
+
+        fork_under_init()
     from meshrt.loader import install_built
     from meshrt.program import finish, start
 except ImportError as problem:

@@ -7,6 +7,7 @@ lines, including invalid ones.
 
 from __future__ import annotations
 
+import os
 import sys
 
 from meshrt.system.settings import InvalidSetting
@@ -16,6 +17,10 @@ INTERRUPTED = 130
 
 def main(argv: list[str] | None = None) -> int:
     """Run the command line `argv` (default: `sys.argv[1:]`) and return the exit status."""
+    if argv is None and os.getpid() == 1:
+        from meshrt.system.init_process import fork_under_init
+
+        fork_under_init()
     arguments = sys.argv[1:] if argv is None else argv
     try:
         plain = _plain_run(arguments)
