@@ -188,6 +188,7 @@ class _Program:
         # The streams of a Python host outlive the run.
         if RUN_MODE.is_standalone:
             discard_when_stalled()
+        preemption.abort_main_if_blocked()
         self.token.run_sync_soon(self.stop, 128 + number)
 
     async def end_processes(self) -> None:

@@ -40,7 +40,7 @@ from meshrt.process.core.carrier import Carrier, terminate
 from meshrt.process.core.entry_points import call_plain
 from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.process import Process
-from meshrt.process.core.reason import ExitSignal
+from meshrt.process.core.reason import PROGRAM_END, ExitSignal
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, Posted, Sockets, scheduler
 from meshrt.process.core.spawning import TERMINATING
 from meshrt.process.core.suspending import Suspending
@@ -74,6 +74,9 @@ _RETRY = 0.00003
 # After a slow greenlet switch, the next signal is delayed by this multiple of its duration.
 _REST = 5
 
+# The seconds for which a `:here` call of `main` may delay the start of the shutdown.
+_ABORT_SECONDS = 1.0
+
 # The maximum number of frames to inspect. An earlier signal has checked the deeper ones, and
 # walking a stack of 100,000 frames on every tick would leave no time to run.
 _DEPTH = 200
@@ -103,9 +106,11 @@ class _State:
         spared: The number of processes that were not preempted because their turn had just begun.
         last_unsafe: The process that a signal last found outside of a safepoint.
         grace_ends: The CPU time at which the grace period of the current turn ends, if it has one.
+        abort_at: The time from which a `:here` call of `main` is aborted, after a stop signal.
     """
 
     __slots__ = (
+        "abort_at",
         "armed",
         "armed_at",
         "available",
@@ -133,6 +138,7 @@ class _State:
         self.spared = 0
         self.last_unsafe: Process | None = None
         self.grace_ends: float | None = None
+        self.abort_at: float | None = None
 
 
 _state: Final = _State()
@@ -190,6 +196,26 @@ def watch_sockets(sockets: Sockets | None) -> None:
     scheduler.sockets = sockets
     _state.armed = False
     arm()
+
+
+def abort_main_if_blocked() -> None:
+    """Stop `main` if it is about to keep the shutdown from starting, by blocking in a `:here` call.
+
+    The Python code gets an exception, as it would after Ctrl-C in a Python program.
+    """
+    _state.abort_at = monotonic() + _ABORT_SECONDS
+
+
+def _must_abort(process: Process, frame: FrameType | None) -> bool:
+    """Return whether to abort the `:here` call that `process` is executing at `frame`."""
+    if _state.abort_at is None or process is not scheduler.main or scheduler.draining:
+        return False
+    while frame is not None and frame.f_code not in FOREIGN:
+        # The runtime may be in the middle of an update.
+        if frame.f_globals.get("__name__", "").startswith("meshrt."):
+            return False
+        frame = frame.f_back
+    return monotonic() >= _state.abort_at
 
 
 def _interval() -> float:
@@ -250,6 +276,10 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
             return
     leaves = can_preempt(frame)
     if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):
+        if _must_abort(process, frame):
+            # The clean-up of the Python code must not be aborted too.
+            _state.abort_at = None
+            raise ExitSignal(PROGRAM_END)
         return
     if not leaves:
         # A resumed process without a budget has already had a chance to yield in an earlier turn.

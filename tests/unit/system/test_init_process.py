@@ -1,4 +1,4 @@
-"""Programs that start as process 1 of a PID namespace."""
+"""Programs that start as process 1 of a PID namespace, or get SIGTERM while they start."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ from pathlib import Path
 import pytest
 
 from meshc.build import artifact
-from meshc.build.program import Program
+from meshc.build.program import Program as Compiled
+from meshrt.process.scheduling import preemption
+from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.namespaces import children, unshare
 from tests.support.project_files import write_files
 
@@ -36,6 +38,21 @@ def __mesh_main__():
 
 SLOW_IMPORT = 'print("waiting", flush=True)\nimport time\ntime.sleep(600)\n'
 
+LOADING = '@python("slow.load", :here) fn load() -> String\nlet model = load()\n{}\n'
+
+SLOW_LOAD = {
+    "slow.py": """
+import os, time
+def load():
+    try:
+        os.write(1, b"waiting\\n")
+        time.sleep(600)
+    finally:
+        time.sleep(0.02)
+        os.write(1, b"cleaned up\\n")
+"""
+}
+
 # The program reports each SIGINT, and exits on SIGWINCH.
 INTERRUPTS = """
 import signal, sys
@@ -54,7 +71,7 @@ def __mesh_main__():
 def built(directory: Path, text: str) -> str:
     code = compile(text, "main.mpl", "exec", dont_inherit=True)
     output = str(directory / "program")
-    artifact.write_runnable(Program({"mesh.main": code}, False, ("", "")), output)
+    artifact.write_runnable(Compiled({"mesh.main": code}, False, ("", "")), output)
     return output
 
 
@@ -92,11 +109,20 @@ def test_sigterm_stops_a_built_program_during_its_imports(tmp_path: Path) -> Non
     assert_stops_on_sigterm(built(tmp_path, SLOW_IMPORT))
 
 
+@pytest.mark.slow
 def test_sigterm_stops_meshc_run_during_a_top_level_let(tmp_path: Path) -> None:
-    main = '@python("slow.load", :here) fn load() -> String\nlet n = load()\nfn main() = println(n)\n'
-    slow = "def load():\n" + "".join(f"    {line}\n" for line in SLOW_IMPORT.splitlines())
-    write_files(tmp_path, {"main.mpl": main, "slow.py": slow})
+    write_files(tmp_path, {"main.mpl": LOADING.format("fn main() = println(model)"), **SLOW_LOAD})
     assert_stops_on_sigterm(sys.executable, "-m", "meshc", "run", str(tmp_path))
+
+
+def test_sigterm_aborts_a_here_call_that_blocks_the_scheduler(tmp_path: Path) -> None:
+    main = LOADING.format("fn main() = HTTP.serve(HTTP.router(), 0)")
+    write_files(tmp_path, {"main.mpl": main, **SLOW_LOAD})
+    with killing_programs():
+        program = Program(tmp_path, constants={f"{preemption.__name__}._ABORT_SECONDS": 0})
+        program.expect("waiting")
+        assert program.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
+    assert program.output == ["waiting", "cleaned up"]
 
 
 @pytest.mark.parametrize("sender", ["terminal", "killpg"])
