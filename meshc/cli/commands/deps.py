@@ -27,12 +27,15 @@ from meshrt.system.atomic_files import overwrite
 from meshrt.system.redaction import hide_passwords
 
 
-def install(directory: str, *, update: bool = False, registry: str | None = None) -> int:
+def install(
+    directory: str, *, update: bool = False, locked: bool = False, registry: str | None = None
+) -> int:
     """Install the dependencies of the project in `directory`, and return the exit status.
 
     Args:
         directory: The project.
         update: Whether to lock the newest commits instead of keeping the locked ones.
+        locked: Whether to reject a package that the lock file does not pin, instead of adding it.
         registry: The directory or URL of the registry. The default is `MESH_REGISTRY`.
     """
     reporter = Reporter()
@@ -44,14 +47,15 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
             )
         reporter.diagnostics(manifest.warnings)
         packages = _Packages(
-            directory, update, registry or settings.REGISTRY.get() or None, reporter
+            directory, update, locked, registry or settings.REGISTRY.get() or None, reporter
         )
         directories = resolve(directory, packages.locate)
         requires = list(requirements_of(manifest, is_dependency=False))
         for theirs in filter(None, map(manifest_in, directories.values())):
             requires += requirements_of(theirs, is_dependency=True)
         packages.remove_others(directories)
-        packages.lock()
+        if not locked:
+            packages.lock()
     except ProjectError as error:
         return reporter.project_error(error)
     except OSError as error:
@@ -77,12 +81,15 @@ class _Packages:
         changed: Whether an installed package or the lock file has changed.
     """
 
-    def __init__(self, root: str, update: bool, registry: str | None, reporter: Reporter) -> None:
+    def __init__(
+        self, root: str, update: bool, is_frozen: bool, registry: str | None, reporter: Reporter
+    ) -> None:
         self.root = root
         self.registry = registry
         self.reporter = reporter
         self.locked = read_lock(root)
         self.update = update
+        self.is_frozen = is_frozen
         self.resolved: list[Locked] = []
         self.changed = False
 
@@ -111,11 +118,14 @@ class _Packages:
             if lock_entry and lock_entry.satisfies(dependency) and not self.update
             else None
         )
+        if commit is None:
+            self._check_not_frozen(wish)
         if commit is None or not self._report_restore(
             name, restore_commit(self.root, directory, commit)
         ):
             self.reporter.status(f"  Fetching {name} from {source}")
             commit = fetch_commit(wish, self.root, directory, commit)
+            self.changed = True
         return directory, Locked(name, "", source, commit, dependency.revision)
 
     def _release(self, wish: Requirement) -> tuple[str, Locked]:
@@ -135,6 +145,7 @@ class _Packages:
                 # Only the lock file names this server, so the user should see it.
                 origin = f" from {lock_entry.source}"
         else:
+            self._check_not_frozen(wish)
             lock_entry = None
         self.reporter.status(f"  Fetching {name} {version}{origin}")
         locked = fetch_release(wish, self.root, directory, lock_entry, self.registry)
@@ -147,6 +158,15 @@ class _Packages:
             if is_version and path != directory:
                 _remove(writable(beside, other))
         return directory, locked
+
+    def _check_not_frozen(self, wish: Requirement) -> None:
+        """Raise ProjectError if the lock file must not get a new entry for `wish`."""
+        if self.is_frozen:
+            raise wish.dependency_error(
+                f"{LOCK} does not pin the package `{wish.dependency.name}` as it is required here",
+                "missing from the lock file, or changed since the last `meshc deps`",
+                f"run `meshc deps` without `--locked`, and commit {LOCK}",
+            )
 
     def _report_restore(self, name: str, had_changed: bool | None) -> bool:
         """Report the result of restoring a package, and return whether the package is installed."""

@@ -17,8 +17,14 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "path", metavar="DIR", nargs="?", default=".", help="project directory (default: .)"
     )
-    parser.add_argument(
+    lock = parser.add_mutually_exclusive_group()
+    lock.add_argument(
         "--update", action="store_true", help="update Git dependencies to their newest commits"
+    )
+    lock.add_argument(
+        "--locked",
+        action="store_true",
+        help="fail if mesh.lock does not pin a dependency, and never change that file",
     )
     parser.add_argument(
         "--registry",
@@ -30,4 +36,6 @@ def add_options(parser: Parser) -> None:
 def execute(options: argparse.Namespace) -> int:
     from meshc.cli.commands.deps import install
 
-    return install(options.path, update=options.update, registry=options.registry)
+    return install(
+        options.path, update=options.update, locked=options.locked, registry=options.registry
+    )

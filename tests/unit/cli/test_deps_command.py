@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from meshc.manifest.installed import checked_out
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
 from tests.unit.cli.git_packages import AREA, PACKAGE, commit, git, locked, package, project
@@ -47,6 +48,28 @@ def test_path_dependency_is_used_in_place(tmp_path: Path) -> None:
         ("shapes", str(tmp_path / "shapes"), "local"),
     ]
     assert run_meshc(app, "deps") == "Dependencies up to date\n"
+
+
+def test_locked_installs_only_what_the_lock_file_pins(tmp_path: Path) -> None:
+    origin = package(tmp_path / "shapes", "shapes")
+    git(origin, "init")
+    first = commit(origin, AREA)
+    git(origin, "tag", "v1")
+    local = 'base = { path = "base" }'
+    app = project(tmp_path / "app", f'shapes = {{ git = "{origin}" }}', local)
+    (app / "base").mkdir()
+    unpinned = "mesh.lock does not pin the package `shapes`"
+    assert unpinned in run_meshc(app, "deps", "--locked", status=1)
+    run_meshc(app, "deps")
+    commit(origin, AREA.replace("*", "+"))
+    # The lock file has the absolute path of `base`, which differs in a copy of the project.
+    copy = shutil.copytree(app, tmp_path / "copy", ignore=shutil.ignore_patterns(".mesh"))
+    run_meshc(copy, "deps", "--locked")
+    assert checked_out(str(copy / ".mesh" / "deps" / "shapes")) == first
+    for changed in f'{{ git = "{origin}", tag = "v1" }}', '"1.0.0"':
+        project(copy, f"shapes = {changed}", local)
+        assert unpinned in run_meshc(copy, "deps", "--locked", status=1)
+    assert locked(copy) == locked(app)
 
 
 def test_git_dependency_is_fetched_locked_and_updated(tmp_path: Path) -> None:
