@@ -60,6 +60,7 @@ class ProgramFinder:
         self._packages = {PACKAGE}
         self.roots = {PACKAGE}
         self.has_sources = True
+        self.package_directories: Sequence[str] = ()
         self.add(codes)
 
     def add(self, codes: Mapping[str, CodeType]) -> None:
@@ -129,11 +130,12 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
     return finder
 
 
-def install_built(main: str, paths: Mapping[str, str]) -> None:
+def install_built(main: str, paths: Mapping[str, str], packages: Sequence[str] = ()) -> None:
     """Read all modules of a built program, because a deployment may replace it while it runs.
 
     `main` is the path of `__main__.py`, in the executable or in an unpacked build. `paths` maps
-    each module to its `.pyc` file, relative to the directory of `main`.
+    each module to its `.pyc` file, relative to the directory of `main`. `packages` are the
+    directories of the program's dependencies, relative to that of the executable.
     """
     root = os.path.dirname(main)
     read: Callable[[str], bytes]
@@ -147,7 +149,9 @@ def install_built(main: str, paths: Mapping[str, str]) -> None:
         read = SourceFileLoader("__main__", main).get_data
     # The header of a `.pyc` file has 16 bytes (PEP 552).
     codes = {name: marshal.loads(read(f"{root}/{path}")[16:]) for name, path in paths.items()}
-    install(codes).has_sources = False
+    finder = install(codes)
+    finder.has_sources = False
+    finder.package_directories = packages
 
 
 def package_name() -> str:

@@ -19,6 +19,7 @@ import os
 import shutil
 import sys
 import zipfile
+from collections.abc import Sequence
 from importlib.util import MAGIC_NUMBER
 from io import BytesIO
 from types import CodeType
@@ -56,7 +57,7 @@ except ImportError as problem:
         "MESH_PYTHON to a Python that has it. If Mesh was upgraded, build the program again"
         % (sys.executable, problem)
     )
-install_built(__file__, {paths!r})
+install_built(__file__, {paths!r}, {packages!r})
 sys.exit(finish(start({entry!r}, uses_processes={uses_processes!r})))
 """
 
@@ -77,28 +78,30 @@ exit 1
 _EPOCH = (1980, 1, 1, 0, 0, 0)
 
 
-def files_of(program: Program) -> dict[str, bytes]:
+def files_of(program: Program, packages: Sequence[str] = ()) -> dict[str, bytes]:
     """Return the contents of a program's `.pyc` files and `__main__.py`, keyed by path.
 
     The files include the modules' aliases (`meshrt.module_aliases`). A module that has submodules
-    becomes the `__init__.pyc` of its directory.
+    becomes the `__init__.pyc` of its directory. `packages` are the directories of the program's
+    dependencies, relative to the project, in which it also looks for Python modules.
     """
     codes = {alias: alias_code(name) for alias, name in aliases(program.codes).items()}
     codes.update(program.codes)
     names = set(codes)
-    packages = {"mesh"}
+    parents = {"mesh"}
     for name in names:
         parts = name.split(".")
-        packages.update(".".join(parts[:n]) for n in range(1, len(parts)))
+        parents.update(".".join(parts[:n]) for n in range(1, len(parts)))
     empty = compile("", "<package>", "exec", dont_inherit=True)
     files: dict[str, bytes] = {}
     paths: dict[str, str] = {}
-    for name in sorted(names | packages):
-        paths[name] = name.replace(".", "/") + ("/__init__.pyc" if name in packages else ".pyc")
+    for name in sorted(names | parents):
+        paths[name] = name.replace(".", "/") + ("/__init__.pyc" if name in parents else ".pyc")
         files[paths[name]] = pyc(codes.get(name, empty))
     files["__main__.py"] = _MAIN.format(
         version=tuple(sys.version_info[:2]),
         paths={name: path for name, path in paths.items() if name in program.codes},
+        packages=list(packages),
         entry=ENTRY_MODULE,
         uses_processes=program.uses_processes,
     ).encode()
@@ -144,11 +147,11 @@ def unpacked_directory(path: str, output: str) -> str:
     return writable(base, "target", os.path.basename(output))
 
 
-def write_runnable(program: Program, output: str) -> None:
-    """Write the executable atomically. Raises ProjectError on failure."""
+def write_runnable(program: Program, output: str, packages: Sequence[str] = ()) -> None:
+    """Write the executable atomically. See `files_of` for `packages`. Raises ProjectError."""
     archive = BytesIO()
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_STORED) as target:
-        for path, data in files_of(program).items():
+        for path, data in files_of(program, packages).items():
             # A fixed timestamp keeps builds reproducible.
             target.writestr(zipfile.ZipInfo(path, _EPOCH), data)
     script = _SHELL_SCRIPT.format(

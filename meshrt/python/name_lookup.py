@@ -15,6 +15,7 @@ from importlib.util import module_from_spec
 from meshrt.loader import ProgramFinder
 from meshrt.python.exception_mapping import text_of
 from meshrt.python.module_path import add_project
+from meshrt.system.ownership import is_trusted_owner
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -151,8 +152,9 @@ def _program_directory() -> str:
 def _find_project(module: dict[str, Any], top_module: str) -> None:
     """Put the directory of an emitted module's project on the module path.
 
-    A built program uses the directory of its runnable file. A directory that is not a project may
-    hold unrelated files, so it is added only if it has the top-level module `top_module`.
+    A built program uses the directory of its runnable file, and those of its dependencies. A
+    directory that is not a project may hold unrelated files, so it is added only if it has the
+    top-level module `top_module`.
     """
     file: str = module.get("__file__") or ""
     if file.endswith(".mpl"):
@@ -165,8 +167,24 @@ def _find_project(module: dict[str, Any], top_module: str) -> None:
                 root = os.path.dirname(root)
     else:
         root = _program_directory()
-    signs = ["mesh.toml", "main.mpl"]
+    names = []
     if top_module not in sys.stdlib_module_names:
-        signs += [top_module, *(top_module + suffix for suffix in all_suffixes())]
-    if root not in sys.path and any(os.path.exists(os.path.join(root, name)) for name in signs):
+        names = [top_module, *(top_module + suffix for suffix in all_suffixes())]
+    if root not in sys.path and _has_any(root, ["mesh.toml", "main.mpl", *names]):
         add_project(root)
+    loader = module.get("__loader__")
+    for relative in loader.package_directories if isinstance(loader, ProgramFinder) else ():
+        package = os.path.realpath(os.path.join(root, relative))
+        # Another user may have created a path such as `../money` on this machine.
+        if _has_any(package, names) and _is_trusted(package, root):
+            add_project(package)
+
+
+def _has_any(directory: str, names: list[str]) -> bool:
+    return any(os.path.exists(os.path.join(directory, name)) for name in names)
+
+
+def _is_trusted(package: str, root: str) -> bool:
+    """Return whether a directory belongs to the current user, to root or to the owner of `root`."""
+    status = os.stat(package)
+    return is_trusted_owner(status) or status.st_uid == os.stat(root).st_uid

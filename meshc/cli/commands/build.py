@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import argparse
 import ast
+import os
 
 from meshc.build import artifact
 from meshc.build.pipeline import CompilationFailed, analyse_program, lower_program
 from meshc.cli.commands.explain import print_page
 from meshc.cli.compile import compile_or_report
+from meshc.cli.dependency_check import directory_of
 from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError, discover
 from meshc.modules.naming import python_name
@@ -31,15 +33,23 @@ def build(options: argparse.Namespace, disabled: frozenset[str]) -> int:
         if program is None:
             return 1
         output = options.output or artifact.default_output(options.path)
-        artifact.write_runnable(program, output)
+        packages = _package_directories(inputs)
+        artifact.write_runnable(program, output, packages)
         second = None if options.output else artifact.real_name_output(options.path)
         if second is not None:
-            artifact.write_runnable(program, second)
+            artifact.write_runnable(program, second, packages)
         artifact.write_unpacked(program, artifact.unpacked_directory(options.path, output))
     except ProjectError as error:
         return reporter.project_error(error)
     reporter.status(f"  Compiled: {output}")
     return 0
+
+
+def _package_directories(inputs: Inputs) -> list[str]:
+    """Return the directories of a program's dependencies, relative to the program's own."""
+    roots = dict.fromkeys(file.package.root for file in inputs.files if file.package)
+    directory = os.path.realpath(directory_of(inputs))
+    return [os.path.relpath(os.path.realpath(root), directory) for root in roots]
 
 
 def list_passes() -> int:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import shutil
 import subprocess
 import tarfile
@@ -48,6 +49,19 @@ def test_path_dependency_is_used_in_place(tmp_path: Path) -> None:
         ("shapes", str(tmp_path / "shapes"), "local"),
     ]
     assert run_meshc(app, "deps") == "Dependencies up to date\n"
+
+
+def test_built_program_imports_the_python_modules_of_a_dependency(tmp_path: Path) -> None:
+    area = '@python("geometry.area", :here) pub fn area(w :: Int, h :: Int) -> Int\n'
+    files = {"shapes/area.mpl": area, "geometry.py": "def area(w, h): return w * h\n"}
+    write_files(package(tmp_path / "old" / "shapes", "shapes"), files)
+    run_meshc(project(tmp_path / "old" / "app", 'shapes = { path = "../shapes" }'), "build", ".")
+    moved = (tmp_path / "old").rename(tmp_path / "new")
+    assert subprocess.check_output([moved / "app" / "app"], text=True) == "6\n"
+    if os.geteuid() == 0:
+        os.chown(moved / "shapes", 12345, -1)
+        done = subprocess.run([moved / "app" / "app"], capture_output=True, text=True, check=False)
+        assert "there is no Python package `geometry`" in done.stderr
 
 
 def test_locked_installs_only_what_the_lock_file_pins(tmp_path: Path) -> None:
