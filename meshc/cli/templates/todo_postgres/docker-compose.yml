@@ -8,8 +8,10 @@ services:
       POSTGRES_DB: todos
     volumes: [data:/var/lib/postgresql/data]
     healthcheck:
-      test: pg_isready -U postgres
+      # The temporary server that initializes the database accepts no TCP connections.
+      test: pg_isready -h 127.0.0.1 -U postgres
       interval: 2s
+      start_period: 60s
   migrate:
     build: &build
       context: .
@@ -27,6 +29,9 @@ services:
       MESH_DISCOVERY_SEED: app
       MESH_STORE: *database
     ports: ["8080"]
+    restart: on-failure
+    # The default of 10 seconds would cut the graceful shutdown short.
+    stop_grace_period: 30s
     depends_on:
       migrate: {condition: service_completed_successfully}
 volumes: {data: {}}
