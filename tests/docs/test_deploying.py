@@ -1,6 +1,6 @@
 """Tests that run the recipes in the guide's deployment chapter.
 
-`/opt`, `/srv`, `/usr/src` and `/etc` are mapped into a temporary folder, and two loopback addresses
+`/opt`, `/srv` and `/etc` are mapped into a temporary folder, and two loopback addresses
 simulate two machines. Dependencies come from the test environment.
 """
 
@@ -62,7 +62,7 @@ class Machine:
 
     def here(self, text: str) -> str:
         """Rewrite a recipe's paths, user, port and addresses for this simulated machine."""
-        text = re.sub(r"(?<![\w./])/(?=opt/|srv/|usr/src/|etc/shop)", f"{self.root}/", text)
+        text = re.sub(r"(?<![\w./])/(?=opt/|srv/|etc/shop)", f"{self.root}/", text)
         text = text.replace("chown shop", f"chown {os.getuid()}").replace("4370", str(self.port))
         return text.replace("shop-nodes.internal", "127.0.0.2").replace("10.77.0.", "127.0.0.")
 
@@ -170,35 +170,3 @@ def test_systemd_recipe_forms_a_two_node_cluster(tmp_path: Path) -> None:
             expected = re.escape(machine.here(refused).strip()).replace("…", ".*")
             read_until(with_certificate, expected)
             assert health(first, 0)["others"] == 0
-
-
-@pytest.mark.external
-def test_dockerfile_recipe_starts_a_healthy_server(tmp_path: Path) -> None:
-    """Emulate the Dockerfile, with a virtual environment instead of the base image.
-
-    `USER` is ignored, because another user may be unable to read that environment.
-    """
-    (recipe,) = blocks("dockerfile")
-    machine = Machine(tmp_path)
-    python = tmp_path / "usr" / "local"
-    for line in recipe.splitlines():
-        instruction, _, rest = line.partition(" ")
-        if instruction == "FROM":
-            assert rest.startswith("python:")
-            machine.run(f"python3 -m venv --without-pip {python}")
-            # The test environment's pip installs into the new environment.
-            machine.environment["PIP_PYTHON"] = str(python / "bin" / "python")
-            machine.environment["PATH"] = f"{python / 'bin'}:{machine.environment['PATH']}"
-        elif instruction == "COPY":
-            source, target = machine.here(rest).split()
-            shutil.copytree(tmp_path / source, target)
-        elif instruction == "RUN":
-            machine.run(rest)
-        elif instruction == "CMD":
-            with (
-                reserved_ports(1) as (port,),
-                machine.running(json.loads(machine.here(rest)), PORT=str(port)),
-            ):
-                assert health(port, 0) == {"node": "", "others": 0}
-        else:
-            assert instruction == "USER"

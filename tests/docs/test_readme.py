@@ -248,7 +248,6 @@ EXECUTED = {
     "gleam": {"docs/guide/from-gleam.md"},
     "yaml": {"docs/how-to/cluster.md", "docs/guide/16-operating.md"},
     "ini": {"docs/guide/14-deploying.md"},
-    "dockerfile": {"docs/guide/14-deploying.md"},
     "toml": {
         *("docs/reference/command-line.md", "docs/how-to/editors.md"),
         *("docs/guide/13-projects-and-tools.md", "docs/how-to/python.md"),

@@ -1,5 +1,6 @@
 pub fn database_path() -> String do
-  Env.get("TODO_DB", "todos.sqlite3")
+  let directory = Env.get("DATA_DIR", ".")
+  Env.get("TODO_DB", "${directory}/todos.sqlite3")
 end
 
 pub fn port() -> Int do
