@@ -44,6 +44,7 @@ _PROCESSES = {
     "total": int,
     "runnable": int,
     "unmeasured": (int,),
+    "clients": (int,),
     "processes": [_ROW],
     "entities": ([_ENTITY_TYPE],),
     "supervisors": [{"name": str, "pid": str, **_RULES}],
@@ -67,6 +68,13 @@ _LEASE = {
     "waited_seconds": float,
 }
 _LEASES = {"total": int, "entries": [_LEASE]}
+_CLIENT = {
+    "name": str,
+    "address": str,
+    "connected_seconds": float,
+    **dict.fromkeys(("requests", "open_requests", "subscriptions", "queued_bytes"), int),
+}
+_CLIENTS = {"total": int, "entries": [_CLIENT]}
 
 # The runs in a page of the list, and the operations in a page of the timeline.
 _RUNS_PAGE = 50
@@ -165,16 +173,27 @@ def query_process(pid_or_name: str, target: str, cookie: str, timeout: float) ->
 
 
 def query_snapshot(target: str, cookie: str, timeout: float) -> dict[str, Any]:
-    """Return the `metrics`, the `crashes` and the `leases` of the node `target`.
+    """Return the `metrics`, `crashes`, `leases` and `clients` of the node `target`.
 
-    `leases` is None if the node runs an older build.
+    `leases` and `clients` are None if the node runs an older build.
     Each series has `labels` by name, and a `value`, which is None if it is not finite. That of a
     histogram is its count, next to its `sum` and the cumulative `counts` of its buckets.
     The node may wait for a slow store, so `REFRESH_TIMEOUT` is added to the timeout.
     """
     reply = query_subject("snapshot", "", 1, target, cookie, timeout + REFRESH_TIMEOUT)
-    shape = {"metrics": [_metric], "crashes": [_CRASH], "leases": (_LEASES,)}
+    shape = {
+        "metrics": [_metric],
+        "crashes": [_CRASH],
+        "leases": (_LEASES,),
+        "clients": (_CLIENTS,),
+    }
     return _validate_reply(reply, shape, target)
+
+
+def query_clients(limit: int, target: str, cookie: str, timeout: float) -> dict[str, Any]:
+    """Return the `total` number of a node's clients, and the busiest `limit` as `entries`."""
+    reply = query_subject("clients", "", limit, target, cookie, timeout)
+    return _validate_reply(reply, _CLIENTS, target)
 
 
 def query_runs(fields: dict[str, str], target: str, cookie: str, timeout: float) -> dict[str, Any]:

@@ -25,6 +25,7 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 
 if TYPE_CHECKING:
+    from meshrt.node.client_server import ClientServer
     from meshrt.node.state.cluster import Cluster
     from meshrt.node.state.session import Session
     from meshrt.node.wire.connection import Connection
@@ -55,7 +56,7 @@ _NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow
 
 SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
 
-_OBSERVE_SUBJECTS: Final = frozenset({"processes", "process", "snapshot", "runs", "run"})
+_OBSERVE_SUBJECTS: Final = frozenset({"processes", "process", "snapshot", "clients", "runs", "run"})
 
 _ALL_SUBJECTS: Final = frozenset({"repl", "messages", *_OBSERVE_SUBJECTS, *SUBJECTS})
 
@@ -64,6 +65,7 @@ class Host(Protocol):
     """The part of the node that the admin server uses."""
 
     cluster: Cluster
+    clients: ClientServer
     started_at: float
 
     @property
@@ -148,7 +150,7 @@ class AdminServer:
             self._host.flush()
         elif is_first_query and isinstance(message, Call) and message.name in _ALL_SUBJECTS:
             self._queried.add(connection)
-            scheduler.nursery.start_soon(_handle_query, self._host.cluster, connection, message)
+            scheduler.nursery.start_soon(_handle_query, self._host, connection, message)
         else:
             connection.abort("invalid admin query")
 
@@ -161,9 +163,9 @@ class AdminServer:
         self._queried.discard(connection)
 
 
-async def _handle_query(cluster: Cluster, connection: Connection, call: Call) -> None:
+async def _handle_query(host: Host, connection: Connection, call: Call) -> None:
     try:
-        reply_value = await _handle_call(cluster, connection, call)
+        reply_value = await _handle_call(host, connection, call)
         connection.send(CallReply(call.request, True, reply_value, ""))
     except ValueError as error:
         connection.send(CallReply(call.request, False, None, str(error)))
@@ -173,11 +175,12 @@ async def _handle_query(cluster: Cluster, connection: Connection, call: Call) ->
     connection.close("answered")
 
 
-async def _handle_call(cluster: Cluster, connection: Connection, call: Call) -> Any:
+async def _handle_call(host: Host, connection: Connection, call: Call) -> Any:
     if call.name in _OBSERVE_SUBJECTS:
         from meshrt.node.observe_queries import handle_query
 
-        return await handle_query(cluster, call.name, call.args, "messages" in SESSION_HANDLERS)
+        shows_values = "messages" in SESSION_HANDLERS
+        return await handle_query(host.cluster, host.clients, call.name, call.args, shows_values)
     if call.name in SUBJECTS:
         match call.args:
             case (str(key), int(limit)) if call.name in QUERY_HANDLERS:

@@ -113,6 +113,11 @@ class ClientServer:
             return _STOPPING
         return _CUT_OFF if entity_hooks.is_cut_off() else ""
 
+    @property
+    def connected_count(self) -> int:
+        """The number of connected clients."""
+        return len(self._clients)
+
     def statuses(self) -> list[ClientStatus]:
         """Return the connected clients, oldest first."""
         now = trio.current_time()

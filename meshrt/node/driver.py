@@ -92,7 +92,6 @@ class Node:
         # samples.
         epoch = max(time.time_ns() - int(trio.current_time() * 1e9) for _ in range(5))
         self.cluster = Cluster(Settings.from_environment(), self.watch_exit, epoch)
-        measure(self.cluster)
         self.find = PROCESSES.get
         self._attended: set[int] = set()
         # The replacement of `nodedown` for each node monitor, by process number and node name.
@@ -114,6 +113,7 @@ class Node:
         self._sender = TracedSender(self) if _IS_TRACING else Sender(self)
         self._admin_server = AdminServer(self)
         self.clients = ClientServer(self.report)
+        measure(self.cluster, self.clients)
         self.responsiveness = Responsiveness(self)
         self.send = self._sender.send
         self.check = self._sender.check

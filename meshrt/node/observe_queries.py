@@ -10,6 +10,8 @@ import mmap
 import re
 import time
 from contextlib import suppress
+from heapq import nlargest
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.crash.report import recent_reports
@@ -23,19 +25,25 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 
 if TYPE_CHECKING:
+    from meshrt.node.client_server import ClientServer
     from meshrt.node.state.cluster import Cluster
 
 # HTTP timing stops this many seconds after the last snapshot.
 _TIMING_SECONDS: Final = 10
 
-# The number of leases in a snapshot, which the dashboard requests every second.
+# The numbers of leases and clients in a snapshot, which the dashboard requests every second.
 _SNAPSHOT_LEASES: Final = 100
+_SNAPSHOT_CLIENTS: Final = 100
 
 _PID: Final = re.compile(r"<0\.([0-9]{1,19})>|([0-9]{1,19})")
 
 
 async def handle_query(
-    cluster: Cluster, subject: str, arguments: tuple[Any, ...], shows_values: bool
+    cluster: Cluster,
+    clients: ClientServer,
+    subject: str,
+    arguments: tuple[Any, ...],
+    shows_values: bool,
 ) -> str:
     """Return the reply to a query. Raises ValueError if it is invalid or names no live process.
 
@@ -50,9 +58,12 @@ async def handle_query(
         case "processes", "definitions", int():
             return json.dumps(await definitions())
         case "processes", str(order), int(limit) if order in ORDERS and limit > 0:
-            return json.dumps(await processes(order, limit, names))
+            overview = await processes(order, limit, names)
+            return json.dumps({**overview, "clients": clients.connected_count})
+        case "clients", str(), int(limit) if limit > 0:
+            return json.dumps(_list_clients(clients, limit))
         case "snapshot", str(), int():
-            return json.dumps(await _snapshot(shows_values))
+            return json.dumps(await _snapshot(clients, shows_values))
         case "runs" | "run", str(request), int(limit) if limit > 0:
             if entity_hooks.query_runs is None:
                 raise ValueError("this program has no workflows")
@@ -87,7 +98,14 @@ def _find(cluster: Cluster, name_or_pid: str) -> Process | str:
     return process
 
 
-async def _snapshot(shows_values: bool) -> dict[str, Any]:
+def _list_clients(clients: ClientServer, limit: int) -> dict[str, Any]:
+    """Return the `total` number of clients, and the `limit` that burden the node most."""
+    load = attrgetter("queued_bytes", "open_requests", "requests")
+    entries = [status._asdict() for status in nlargest(limit, clients.statuses(), load)]
+    return {"total": clients.connected_count, "entries": entries}
+
+
+async def _snapshot(clients: ClientServer, shows_values: bool) -> dict[str, Any]:
     enable_timing(_TIMING_SECONDS)
     crashes = [
         {
@@ -100,7 +118,12 @@ async def _snapshot(shows_values: bool) -> dict[str, Any]:
     metrics = await collect() + _os_metrics()
     list_leases = entity_hooks.list_leases
     leases = list_leases(_SNAPSHOT_LEASES) if list_leases else {"total": 0, "entries": []}
-    return {"metrics": metrics, "crashes": crashes, "leases": leases}
+    return {
+        "metrics": metrics,
+        "crashes": crashes,
+        "leases": leases,
+        "clients": _list_clients(clients, _SNAPSHOT_CLIENTS),
+    }
 
 
 def _os_metrics() -> list[dict[str, Any]]:

@@ -138,6 +138,11 @@ PEER_SENT = _counter("mesh_peer_sent_bytes_total", "Bytes sent to a node.", "pee
 PEER_RECEIVED = _counter("mesh_peer_received_bytes_total", "Bytes received from a node.", "peer")
 PEER_QUEUED = _gauge("mesh_peer_queued_bytes", "Bytes waiting to be sent to a node.", "peer")
 PEER_LOSSES = _counter("mesh_peer_losses_total", "Times that a node was lost.", "peer")
+CLIENTS = _gauge("mesh_clients", "Connected clients.")
+CLIENT_REQUESTS = _counter("mesh_client_requests_total", "Requests received from clients.")
+CLIENTS_DROPPED = _counter(
+    "mesh_clients_dropped_total", "Clients disconnected because they were slow, silent or faulty."
+)
 
 HTTP_DURATION = _register(
     _RequestHistogram(

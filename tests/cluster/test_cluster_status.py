@@ -217,6 +217,8 @@ def test_watch_prints_updates_until_interrupted(pair: tuple[Member, Member]) -> 
 
 
 def test_control_characters_in_names_are_escaped() -> None:
+    fields = ("connected_seconds", "requests", "open_requests", "subscriptions", "queued_bytes")
+    counts = dict.fromkeys(fields, 1)
     """Global names are arbitrary strings, and a node can report anything about its peers."""
     hostile = "\x1b[2J\x1b]0;owned\x07\nunauthenticated connections: 0\u202e"
     status = {
@@ -238,6 +240,7 @@ def test_control_characters_in_names_are_escaped() -> None:
         "connecting": [hostile],
         "names": [{"name": hostile, "pid": f"<{hostile}.1.1>"}, {"name": "x" * 4000, "pid": ""}],
         "names_total": 2,
+        "clients": {"total": 1, "entries": [{"name": hostile, "address": hostile, **counts}]},
         "processes": 1,
         "runnable": 1,
         "strangers": 3,

@@ -22,7 +22,7 @@ from meshrt.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import reserved_ports
-from tests.web.browser import Page, running_browser
+from tests.web.browser import Browser, Page, running_browser
 from tests.web.dashboard import running_dashboard
 
 STATIC = Path(meshc.__file__).parent / "cli" / "dashboard" / "static"
@@ -87,6 +87,13 @@ def test_scripts_never_parse_text_as_markup_or_code() -> None:
     assert [path.name for path in scripts if unsafe.search(path.read_text())] == []
 
 
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Browser]:
+    """Provide one browser for all tests, because its start takes most of a test's time."""
+    with running_browser() as started:
+        yield started
+
+
 @pytest.fixture
 def nodes(tmp_path: Path) -> Iterator[dict[str, Program]]:
     """Provide the connected nodes `a`, `b` and `c`, by their full names."""
@@ -116,9 +123,11 @@ def _elements(selector: str, text: str) -> str:
 
 
 @pytest.mark.external
-def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str, Program]) -> None:
+def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(
+    browser: Browser, nodes: dict[str, Program]
+) -> None:
     a, b, c = nodes
-    with running_browser() as browser, running_dashboard(a) as (tool, url):
+    with running_dashboard(a) as (tool, url):
         page = browser.open(url.partition("#")[0] + "#token=wrong")
         page.value(
             """window.problems = []
@@ -166,6 +175,7 @@ def test_page_follows_a_cluster_through_a_crash_and_a_node_loss(nodes: dict[str,
             ("Workflows", "main", "No workflows"),
             ("HTTP", "main", "No HTTP requests"),
             ("Leases", "main", "No leases"),
+            ("Clients", "main", "No clients"),
             ("Overview", ".tiles", "3 of 3"),
         ]:
             click(page, "nav a", view)
@@ -235,6 +245,7 @@ def scripted(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Readings, str]]:
 
 @pytest.mark.external
 def test_banner_reports_an_outage_and_a_backlog_until_they_end(
+    browser: Browser,
     scripted: tuple[Readings, str],
 ) -> None:
     readings, url = scripted
@@ -243,44 +254,43 @@ def test_banner_reports_an_outage_and_a_backlog_until_they_end(
         metrics.READINESS_CHECK: {("entity_store",): 0, (MARKUP,): 0},
         metrics.STORE_COMMIT_AGE: {(): 42},
     }
-    with running_browser() as browser:
-        page = browser.open(url)
-        wait_for_text(page, ".tiles", "3 of 3")
-        assert page.value("document.querySelector('#banner').textContent") == ""
+    page = browser.open(url)
+    wait_for_text(page, ".tiles", "3 of 3")
+    assert page.value("document.querySelector('#banner').textContent") == ""
 
-        readings["a"][metrics.STORE_ERRORS] = errors = {("fetch",): 0}
+    readings["a"][metrics.STORE_ERRORS] = errors = {("fetch",): 0}
 
-        def reports_errors() -> bool:
-            errors["fetch",] += 10
-            return "Store operations fail on a" in page.value("document.body.textContent")
+    def reports_errors() -> bool:
+        errors["fetch",] += 10
+        return "Store operations fail on a" in page.value("document.body.textContent")
 
-        wait_until(reports_errors, "the banner reports the errors")
+    wait_until(reports_errors, "the banner reports the errors")
 
-        # The store counts even if the program has replaced the check `entity_store`.
-        readings["b"][metrics.STORE_COMMIT_AGE] = {(): 9}
-        wait_for_text(page, "#banner", "The store is unavailable to bNo commit for 9 s")
-        wait_for_text(page, ".tiles .bad", "2 of 3")
+    # The store counts even if the program has replaced the check `entity_store`.
+    readings["b"][metrics.STORE_COMMIT_AGE] = {(): 9}
+    wait_for_text(page, "#banner", "The store is unavailable to bNo commit for 9 s")
+    wait_for_text(page, ".tiles .bad", "2 of 3")
 
-        for node in readings.values():
-            node |= outage
-        wait_for_text(page, "#banner", "No node has committed for 42 s")
-        wait_for_text(page, "#banner", "a, b and c are not ready")
-        wait_for_text(page, "#banner", f"the check {MARKUP} fails and no access to the store")
-        wait_for_text(page, ".tiles .bad", "0 of 3")
+    for node in readings.values():
+        node |= outage
+    wait_for_text(page, "#banner", "No node has committed for 42 s")
+    wait_for_text(page, "#banner", "a, b and c are not ready")
+    wait_for_text(page, "#banner", f"the check {MARKUP} fails and no access to the store")
+    wait_for_text(page, ".tiles .bad", "0 of 3")
 
-        readings["c"] |= {
-            metrics.ENTITY_BACKLOG: {("Main.Cart",): 200_000},
-            metrics.ENTITY_BACKLOG_AGE: {("Main.Cart",): 300},
-            metrics.ENTITY_SET_ASIDE: {("Main.Cart",): 2},
-        }
-        wait_for_text(page, "#banner", "200,006 messages waiting, the oldest for 5 min")
-        click(page, "#banner a", "2 messages set aside in Cart")
-        wait_for_text(page, ".entities tbody tr:last-child", "200,0005 min")
-        page.resize(360, 700)
-        page.wait("document.documentElement.scrollWidth <= 360")
+    readings["c"] |= {
+        metrics.ENTITY_BACKLOG: {("Main.Cart",): 200_000},
+        metrics.ENTITY_BACKLOG_AGE: {("Main.Cart",): 300},
+        metrics.ENTITY_SET_ASIDE: {("Main.Cart",): 2},
+    }
+    wait_for_text(page, "#banner", "200,006 messages waiting, the oldest for 5 min")
+    click(page, "#banner a", "2 messages set aside in Cart")
+    wait_for_text(page, ".entities tbody tr:last-child", "200,0005 min")
+    page.resize(360, 700)
+    page.wait("document.documentElement.scrollWidth <= 360")
 
-        readings |= {name: healthy_readings() for name in readings}
-        page.wait("!document.querySelector('#banner').textContent")
+    readings |= {name: healthy_readings() for name in readings}
+    page.wait("!document.querySelector('#banner').textContent")
 
 
 class Traffic(Metric):
@@ -298,8 +308,8 @@ class Traffic(Metric):
 
 
 @pytest.mark.external
-def test_page_shows_errors_routes_and_leases(
-    scripted: tuple[Readings, str], monkeypatch: pytest.MonkeyPatch
+def test_page_shows_errors_routes_leases_and_clients(
+    browser: Browser, scripted: tuple[Readings, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     readings, url = scripted
     readings["a"][Traffic(("/items/:id", 500, 0.07), *[("/items/:id", 200, 0.002)] * 8)] = None
@@ -308,33 +318,44 @@ def test_page_shows_errors_routes_and_leases(
     holder = {"pid": "<0.9>", "seconds": 42, "has_exited": False}
     readings["a"]["leases"] = {"total": 1, "entries": [lease | {"holder": holder}]}
     readings["b"]["leases"] = {"total": 1, "entries": [lease | {"waiters": 3}]}
-    with running_browser() as browser:
-        page = browser.open(url)
-        # Of the 11 requests in a poll, 2 fail. The mean of the nodes' shares would be 31%.
-        page.wait("/responses1[789]/.test(document.querySelector('.tiles .bad')?.textContent)")
-        click(page, ".notice", "5xx responses on 2 nodes")
-        wait_for_text(page, "tbody tr:first-child", "/items/:id")
-        click(page, "th a", "p95")
-        wait_for_text(page, "tbody tr:first-child", f"GET{MARKUP}")
-        wait_for_text(page, "tbody tr:first-child", "60 s> 10 s")
-        click(page, ".choices a", "b")
-        wait_for_text(page, "tbody tr:last-child", "70 ms75 ms97.5 ms99.5 ms")
-        wait_for_text(page, ".chart .heading", "Share of 5xx responses50%")
-        page.resize(360, 700)
-        page.wait("document.documentElement.scrollWidth <= 360")
+    page = browser.open(url)
+    # Of the 11 requests in a poll, 2 fail. The mean of the nodes' shares would be 31%.
+    page.wait("/responses1[789]/.test(document.querySelector('.tiles .bad')?.textContent)")
+    click(page, ".notice", "5xx responses on 2 nodes")
+    wait_for_text(page, "tbody tr:first-child", "/items/:id")
+    click(page, "th a", "p95")
+    wait_for_text(page, "tbody tr:first-child", f"GET{MARKUP}")
+    wait_for_text(page, "tbody tr:first-child", "60 s> 10 s")
+    click(page, ".choices a", "b")
+    wait_for_text(page, "tbody tr:last-child", "70 ms75 ms97.5 ms99.5 ms")
+    wait_for_text(page, ".chart .heading", "Share of 5xx responses50%")
+    page.resize(360, 700)
+    page.wait("document.documentElement.scrollWidth <= 360")
 
-        click(page, "nav a", "Leases")
-        wait_for_text(page, "tbody tr", f"{MARKUP}held42 sa<0.9>7b \N{MULTIPLICATION SIGN} 3")
-        wait_for_text(page, ".note", "do not report their leases: c.")
-        readings["a"]["leases"] = {"total": 0, "entries": []}
-        wait_for_text(page, "tbody tr", "no holder")
-        assert page.value("document.querySelector('#banner').textContent") == ""
-        merge = LeaseTable.merge
-        monkeypatch.setattr(
-            LeaseTable, "merge", lambda table, nodes, now: merge(table, nodes, now + 60)
-        )
-        wait_for_text(page, "#banner", f"No holder for the lease {MARKUP}3 contenders waiting")
-        assert page.value("document.querySelectorAll(':is(main, #banner) img').length") == 0
+    click(page, "nav a", "Leases")
+    wait_for_text(page, "tbody tr", f"{MARKUP}held42 sa<0.9>7b \N{MULTIPLICATION SIGN} 3")
+    wait_for_text(page, ".note", "do not report their leases: c.")
+    readings["a"]["leases"] = {"total": 0, "entries": []}
+    wait_for_text(page, "tbody tr", "no holder")
+    assert page.value("document.querySelector('#banner').textContent") == ""
+    merge = LeaseTable.merge
+    monkeypatch.setattr(
+        LeaseTable, "merge", lambda table, nodes, now: merge(table, nodes, now + 60)
+    )
+    wait_for_text(page, "#banner", f"No holder for the lease {MARKUP}3 contenders waiting")
+    assert page.value("document.querySelectorAll(':is(main, #banner) img').length") == 0
+
+    counts = dict.fromkeys(("connected_seconds", "requests", "open_requests", "subscriptions"), 1)
+    idle = {"name": "0", "address": "10.0.0.1:9", "queued_bytes": 0, **counts}
+    slow = idle | {"name": MARKUP, "queued_bytes": 3_000_000}
+    readings["a"]["clients"] = {"total": 10_000, "entries": [idle] * 200}
+    readings["b"]["clients"] = {"total": 1, "entries": [slow]}
+    click(page, "nav a", "Clients")
+    click(page, ".choices a", "All nodes")
+    wait_for_text(page, ".heading", "The busiest 200 of 10,001")
+    wait_for_text(page, "tbody tr:first-child", f"{MARKUP}b10.0.0.1:91 s1113 MB")
+    wait_for_text(page, ".note", "do not report their clients: c.")
+    page.wait("document.documentElement.scrollWidth <= 360")
 
 
 WORKFLOWS = f"""\
@@ -359,10 +380,10 @@ end
 
 
 @pytest.mark.external
-def test_page_lists_runs_and_draws_their_timelines(tmp_path: Path) -> None:
+def test_page_lists_runs_and_draws_their_timelines(browser: Browser, tmp_path: Path) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(WORKFLOWS)
-    with reserved_ports(1) as ports, killing_programs(), running_browser() as browser:
+    with reserved_ports(1) as ports, killing_programs():
         name = f"a@127.0.0.1:{ports[0]}"
         Program(path, name, MESH_STORE=f"sqlite:{tmp_path}/store.db").expect("ready")
         with running_dashboard(name) as (_, url):

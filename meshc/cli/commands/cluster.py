@@ -1,4 +1,4 @@
-"""`meshc cluster`: show the status of a running node, its peers and its clustered work."""
+"""`meshc cluster`: show the status of a running node, its peers, clients and clustered work."""
 
 from __future__ import annotations
 
@@ -8,8 +8,13 @@ from typing import Any
 
 from meshc.cli.commands import cluster_continuity
 from meshc.cli.node_client import json_text, show_replies, table
-from meshrt.node.admin_client import query_status
+from meshc.cli.observe_client import query_clients
+from meshrt.node.admin_client import AdminRequestError, query_status
 from meshrt.node.wire.peer_log import printable
+
+# The number of clients that `status` lists, as text and as JSON.
+_TEXT_CLIENTS = 20
+_JSON_CLIENTS = 1000
 
 
 def cluster(options: argparse.Namespace) -> int:
@@ -21,6 +26,12 @@ def _query_output(options: argparse.Namespace, cookie: str, timeout: float) -> s
     target = options.target
     if options.action == "status":
         status = query_status(target, cookie, timeout)
+        try:
+            limit = _JSON_CLIENTS if options.json else _TEXT_CLIENTS
+            status["clients"] = query_clients(limit, target, cookie, timeout)
+        except AdminRequestError:
+            # A node of an older build closes the connection. Its status is still useful.
+            status["clients"] = None
         return _json(as_json(target, status), options) if options.json else as_text(target, status)
     limit = cluster_continuity.LIMIT if options.limit is None else options.limit
     response = cluster_continuity.query_continuity(
@@ -47,6 +58,7 @@ def as_json(target: str, status: dict[str, Any]) -> dict[str, Any]:
         },
         "node": {key: status[key] for key in ("creation", "uptime_ms", "ticktime_ms", "strangers")},
         "sessions": list(status["sessions"]),
+        "clients": status["clients"],
         "names": {"total": status["names_total"], "entries": list(status["names"])},
         "processes": {"total": status["processes"], "runnable": status["runnable"]},
     }
@@ -64,6 +76,7 @@ def as_text(target: str, status: dict[str, Any]) -> str:
     if status["sessions"]:
         lines.append("sessions:")
         lines += [f"  {line}" for line in table(_sessions(status["sessions"]))]
+    lines += _client_lines(status["clients"])
     names = status["names"]
     left_out = status["names_total"] - len(names)
     lines += _listing("names", [f"{entry['name']} {entry['pid']}" for entry in names])
@@ -103,6 +116,29 @@ def _sessions(sessions: list[dict[str, Any]]) -> list[tuple[str, ...]]:
             )
         )
     return rows
+
+
+def _client_lines(clients: dict[str, Any] | None) -> list[str]:
+    if clients is None:
+        return ["clients: not reported; the node may run an older build"]
+    if not clients["total"]:
+        return []
+    rows: list[tuple[str, ...]] = [
+        ("client", "address", "age", "requests", "open", "subscriptions", "queue")
+    ]
+    rows += [
+        (
+            printable(client["name"]),
+            client["address"],
+            _duration(round(client["connected_seconds"] * 1000)),
+            *(str(client[count]) for count in ("requests", "open_requests", "subscriptions")),
+            _size(client["queued_bytes"]),
+        )
+        for client in clients["entries"]
+    ]
+    lines = [f"clients: {clients['total']}", *(f"  {line}" for line in table(rows))]
+    left_out = clients["total"] - len(clients["entries"])
+    return [*lines, f"  … {left_out} more"] if left_out else lines
 
 
 def _size(count: int) -> str:

@@ -81,6 +81,8 @@ def with_backlogs(
 def overview_lines(overview: dict[str, Any], target: str) -> list[str]:
     """Format the process table, the entity table and the supervision trees."""
     lines = [f"{target}: {overview['total']} processes, {overview['runnable']} runnable"]
+    if clients := overview.get("clients"):
+        lines[0] += f", {clients} client{'s' * (clients != 1)}"
     if overview.get("unmeasured"):
         lines[0] += f" (no time to measure the newest {overview['unmeasured']})"
     rows = [_COLUMNS, *map(_row, overview["processes"])]

@@ -236,6 +236,7 @@ def _describe_node(name: str, node: Node, since: float) -> dict[str, Any]:
         "readiness": _readiness([]),
         "crashes": [],
         "leases": None,
+        "clients": None,
         **node.latest,
         "samples": [sample for sample in node.samples if sample["time"] > since],
     }

@@ -16,6 +16,7 @@ from meshrt.entities.lease_driver import hold, start_while_member
 from meshrt.entities.store.opening import configured_store
 from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.node import observe_queries
+from meshrt.node.client_server import ClientServer
 from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.core.reason import KILLED
@@ -182,10 +183,10 @@ def test_snapshot_lists_holders_and_waiters(monkeypatch: pytest.MonkeyPatch) -> 
         yield from me.trio(driver._store.select, claim)
         waiters = [spawn(hold, name, token) for name in ("export", "export", "vacant")]
         yield from views(me)
-        before = yield from me.trio(observe_queries._snapshot, False)
+        before = yield from me.trio(observe_queries._snapshot, ClientServer(print), False)
         holder.interrupt(KILLED)
         yield from views(me, 1)
-        after = yield from me.trio(observe_queries._snapshot, False)
+        after = yield from me.trio(observe_queries._snapshot, ClientServer(print), False)
         call.released.set()
         for waiter in waiters:
             waiter.interrupt(KILLED)

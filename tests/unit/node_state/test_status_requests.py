@@ -101,7 +101,7 @@ def test_tool_is_disconnected_for_a_second_concurrent_request() -> None:
 def test_failing_query_is_answered_and_does_not_stop_the_node() -> None:
     replies: list[Any] = []
     tool: Any = SimpleNamespace(send=replies.append, close=lambda _reason: None)
-    broken_cluster: Any = None
-    trio.run(_handle_query, broken_cluster, tool, Call(1, 0, "process", 2, "", "", ("name", 1)))
+    broken_host: Any = None
+    trio.run(_handle_query, broken_host, tool, Call(1, 0, "process", 2, "", "", ("name", 1)))
     (reply,) = replies
     assert not reply.ok and reply.text.startswith("internal error: AttributeError")

@@ -210,7 +210,17 @@ def test_status_example_matches_the_command_output() -> None:
         "round_trip_us": 410,
         "silent_ms": 0,
     }
+    client = {
+        "name": "uvicorn.812@web-1",
+        "address": "10.0.0.21",
+        "connected_seconds": 754,
+        "requests": 48210,
+        "open_requests": 3,
+        "subscriptions": 0,
+        "queued_bytes": 0,
+    }
     status = {
+        "clients": {"total": 1, "entries": [client]},
         "name": "shop@10.0.0.7:4370",
         "uptime_ms": 192 * 60_000,
         "creation": 2017186983,

@@ -15,6 +15,7 @@ from meshrt.entities.memory import measure_entities
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.turn import Behaviour, State
 from meshrt.entities.store.interface import Key, encode_key
+from meshrt.node.client_server import ClientServer
 from meshrt.node.observe_queries import handle_query
 from meshrt.observe import overview
 from meshrt.observe.memory import Meter
@@ -49,7 +50,9 @@ def test_overview_lists_types_keys_and_backlogs(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(entity_hooks, "measure_memory", lambda m: measure_entities(entities, m))
     monkeypatch.setattr(overview, "shares", lambda: None)
     monkeypatch.setattr(overview, "PROCESSES", {})
-    reply = trio.run(handle_query, cast("Any", None), "processes", ("memory", 1), False)
+    reply = trio.run(
+        handle_query, cast("Any", None), ClientServer(print), "processes", ("memory", 1), False
+    )
     monkeypatch.setattr(observe_client, "query_subject", lambda *_: json.loads(reply))
     found = observe_client.query_processes("memory", 1, "a", "cookie", 1)
     metrics = [

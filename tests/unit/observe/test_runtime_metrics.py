@@ -21,6 +21,7 @@ from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.node import api
 from meshrt.node import metrics as node_metrics
+from meshrt.node.client_server import ClientServer
 from meshrt.observe import collection, health, metrics, runtime_metrics, timing
 from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
@@ -232,7 +233,9 @@ def test_utilization_and_lag_follow_the_clocks(monkeypatch: pytest.MonkeyPatch) 
 def test_cluster_metrics_count_names_conflicts_and_bytes() -> None:
     def body(me: Process) -> Steps:
         lab = Lab()
-        node_metrics.measure(lab.cluster)
+        clients = ClientServer(print)
+        clients.request_count, clients.dropped_count = 5, 4
+        node_metrics.measure(lab.cluster, clients)
         lab.register("both", 1)
         lab.register("own", 2)
         peer = lab.peer("z@h", 1, entry("both", "z@h"), entry("other", "z@h", registration=2))
@@ -242,6 +245,8 @@ def test_cluster_metrics_count_names_conflicts_and_bytes() -> None:
     expected = {
         "mesh_cluster_peers": 1,
         "mesh_global_names": 3,
+        "mesh_client_requests_total": 5,
+        "mesh_clients_dropped_total": 4,
         "mesh_global_conflicts_total": 1,
         "mesh_peer_sent_bytes_total z@h": 10,
         "mesh_peer_received_bytes_total z@h": 20,

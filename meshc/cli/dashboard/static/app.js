@@ -1,6 +1,7 @@
 // The entry point of the dashboard: polling, navigation and rendering.
 
 import {drawCharts} from "./charts.js"
+import {clients} from "./client_view.js"
 import {charts, crashes, entities, overview, totalCrashes} from "./cluster_views.js"
 import {empty, html, update} from "./dom.js"
 import {clock, compact} from "./format.js"
@@ -11,7 +12,7 @@ import {order, processes, supervisors} from "./node_views.js"
 import {link, route, selectedNode, state, viewLink} from "./state.js"
 import {workflowNode, workflowQuery, workflowSearch, workflows} from "./workflow_views.js"
 
-const VIEWS = {overview, charts, http, processes, supervisors, entities, workflows, leases, crashes}
+const VIEWS = {overview, charts, http, processes, supervisors, entities, workflows, leases, clients, crashes}
 // The page asks twice as often as the command polls the nodes, so an event appears within 2 seconds.
 const POLL_MS = 500
 const HISTORY_SECONDS = 600

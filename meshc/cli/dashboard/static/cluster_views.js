@@ -100,6 +100,7 @@ function nodeTable() {
     column("Lag, p95", FIGURES.lag, "wide"),
     column("Requests", FIGURES.requests, "wide"),
     column("5xx", FIGURES.errorShare, "wide"),
+    ...hasData(FIGURES.clients) ? [column("Clients", FIGURES.clients, "wide")] : [],
   ], state.nodes, node => node.name)
 }
 

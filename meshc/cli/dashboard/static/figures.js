@@ -80,6 +80,9 @@ export const FIGURES = {
   queueAge: figure("Age of the oldest queued run", seconds, gauge("mesh_workflow_queue_age_seconds"), max),
   steps: figure("Step attempts", rate, counter("mesh_workflow_steps_total")),
   stepDuration: figure("Step duration, p95", seconds, percentile95("mesh_workflow_step_duration_seconds"), max),
+  clients: figure("Connected clients", compact, gauge("mesh_clients")),
+  clientRequests: figure("Client requests", rate, counter("mesh_client_requests_total")),
+  clientDrops: figure("Dropped clients", rate, counter("mesh_clients_dropped_total")),
   connections: figure("Database connections", compact, gauge("db_client_connections")),
   waiting: figure("Waiting for a database connection", compact, gauge("db_client_connection_pending_requests")),
 }

@@ -4,6 +4,9 @@ import {svg} from "./dom.js"
 import {FIGURES, latest, sum} from "./figures.js"
 import {bytes, duration, percent, seconds} from "./format.js"
 
+/** The number of unsent bytes above which a connection is marked. */
+export const BACKLOG_BYTES = 65536
+
 /** Return one entry for each pair of nodes that at least one of them reports as connected. */
 export function connections(nodes) {
   const peer = (from, to) => from.peers.find(({name}) => name === to.name)
@@ -40,7 +43,7 @@ export function topology(nodes, now, width, href) {
     nodes.map(node => circle(node, places.get(node), radius, now, href(node))))
 }
 
-const line = ({a, b, from, to, state, traffic, queued}) => svg(`line.${queued > 65536 ? "queued" : state}`,
+const line = ({a, b, from, to, state, traffic, queued}) => svg(`line.${queued > BACKLOG_BYTES ? "queued" : state}`,
   {x1: from.x, y1: from.y, x2: to.x, y2: to.y, "stroke-width": Math.max(1.25, Math.log10(traffic || 1) - 1.5)},
   svg("title", `${a.label} and ${b.label}: ${state === "up" ? `${bytes(traffic)}/s, ${bytes(queued)} queued` : state}`))
 

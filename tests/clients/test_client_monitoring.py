@@ -1,0 +1,59 @@
+"""Clients in the metrics, in the dashboard's snapshot, and in the output of the commands."""
+
+from __future__ import annotations
+
+import json
+import os
+from argparse import Namespace
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+import trio
+
+from meshc.cli.commands import cluster
+from meshc.cli.commands.observe import overview_lines
+from meshc.cli.dashboard.monitor import summarize
+from meshc.cli.observe_client import query_processes, query_snapshot
+from meshrt.node.admin_client import AdminRequestError
+from meshrt.node.client_server import ClientStatus
+from meshrt.node.observe_queries import handle_query
+from tests.clients.bank_nodes import COOKIE, BankNode
+
+
+def status_of(node: BankNode, *, as_json: bool) -> str:
+    options = Namespace(target=node.name, action="status", json=as_json, watch=None)
+    return cluster._query_output(options, COOKIE, 60)
+
+
+def test_tools_show_a_connected_client(
+    bank: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    bank.Account.balance("ann")
+    snapshot = query_snapshot(node.name, COOKIE, 60)
+    values = summarize(snapshot["metrics"])["values"]
+    [client] = snapshot["clients"]["entries"]
+    assert f".{os.getpid()}@" in client["name"]
+    assert values["mesh_clients"] == snapshot["clients"]["total"] == 1
+    assert values["mesh_client_requests_total"] == client["requests"] > 0
+    overview = query_processes("mailbox", 1, node.name, COOKIE, 60)
+    assert overview_lines(overview, node.name)[0].endswith(", 1 client")
+    assert f"\n  {client['name']}  {client['address']}  " in status_of(node, as_json=False)
+    assert json.loads(status_of(node, as_json=True))["clients"]["total"] == 1
+
+    def close_as_an_older_build(*_: object) -> None:
+        raise AdminRequestError("closed the connection without a reply")
+
+    monkeypatch.setattr(cluster, "query_clients", close_as_an_older_build)
+    assert "\nclients: not reported" in status_of(node, as_json=False)
+
+
+def test_only_the_busiest_of_many_clients_are_listed() -> None:
+    statuses = [ClientStatus(f"{n}", "", 0, n, 0, 0, 0) for n in range(10_000)]
+    statuses[7] = statuses[7]._replace(queued_bytes=1)
+    statuses[8] = statuses[8]._replace(open_requests=1)
+    clients: Any = SimpleNamespace(statuses=lambda: statuses, connected_count=len(statuses))
+    listing = json.loads(trio.run(handle_query, None, clients, "clients", ("", 3), False))
+    assert [client["name"] for client in listing["entries"]] == ["7", "8", "9999"]
+    lines = cluster._client_lines(listing)
+    assert (lines[0], lines[-1], len(lines)) == ("clients: 10000", "  … 9997 more", 6)
