@@ -321,6 +321,16 @@ def test_page_shows_errors_routes_leases_and_clients(
     page = browser.open(url)
     # Of the 11 requests in a poll, 2 fail. The mean of the nodes' shares would be 31%.
     page.wait("/responses1[789]/.test(document.querySelector('.tiles .bad')?.textContent)")
+    # A node that answers late still counts for the cluster, and one that has stopped does not.
+    assert page.value(
+        """import("./figures.js").then(({FIGURES, overallHistory}) => {
+          const node = (...rows) => ({state: "up", samples: rows.map(
+            ([time, creation, server_errors]) => ({time, creation, server_errors}))})
+          const late = node([0, 1, 0], [1, 1, 2], [9, 1, 18])
+          const restarted = node([0, 1, 0], [1, 1, 5], [8, 2, 70], [9, 2, 71])
+          return overallHistory(FIGURES.errors, [late, restarted], [1, 6, 9])
+        })"""
+    ) == [7, 2, 3]
     click(page, ".notice", "5xx responses on 2 nodes")
     wait_for_text(page, "tbody tr:first-child", "/items/:id")
     click(page, "th a", "p95")

@@ -5,6 +5,11 @@ import {bytes, compact, percent, rate, seconds, share} from "./format.js"
 // Rates and percentiles cover this many samples, which keeps the lines calm.
 const WINDOW = 5
 
+// The seconds for which a sample extends a node's line, and for which it counts towards the cluster's.
+// An overloaded node answers late, and the cluster's errors must not seem to stop in the meantime.
+const NODE_SAMPLE_SECONDS = 3
+const CLUSTER_SAMPLE_SECONDS = 15
+
 const gauge = name => (samples, at) => samples[at].values[name] ?? null
 
 /** Return the first sample of the window. A restart resets the counters, so the window starts after it. */
@@ -123,16 +128,17 @@ export function overallHistory(figure, nodes, times) {
     const [part, total] = figure.parts.map(each => overallHistory(each, nodes, times))
     return times.map((_, at) => divide(part[at], total[at]))
   }
-  const lines = nodes.map(node => history(figure, node, times))
+  const lines = nodes.map(node => history(figure, node, times, CLUSTER_SAMPLE_SECONDS))
   return times.map((_, at) => combine(figure, lines.map(line => line[at])))
 }
 
 /** Return the value at each of `times`, or null where the node has no recent sample. */
-export function history(figure, {samples, state}, times) {
+export function history(figure, {samples, state}, times, lifetime = NODE_SAMPLE_SECONDS) {
   let at = -1
   return times.map(time => {
     while (samples[at + 1]?.time <= time) at++
-    const maxAge = state !== "up" && at === samples.length - 1 ? 1 : 3
+    const isLast = at === samples.length - 1 ? state !== "up" : samples[at + 1].creation !== samples[at]?.creation
+    const maxAge = isLast ? 1 : lifetime
     return at >= 0 && time - samples[at].time < maxAge ? figure.read(samples, at) : null
   })
 }
