@@ -7,7 +7,7 @@ and return Python expressions as source strings.
 from __future__ import annotations
 
 from meshc.bindings.context import BindingContext
-from meshc.bindings.type_hints import WORKFLOWS, hint, run_class
+from meshc.bindings.type_hints import NAMES, WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.print import show_stored
@@ -19,6 +19,9 @@ _CONVERTERS = {
     "RunStatus": "run_status",
     "WorkflowError": "workflow_error",
 }
+
+# The types with a handle, and the module that has its class and its function `to_…`.
+_HANDLES = {"Run": WORKFLOWS, "Signal": WORKFLOWS, "Name": NAMES}
 
 
 def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
@@ -50,12 +53,12 @@ class InboundConversions(Conversions):
         name = _library_name(type_)
         if name in _CONVERTERS:
             return f"{self.runtime(f'from_{_CONVERTERS[name]}', WORKFLOWS)}({value})"
-        if isinstance(type_, TCon) and name in ("Run", "Signal"):
+        if isinstance(type_, TCon) and name in _HANDLES:
             return self._handle(type_, value)
         return super().to_python(type_, value)
 
     def _handle(self, type_: TCon, value: str) -> str:
-        """Return code for the handle of a run or a signal, with the conversion of its values."""
+        """Return code for the handle of a type in `_HANDLES`, with the conversion of its values."""
         module, part = self.f.module, self.f.names.claim("value")
         assert isinstance(module, BindingContext)
         if type_.built_in == "Run":
@@ -64,7 +67,7 @@ class InboundConversions(Conversions):
                 self.result(type_.args[0], part),
             )
         else:
-            cls = self.runtime("SignalHandle", WORKFLOWS)
+            cls = self.runtime(f"{type_.built_in}Handle", _HANDLES[type_.built_in])
             converted = self.from_python(type_.args[0], part)
         return f"{cls}({value}, lambda {part}: {converted})"
 
@@ -78,9 +81,9 @@ class InboundConversions(Conversions):
         name = _library_name(type_)
         if name in _CONVERTERS:
             return f"{self.runtime(f'to_{_CONVERTERS[name]}', WORKFLOWS)}({value})"
-        if isinstance(type_, TCon) and name in ("Run", "Signal"):
+        if isinstance(type_, TCon) and name in _HANDLES:
             printed = None if free_variables([type_]) else show_stored(type_.args[0])
-            return f"{self.runtime(f'to_{name.lower()}', WORKFLOWS)}({value}, {printed!r})"
+            return f"{self.runtime(f'to_{name.lower()}', _HANDLES[name])}({value}, {printed!r})"
         return (
             self._wrap_callable(type_, value)
             if isinstance(type_, TFun)

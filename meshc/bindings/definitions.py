@@ -265,10 +265,9 @@ class Definitions:
             assert isinstance(type_, TFun)
             if not self._is_convertible(f"{name}.{client_name}", type_):
                 continue
-            called = self._value(
-                module.definition(module.typed.name, ("client", name, client_name)), client.ref.unit
-            )
+            called = module.definition(module.typed.name, ("client", name, client_name))
             if client.handler is None:
+                called = self._value(called, client.ref.unit)
                 clauses = [clause.clause.params for clause in service.init]
                 parameters = name_parameters(clauses, type_.params)
                 routine = self._routine(client_name, parameters, first="cls", crosses_threads=True)
@@ -278,11 +277,20 @@ class Definitions:
                 lines.append("@classmethod")
             else:
                 parameters = name_parameters([client.handler.params], type_.params[1:])
-                routine = self._routine(client_name, parameters, first="self", crosses_threads=True)
-                pid = f"{routine.first}.pid.pid"
-                body = routine.call(type_.result, called, [pid, *routine.arguments()])
+                timeout = _unique("timeout", {parameter for parameter, _ in parameters})
+                routine = FunctionBuilder(
+                    module,
+                    client_name,
+                    parameters,
+                    first="self",
+                    crosses_threads=True,
+                    is_service=True,
+                    options=[(timeout, "int")],
+                )
+                arguments = [f"{routine.first}.pid.pid", *routine.options, *routine.arguments()]
+                body = routine.call(type_.result, called, arguments)
                 result = hint(module, type_.result, "got")
-            method = "pid_" if client_name == "pid" else public_name(client_name)
+            method = public_name(client_name) + "_" * (client_name in ("pid", "named"))
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden)))
         base = module.runtime("meshrt.python.client", "Client")
         return self._named_class(f"{public}({base})", lines)

@@ -42,6 +42,7 @@ class FunctionBuilder:
             an async module.
         is_request: Whether the Mesh function only sends a request, which a client can do without a
             process.
+        is_service: Whether the Mesh function is the client function of a service's handler.
         options: The names and hints of keyword-only parameters, which default to None.
     """
 
@@ -54,6 +55,7 @@ class FunctionBuilder:
         first: str = "",
         crosses_threads: bool = False,
         is_request: bool = False,
+        is_service: bool = False,
         options: Sequence[tuple[str, str]] = (),
     ) -> None:
         self.module = module
@@ -62,6 +64,7 @@ class FunctionBuilder:
         """The parameters that default to `...`."""
         self.crosses_threads = crosses_threads
         self.is_request = is_request
+        self.is_service = is_service
         self.awaits = module.awaits and crosses_threads
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
@@ -98,6 +101,8 @@ class FunctionBuilder:
         source, name = "inbound_calls", "in_process"
         if self.is_request:
             source, name = "cluster_calls", "in_cluster"
+        elif self.is_service:
+            source, name = "client", "call_service"
         caller = self.module.runtime(f"meshrt.python.{source}", name + "_async" * self.awaits)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
         return f"await {called}" if self.awaits else called

@@ -177,8 +177,9 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
     if typed.workflows:
         yield "id"
     for service in typed.services:
+        yield "timeout"
         if service.entity is not None:
-            yield from ("key", "id", "timeout", "after", "limit")
+            yield from ("key", "id", "after", "limit")
         listed += [clause.clause.params for clause in service.init]
         listed += [handler.definition.params for handler in service.handlers]
     for params in listed:

@@ -23,11 +23,14 @@ _CONCRETE = {"List": "list", "Map": "dict", "Set": "set"}
 WORKFLOWS = "meshrt.workflows.python"
 """The module with the Python classes of the types of workflows."""
 
+NAMES = "meshrt.python.name_handle"
+
 # The module and class name for each type. The module is empty for built-in classes.
 _OBJECTS = {
     "Atom": ("", "str"),
     "DateTime": ("datetime", "datetime"),
     "Decimal": ("decimal", "Decimal"),
+    "Name": (NAMES, "NameHandle"),
     "Pid": ("meshrt.python.pid_handle", "PidHandle"),
     "RunState": (WORKFLOWS, "RunState"),
     "RunStatus": (WORKFLOWS, "RunStatus"),

@@ -21,6 +21,8 @@ admin_client, admin_server  the admin protocol that `meshc` uses to query a node
 client                      programs that call the cluster without joining it
 client_server               the connections of such clients
 client_operations           the registry of the operations that clients can request
+gateway                     the operations on services, names and groups
+service_requests            requests to a global name, and casts with a confirmation
 metrics                     the metrics of the cluster and its connections
 spans                       the tracing of remote calls and casts
 observe_queries             the admin queries of `meshc observe`

@@ -13,8 +13,15 @@ from typing import Any
 import trio
 
 from meshrt.crash.report import report_failed_call
+from meshrt.node import service_requests
 from meshrt.node.bootstrap import LAUNCHED, BadEnvironment, describe_bind, plan
-from meshrt.node.client.current import IS_SERVER, is_client, may_become_client
+from meshrt.node.client.current import (
+    IS_SERVER,
+    Client,
+    current_client,
+    is_client,
+    may_become_client,
+)
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.joining import wait_for_peers
 from meshrt.node.remote_pid import RemotePid, pid_to_triple
@@ -30,8 +37,9 @@ from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn_entry
+from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.system_messages import NO_REPLACEMENT
-from meshrt.values import Err, Ok
+from meshrt.values import Err, Ok, Panic
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
 IntLater = Generator[Any, Any, int]
@@ -153,6 +161,8 @@ def node_of(pid: Pid) -> str:
     """Return the name of the node of a process, or "" for the null pid."""
     if isinstance(pid, RemotePid):
         return pid.triple.node
+    if pid.is_routed:
+        return getattr(pid.target, "node", "")  # type: ignore[attr-defined]
     return "" if pid == NULL_PID else self_name()
 
 
@@ -191,7 +201,7 @@ def spawn(
 
     If `where` is this node, `entry` is spawned directly. Returns the null pid on failure.
     """
-    node = program_node()
+    node = _hosting_node("spawn a process on a node")
     if where == self_name() and where:
         process = spawn_entry(entry, *args)
         if linked:
@@ -214,7 +224,7 @@ def call(
     Returns `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`. `timeout` is in
     seconds, and None selects the node's default.
     """
-    node = program_node()
+    node = _hosting_node("use `Node.call`")
     cluster = node.cluster
     seconds = cluster.settings.call_time if timeout is None else timeout
     session = cluster.sessions.find(where)
@@ -257,7 +267,7 @@ def register(me: Process, name: str, pid: Pid) -> IntLater:
     Returns 1 if the name is taken, empty or too long, or if the process has exited. Returns 2 if
     the registration is undecided after the timeout.
     """
-    node = program_node()
+    node = _hosting_node("register a global name")
     triple = pid_to_triple(pid, node.cluster)
     if triple is None or not is_global_name(name):
         return 1
@@ -272,7 +282,7 @@ def unregister(me: Process, name: str) -> IntLater:
 
     Returns 1 if the name is not registered, and 2 if its home node does not reply in time.
     """
-    node = program_node()
+    node = _hosting_node("unregister a global name")
     code: int = yield from node.call(me, lambda key: node.cluster.unregister(name, key, _now()))
     return code
 
@@ -280,8 +290,24 @@ def unregister(me: Process, name: str) -> IntLater:
 def whereis(name: str) -> Pid:
     """Return the process with this global name, or the null pid if it is not registered."""
     node = program_node()
-    triple = node.cluster.whereis(name)
-    return NULL_PID if triple is None else node.pid(triple)
+    if not node.cluster.is_started and (client := current_client()) is not None:
+        return _whereis_as_client(client, name)
+    return service_requests.whereis(name)
+
+
+def _whereis_as_client(client: Client, name: str) -> Pid:
+    from meshrt.node.client import pids
+
+    pid: Pid = Suspending(pids.whereis)(client, name)
+    return pid
+
+
+def _hosting_node(action: str) -> Node:
+    """Return the program's node. Panics in a client, which cannot perform `action`."""
+    node = program_node()
+    if not node.cluster.is_started and is_client():
+        raise Panic(f"a client cannot {action}. Call a service on a node that does it")
+    return node
 
 
 def _now() -> float:

@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 import trio
 
 from meshrt import log
+from meshrt.node import gateway as gateway  # Registers its operations.
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.bootstrap import bind_address, describe_bind
 from meshrt.node.client.current import IS_SERVER, is_client
@@ -42,6 +43,7 @@ from meshrt.node.remote_pid import (
 from meshrt.node.responsiveness import Responsiveness
 from meshrt.node.rpc_server import reject_call, serve, start_call, start_process
 from meshrt.node.sending import Sender, unsendable_message
+from meshrt.node.service_requests import DELIVERY, serve_delivery
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
@@ -320,6 +322,9 @@ class Node:
         """Deliver a peer's request to a service, or answer its query about a group."""
         if not request.number and request.service == SERVICE:
             self.groups.serve(connection, request)
+        elif request.handler == DELIVERY[1] and request.service == DELIVERY[0]:
+            is_current = request.creation == self.cluster.creation
+            serve_delivery(self.find(request.number) if is_current else None, connection, request)
         else:
             serve(self, connection, request)
 

@@ -89,6 +89,12 @@ class Groups:
                 raise Panic(unsendable_message(error)) from None
             responsiveness.enforce_hard_limit(session.connection)
 
+    def publish(self, key: Key, message: object) -> None:
+        """Send a message to the members on all nodes, with backpressure from the peers."""
+        self.forward(key, message)
+        deliver(key, message)
+        self.pace()
+
     def pace(self) -> None:
         """Park the running process while the send buffer of a responsive peer is full."""
         if scheduler.running.__class__ is Process:

@@ -4,11 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any
+from typing import Any, Self, TypeVar
 
+from meshrt.process.behaviours.service import CALL_TIMEOUT, call_within
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.suspending import Suspending
+from meshrt.python.cluster_calls import in_cluster, in_cluster_async
+from meshrt.python.convert import to_str
+from meshrt.python.inbound_calls import in_process, in_process_async
+from meshrt.python.name_handle import NameHandle
 from meshrt.python.pid_handle import PidHandle, to_pid
+
+R = TypeVar("R")
 
 
 class Client:
@@ -18,6 +25,22 @@ class Client:
 
     def __init__(self, pid: PidHandle | Pid) -> None:
         self.pid = pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))
+
+    @classmethod
+    def named(cls, name: str | NameHandle) -> Self:
+        """Return a handle for whichever instance of the service has a global name.
+
+        The name is looked up for each request, so the handle survives restarts of the service. A
+        request waits up to 2 seconds for a missing name, and then fails with `NoProcess`.
+
+        Args:
+            name: A name of `Global.register`, the text of a `Name<T>` of this service, or such a
+                `Name<T>` itself.
+        """
+        # This import is slow, and programs that use only pids do not need it.
+        from meshrt.node.client.pids import RoutedPid
+
+        return cls(name.pid if isinstance(name, NameHandle) else RoutedPid(to_str(name)))
 
     def __eq__(self, other: object) -> bool:
         return other.__class__ is self.__class__ and other.pid == self.pid
@@ -29,6 +52,37 @@ class Client:
         return f"{self.__class__.__name__}({self.pid!r})"
 
 
+def call_service(
+    convert: Callable[[Any], R], client: Any, pid: Pid, timeout: int | None, *arguments: Any
+) -> R:
+    """Perform a call or a cast with the client function `client`, and block meanwhile."""
+    run = in_cluster if pid.is_routed else in_process
+    return run(convert, *_service_request(client, pid, timeout), *arguments)
+
+
+async def call_service_async(
+    convert: Callable[[Any], R], client: Any, pid: Pid, timeout: int | None, *arguments: Any
+) -> R:
+    """Like `call_service`, but wait in asyncio or Trio."""
+    run = in_cluster_async if pid.is_routed else in_process_async
+    return await run(convert, *_service_request(client, pid, timeout), *arguments)
+
+
+def _service_request(client: Any, pid: Any, timeout: int | None) -> tuple[Any, ...]:
+    """Return a function value and its first arguments, which those of the handler follow."""
+    _check_options(timeout=timeout)
+    # The client function of a cast is usually a method of its handler.
+    handler = getattr(client, "handler", None) or client.__self__
+    if handler.replies:
+        if timeout is None:
+            return Suspending(client), pid
+        return Suspending(call_within), timeout, client, pid
+    if not pid.is_routed:
+        return client, pid
+    ms = CALL_TIMEOUT if timeout is None else timeout
+    return (Suspending(lambda me, *arguments: pid.deliver(me, handler.full_name, arguments, ms)),)
+
+
 def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
     """Return the client function of an entity as a function value, with its options applied.
 
@@ -38,6 +92,11 @@ def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
         TypeError: An option has the wrong type.
         OverflowError: A number does not fit in 64 bits.
     """
+    _check_options(**options)
+    return Suspending(partial(client, **options))
+
+
+def _check_options(**options: object) -> None:
     for name, value in options.items():
         expected = str if name == "id" else int
         if value is not None and value.__class__ is not expected:
@@ -45,4 +104,3 @@ def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
             raise TypeError(f"the option `{name}` must be {expected.__name__}, not {actual_type}")
         if isinstance(value, int) and value.bit_length() > 63:
             raise OverflowError(f"the option `{name}` does not fit in 64 bits")
-    return Suspending(partial(client, **options))

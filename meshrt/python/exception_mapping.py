@@ -118,8 +118,10 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
+    from meshrt.node.wire.statuses import UNAVAILABLE
+
     kind = failure.error.mesh_name
-    if kind in ("Unavailable", "Overloaded", "NoProcess"):
+    if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)
     return (CallRejected if kind in ("Panicked", "Refused") else CallInDoubt)(message, kind)
 

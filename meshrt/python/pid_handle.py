@@ -11,6 +11,7 @@ import trio
 
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
 from meshrt.python.convert import wrong
 from meshrt.python.dynamic_convert import to_mesh_collections
 from meshrt.python.thread_copy import copy_for_thread
@@ -33,8 +34,16 @@ class PidHandle:
         self._token = scheduler.token
 
     def send(self, message: Any) -> None:
-        """Send a message from any thread. Does nothing if the process has exited."""
+        """Send a message from any thread. Does nothing if the process has exited.
+
+        With a global name, or in a client, this waits up to 5 seconds until the message is in the
+        mailbox, and raises `MeshCallError` otherwise.
+        """
         mesh_message = self._convert(message)
+        is_in_scheduler = scheduler.token is not None and threading.get_ident() == scheduler.thread
+        if self.pid.is_routed and not is_in_scheduler:
+            _deliver(self.pid, copy_for_thread(mesh_message))
+            return
         if threading.get_ident() == scheduler.thread:
             scheduler.hooks.in_turn(self.pid.send, mesh_message)
             return
@@ -52,6 +61,13 @@ class PidHandle:
 
     def __repr__(self) -> str:
         return str(self.pid)
+
+
+def _deliver(pid: Any, message: object) -> None:
+    # A Mesh program that only calls Python does not need the embedding.
+    from meshrt.python.cluster_calls import in_cluster
+
+    in_cluster(lambda _result: None, Suspending(pid.deliver), None, (message,))
 
 
 def to_pid(value: Any) -> Pid:

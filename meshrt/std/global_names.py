@@ -31,7 +31,7 @@ def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
 def whereis(name: str) -> Pid:
     """Return the process with this global name, or the null pid.
 
-    The lookup is local and does not use the network.
+    Only a client uses the network for the lookup. It fails like a call if no node is reachable.
 
     Example: Process.alive(Global.whereis("unknown")) == false
     """

@@ -86,10 +86,9 @@ def publish(group: Group, message: object) -> None:
             node.groups.check(key, message)
         return
     if node is not None:
-        node.groups.forward(key, message)
-    groups.deliver(key, message)
-    if node is not None:
-        node.groups.pace()
+        node.groups.publish(key, message)
+    else:
+        groups.deliver(key, message)
 
 
 def _publish_committed(key: groups.Key, message: object) -> None:

@@ -6,7 +6,7 @@ from meshrt.library.functions import mesh
 from meshrt.process.core.process import NULL_PID
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant
 from meshrt.values.name_error import Taken, Undecided
-from meshrt.values.structs.typed_names import Name, known_type
+from meshrt.values.structs.typed_names import Name, global_name, known_type
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -19,7 +19,7 @@ _REJECTED, _UNDECIDED = 1, 2
 
 
 def _global_name(name: Name) -> str:
-    return f"Name<{name.type}> {name.text}"
+    return global_name(name.text, name.type)
 
 
 @mesh("Name.of", "(String) -> Name<T> where T: Concrete")
@@ -56,7 +56,9 @@ def register(me: Process, name: Name, pid: Pid) -> Generator[Any, Any, Variant]:
 
 @mesh("Name.whereis", "(Name<T>) -> Option<Pid<T>>", process=True, reads=True)
 def whereis(name: Name) -> Variant:
-    """Return the process with this name, or `None`. The lookup does not use the network.
+    """Return the process with this name, or `None`.
+
+    Only a client uses the network for the lookup. It fails like a call if no node is reachable.
 
     Example: Name.whereis(Name.of("unknown")).map(fn desk -> send(desk, 450) end) == None
     """

@@ -19,9 +19,8 @@ from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_int, to_str, wrong
+from meshrt.python.convert import to_int, to_str, to_typed_name, wrong
 from meshrt.python.errors import (
-    Mismatch,
     RunBlocked,
     RunCancelled,
     RunNotFound,
@@ -270,19 +269,12 @@ def to_run_status(value: Any) -> values.RunStatus:
 
 def to_run(value: Any, result_type: str | None) -> Any:
     """Return the `Run` of a handle. Raises `Mismatch` unless it has `result_type`, if specified."""
-    return _checked(value.run if isinstance(value, _Handle) else value, values.Run, result_type)
+    return to_typed_name(
+        value.run if isinstance(value, _Handle) else value, values.Run, result_type
+    )
 
 
 def to_signal(value: Any, value_type: str | None) -> Any:
     """Return the `Signal` of a handle, and check its type like `to_run`."""
     signal = value.signal if isinstance(value, SignalHandle) else value
-    return _checked(signal, values.Signal, value_type)
-
-
-def _checked(value: Any, cls: type[values.Run | values.Signal], type_: str | None) -> Any:
-    name = cls.mesh_name
-    if not isinstance(value, cls):
-        wrong(value, name)
-    if type_ not in (None, value.type):
-        raise Mismatch(f"expected {name}<{type_}>, found {name}<{value.type}>")
-    return value
+    return to_typed_name(signal, values.Signal, value_type)

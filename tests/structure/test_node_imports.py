@@ -17,6 +17,7 @@ EXEMPT = {
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
     # A client is never a node.
     "meshrt.node.client.current": {"current_client"},
+    "meshrt.node.api": {"_whereis_as_client"},
     "meshrt.std": {"load"},
     "meshrt.system.settings": {"check"},
     # If tracing is on, the start of the run has already imported the module.

@@ -300,6 +300,9 @@ class Conversions:
     def _from_user_type(self, type_: TCon, value: str) -> str:
         module = self.f.module
         assert type_.module is not None
+        if is_service(module, type_):
+            expected = f"a call or cast of {_unqualified_name(type_.name)}"
+            return f"{self.runtime('wrong')}({value}, {expected!r})"
         python = class_of(module, type_)
         if python is not None:
             refused = f"{self.runtime('wrong')}({value}, {_unqualified_name(type_.name)!r})"
@@ -373,9 +376,19 @@ def declaration_of(module: ModuleContext, type_: TCon) -> TypeInfo:
     return module.effects.modules[type_.module].interface.types[type_.name]
 
 
+def is_service(module: ModuleContext, type_: TCon) -> bool:
+    """Return whether `type_` is a service, as in `Pid<Stock>`. Such a type has no values."""
+    return (
+        type_.module is not None
+        and type_.name not in module.effects.modules[type_.module].interface.types
+    )
+
+
 def class_of(module: ModuleContext, type_: TCon) -> str | None:
     """Return the name of the Python class that a foreign type represents, or None."""
-    info = declaration_of(module, type_) if type_.module is not None else None
+    if type_.module is None or is_service(module, type_):
+        return None
+    info = declaration_of(module, type_)
     is_foreign = isinstance(info, SumInfo) and info.python is not None
     return info.python.text.strip() if is_foreign else None  # type: ignore[union-attr]
 

@@ -45,7 +45,8 @@ class Marshalling:
         declared: The declared type parameters.
         is_async: Whether the Python code is async.
         passed_to_python: The type parameters whose values are passed to Python.
-        is_inbound: Whether Python calls Mesh. It can then pass functions and `WORKFLOW_TYPES`.
+        is_inbound: Whether Python calls Mesh. It can then pass functions, names, groups and
+            `WORKFLOW_TYPES`.
     """
 
     declared: set[TVar]
@@ -81,6 +82,8 @@ class Marshalling:
         if self.is_inbound and type_.built_in in WORKFLOW_TYPES:
             # Python reads the result of a run, and supplies the values of a signal.
             return self.first(type_.args, to_python=type_.built_in == "Run")
+        if self.is_inbound and type_.built_in == "Name":
+            return self.first(type_.args, to_python=False)
         reason = self._of_library(type_, to_python)
         if reason:
             return Unmarshallable(type_, reason)

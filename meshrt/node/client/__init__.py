@@ -6,6 +6,7 @@
     driver      the connection and the timers, on Trio
     program     the client of a Mesh program
     background  the thread that runs the driver of a Python program
+    pids        the pids of the cluster in a client, and requests to services
 
 `meshrt.node.client_server` is the other end. docs/internals/clients.md describes the design.
 """

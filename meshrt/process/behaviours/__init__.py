@@ -7,6 +7,7 @@ service_receive  services that also receive ordinary messages
 supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
+group_relay      the member of a group that passes its messages to a subscriber
 stopping         `Service.stop`, `terminate` blocks and shutdown timeouts
 shutdown_order   the order in which trees and services stop at the end of the program
 job              jobs and their results

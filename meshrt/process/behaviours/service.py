@@ -735,8 +735,13 @@ scheduler.add_wait_check(_has_timed_calls)
 
 def record_timeout(handler: tuple[str, str, str], ms: int) -> str:
     """Count a call that timed out and return its error. `handler` is a `Handler.full_name`."""
+    CALL_TIMEOUTS[_source_names.get(handler, handler)[0]] += 1
+    return timeout_reason(handler, ms)
+
+
+def timeout_reason(handler: tuple[str, str, str], ms: int) -> str:
+    """Return the error of a call that timed out after `ms` milliseconds."""
     service, name = _source_names.get(handler, handler[:2])
-    CALL_TIMEOUTS[service] += 1
     return f"timeout: {_display_name(service)}.{name} timed out after {ms} ms"
 
 

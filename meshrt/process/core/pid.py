@@ -25,6 +25,9 @@ class Pid:
     mailbox: Any = ()
     """The unread messages of a local process. Emitted code may append to it if it is not empty."""
 
+    is_routed = False
+    """Whether this is a `meshrt.node.client.pids.RoutedPid`."""
+
     def send(self, message: object) -> None:
         """Append `message` to the mailbox. It is dropped if the process does not exist."""
         raise TypeError(f"{type(self).__name__} cannot receive messages")

@@ -23,6 +23,11 @@ def fill_type(template: str, *arguments: str | None) -> str:
     return template.format(*map(known_type, arguments))
 
 
+def global_name(text: str, type_: str) -> str:
+    """Return the name under which `Global` stores a typed name."""
+    return f"Name<{type_}> {text}"
+
+
 def show_typed_name(value: Any) -> str:
     """Format a struct with a `text` and a printed `type`, as in `Group<Int>("prices")`."""
     return f"{value.mesh_name}<{value.type}>({inspect(value.text)})"

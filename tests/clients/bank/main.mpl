@@ -1,4 +1,6 @@
 # The program of the nodes in the tests of clients. It prints `ready NAME`, and serves until it is stopped.
+from Vault import open_vaults
+
 pub struct Receipt do
   cents :: Int
   note :: String
@@ -71,5 +73,6 @@ pub fn hold_lease() = Lease.hold("audit", fn _token -> 1 end)
 fn main() do
   Node.start(Env.get("NODE", ""), Env.get("COOKIE", ""))
   Account.balance("warm-up")
+  open_vaults()
   println("ready ${Node.self()}")
 end

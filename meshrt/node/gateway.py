@@ -1,0 +1,155 @@
+"""The operations on services, names and groups that a node performs for its clients."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.node import service_requests
+from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.node.sending import unsendable_message
+from meshrt.node.wire.messages import ClientEvent, ClientRequest, PidTriple, ProtocolError
+from meshrt.node.wire.statuses import INCOMPATIBLE, PANICKED
+from meshrt.process import groups
+from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.group_relay import relay
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
+from meshrt.values import List, Panic
+
+if TYPE_CHECKING:
+    from meshrt.node.wire.connection import Connection
+
+Steps = Generator[Any, Any, Any]
+
+MAX_UNREAD_EVENTS: Final = 8 << 20
+"""The bytes that a client may leave unread before its subscriptions pause."""
+
+
+@operation("service.call")
+def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take a target, a handler and the arguments, and return the reply."""
+    target, handler, arguments = _service_request(request)
+    if handler is None:
+        raise malformed(request)
+    steps = service_requests.call(me, target, handler, arguments, timeout_of(request))
+    return _encode((yield from _reporting(steps)))
+
+
+@operation("service.cast")
+def _cast(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take a target, a handler or None, and the arguments or the message in a tuple."""
+    target, handler, arguments = _service_request(request)
+    steps = service_requests.deliver(me, target, handler, arguments, timeout_of(request))
+    yield from _reporting(steps)
+
+
+def _service_request(
+    request: ClientRequest,
+) -> tuple[Pid | str, service_requests.HandlerName | None, tuple[Any, ...]]:
+    match request.args:
+        case (bytes(target), (str(), str(), str()) | None as handler, bytes(data)):
+            receiver, arguments = _decode(request, target), _decode(request, data)
+        case _:
+            raise malformed(request)
+    if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
+        raise malformed(request)
+    if handler is None and len(arguments) != 1:
+        raise malformed(request)
+    return receiver, handler, arguments
+
+
+def _reporting(steps: Steps) -> Steps:
+    """Run `steps`, and pass a failure on to the client in the form of `call_failure`."""
+    try:
+        return (yield from steps)
+    except CallFailed as failure:
+        reason = failure.kind if failure.text == failure.kind else f"{failure.kind}: {failure.text}"
+        raise RequestFailed(failure.status or PANICKED, reason) from None
+    except Panic as failure:
+        raise RequestFailed(PANICKED, f"exit: {failure.message}") from None
+
+
+@operation("name.whereis")
+def _whereis(_me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take a global name, and return its pid."""
+    yield from ()
+    match request.args:
+        case (str(name),):
+            return _encode(service_requests.whereis(name))
+    raise malformed(request)
+
+
+@operation("group.publish")
+def _publish(_me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take the text and the type of a group, and a message."""
+    yield from ()
+    match request.args:
+        case (str(text), str(type_), bytes(data)):
+            _node().groups.publish((text, type_), _decode(request, data))
+        case _:
+            raise malformed(request)
+
+
+@operation("group.members")
+def _members(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
+    """Take the text and the type of a group, and return its members on all nodes."""
+    key, node = _group_key(request), _node()
+    remote: list[PidTriple] = yield from node.groups.members(me, key)
+    return _encode(List.adopt([*groups.MEMBERS.get(key, ()), *map(node.pid, remote)]))
+
+
+@operation("subscribe")
+def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> Steps:
+    """Take the text and the type of a group, and send its messages as events. Never return.
+
+    The first event is None. Each later one is a serialized message, or the reason for a gap.
+    """
+    node = _node()
+
+    def emit(event: bytes | str | None) -> None:
+        node.clients.send(connection, ClientEvent(request.request, event))
+
+    def forward(message: object) -> None:
+        try:
+            emit(node.codec.terms.pack(message))
+        except Exception as error:
+            emit(unsendable_message(error))
+
+    def has_room() -> bool:
+        return connection.queued_bytes < MAX_UNREAD_EVENTS
+
+    return relay(me, _group_key(request), forward, emit, has_room)
+
+
+def _group_key(request: ClientRequest) -> tuple[str, str]:
+    match request.args:
+        case (str(text), str(type_)):
+            return text, type_
+    raise malformed(request)
+
+
+def _node() -> Any:
+    return entity_hooks.node.value
+
+
+def _decode(request: ClientRequest, data: bytes) -> Any:
+    # This import is slow, and programs that start no node do not need it.
+    from meshrt.node.wire.terms import UnknownType
+
+    try:
+        return _node().codec.terms.decode(data)
+    except UnknownType as error:
+        failure = service_requests.incompatible(f"the node does not know the type {error.name}")
+        raise RequestFailed(INCOMPATIBLE, failure.text) from None
+    except ProtocolError:
+        raise malformed(request) from None
+
+
+def _encode(value: object) -> bytes:
+    try:
+        data: bytes = _node().codec.terms.pack(value)
+    except Exception as error:
+        raise RequestFailed(PANICKED, f"exit: {unsendable_message(error)}") from None
+    return data

@@ -1,0 +1,47 @@
+"""The process that represents a subscriber in a group: a client, or Python code."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from typing import Any, Final
+
+from meshrt.process import groups
+from meshrt.process.behaviours.bounded_mailbox import set_limit
+from meshrt.process.core.process import Process
+
+MAX_PENDING: Final = 100_000
+"""The number of messages by which a relay may fall behind the publishers."""
+
+TOO_SLOW: Final = "the subscriber was too slow"
+
+# The milliseconds between two checks for room.
+_PAUSE: Final = 50
+
+
+def relay(
+    me: Process,
+    key: groups.Key,
+    forward: Callable[[Any], None],
+    notify: Callable[[str | None], None],
+    has_room: Callable[[], bool] = lambda: True,
+) -> Generator[Any, Any, None]:
+    """Join a group, call `notify(None)`, and pass each message to `forward` until `me` is killed.
+
+    Messages are dropped while `has_room` returns False. `notify(reason)` reports each gap at its
+    end, so a subscriber that then reloads its state misses nothing more.
+    """
+    set_limit(me, MAX_PENDING)
+    groups.join(key, me)
+    notify(None)
+    while True:
+        message = yield from me.receive()
+        if has_room() and not me.mailbox.dropped:
+            forward(message)
+            continue
+        groups.leave(key, me)
+        me.mailbox.clear()
+        me.mailbox.dropped = 0
+        while not has_room():
+            yield from me.sleep(_PAUSE)
+        groups.join(key, me)
+        notify(TOO_SLOW)

@@ -1,0 +1,88 @@
+# Named services and groups, and functions that use them from a client.
+pub struct Deposit do
+  owner :: String
+  coins :: List<Int>
+end
+
+service Vault do
+  fn init() -> List<Int> = []
+
+  cast Put(coin :: Int) do |coins|
+    List.append(coins, coin)
+  end
+
+  call Empty() :: List<Int> do |coins|
+    ([], coins)
+  end
+
+  call Add(coin :: Int) :: Int do |coins|
+    (List.append(coins, coin), List.length(coins) + 1)
+  end
+
+  call Share(divisor :: Int) :: Int do |coins|
+    (coins, 100 / divisor)
+  end
+
+  call Branch(name :: String) :: Pid<Vault> do |coins|
+    let branch = Vault.start()
+    Global.register(name, branch)
+    (coins, branch)
+  end
+
+  call Is(pid :: Pid) :: Bool do |coins|
+    (coins, pid == Global.whereis("vault"))
+  end
+
+  call Echo() :: Pid<Int> do |coins|
+    (coins, spawn(echo))
+  end
+
+  # Block the service, with a mailbox for `limit` messages.
+  cast Jam(limit :: Int) do |coins|
+    Process.limit(Process.self(), limit)
+    Timer.sleep(600000)
+    coins
+  end
+end
+
+actor echo() do
+  receive do
+    coin -> Vault.put(Global.whereis("vault"), coin)
+  end
+end
+
+pub fn main_vault() -> Name<Vault> = Name.of("main")
+
+pub fn open_vaults() do
+  let vault = Vault.start()
+  Global.register("vault", vault)
+  let _ = Name.register(main_vault(), vault)
+  ()
+end
+
+pub fn use_vault() -> (List<Int>, Bool, Bool, String) do
+  let vault = Global.whereis("vault")
+  Vault.put(vault, 1)
+  Vault.add(vault, 2)
+  let branch = Vault.branch(vault, "stopped")
+  Service.stop(branch)
+  Vault.put(branch, 3)
+  let failure = Service.attempt(fn -> Vault.empty(Global.whereis("stopped")) end)
+  let is_same = Vault.is(vault, vault) and Name.whereis(main_vault()) == Some(vault)
+  (Vault.empty(vault), is_same, failure == Err(NoProcess), Node.of(vault))
+end
+
+fn one() = 1
+
+pub fn misuse(action :: String) do
+  let vault = Global.whereis("vault")
+  case action do
+    "link" -> Process.link(vault)
+    "monitor" -> println("${Process.monitor(vault)}")
+    "exit" -> println("${Process.exit(vault, "kill")}")
+    "register" -> println("${Global.register("mine", Process.self())}")
+    "spawn" -> println("${Node.spawn(Node.of(vault), echo)}")
+    "call" -> println("${Node.call(Node.of(vault), one).is_ok()}")
+    _ -> println("${Vault.is(vault, Process.self())}")
+  end
+end

@@ -1,0 +1,122 @@
+"""Named services, from a client and from a program that hosts them."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator
+from importlib import import_module
+from typing import Any
+
+import pytest
+import trio
+
+from meshrt.node import service_requests
+from meshrt.process.core.scheduler import scheduler
+from meshrt.python import IncompatibleBuild, MeshCallError, MeshPanic, stop
+from tests.clients.bank_nodes import BankNode
+from tests.support.proxy import Proxy
+
+
+@pytest.fixture
+def vault(bank: Any) -> Iterator[Any]:
+    """The module `Vault`, in a client."""
+    yield bank.vault
+    stop()
+
+
+def kind_of_failure(request: Any, *arguments: Any, **options: Any) -> str:
+    with pytest.raises(MeshCallError) as raised:
+        request(*arguments, **options)
+    return raised.value.kind
+
+
+def test_calls_and_casts_stay_in_order_without_a_scheduler(vault: Any) -> None:
+    service = vault.Vault.named("vault")
+    asynchronous = import_module("bank.aio.vault").Vault.named("vault")
+    service.put(1)
+    assert vault.Vault.named(vault.main_vault()).add(2) == 2
+    asyncio.run(asynchronous.put(3))
+    assert trio.run(asynchronous.add, 4) == 4
+    assert vault.Vault.named("main").empty() == [1, 2, 3, 4]
+    assert scheduler.token is None
+
+
+def test_pids_in_replies_work_through_the_gateway(vault: Any) -> None:
+    service = vault.Vault.named("vault")
+    branch = vault.Vault(service.branch("north"))
+    branch.put(7)
+    assert (vault.Vault.named("north").empty(), service.is_(branch.pid)) == ([7], False)
+    service.echo().send(8)
+    while not (coins := service.empty()):
+        pass
+    assert coins == [8]
+
+
+def test_name_survives_a_restart_of_its_service(vault: Any) -> None:
+    main, service = vault.Vault.named("vault"), vault.Vault.named("south")
+    first = vault.Vault(main.branch("south"))
+    with pytest.raises(MeshCallError, match="division by zero") as raised:
+        service.share(0)
+    assert (raised.value.kind, kind_of_failure(first.add, 1)) == ("Crashed", "NoProcess")
+    with pytest.raises(MeshCallError, match="no process has the global name `south`"):
+        service.put(1, timeout=0)
+
+    async def call_before_the_restart() -> list[Any]:
+        aio = import_module("bank.aio.vault").Vault
+        return await asyncio.gather(aio.named("south").add(1), aio.named("vault").branch("south"))
+
+    assert asyncio.run(call_before_the_restart())[0] == 1
+
+
+def test_casts_wait_for_room_in_the_mailbox_and_then_fail(vault: Any) -> None:
+    service = vault.Vault(vault.Vault.named("vault").branch("jammed"))
+    service.jam(2)
+    with pytest.raises(MeshCallError, match=r"Vault\.add timed out after 20 ms"):
+        service.add(1, timeout=20)
+    service.put(2)
+    assert kind_of_failure(service.put, 3, timeout=20) == "Overloaded"
+
+
+def test_call_whose_reply_is_lost_is_not_repeated(vault: Any, proxy: Proxy) -> None:
+    service = vault.Vault.named("vault")
+    proxy.drop_answer(b"")
+    assert kind_of_failure(service.add, 5) == "NoConnection"
+    assert service.empty() == [5]
+
+
+def test_changed_signature_is_an_incompatible_build(
+    vault: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for handler in (vault.mesh_Vault_add.handler, vault.mesh_Vault_put.__self__):
+        monkeypatch.setattr(handler, "full_name", (*handler.full_name[:2], "(Float)"))
+    for request in (vault.Vault.named("vault").add, vault.Vault.named("vault").put):
+        with pytest.raises(IncompatibleBuild, match=r"\(Float\) does not match"):
+            request(1)
+
+
+def test_mesh_code_in_a_client_uses_global_names(vault: Any, node: BankNode) -> None:
+    assert vault.use_vault() == ([1, 2], True, True, node.name)
+    for action in ("link", "monitor", "exit", "register", "spawn", "call"):
+        with pytest.raises(MeshPanic, match=f"a client cannot .*{action}"):
+            vault.misuse(action)
+    with pytest.raises(MeshPanic, match="a client hosts no processes"):
+        vault.misuse("send")
+
+
+def test_name_works_in_a_program_that_is_not_a_client(
+    package: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    service = package.vault.Vault.named("vault")
+    try:
+        with pytest.raises(MeshCallError, match="not connected to a cluster"):
+            service.add(1, timeout=0)
+        package.vault.open_vaults()
+        service.put(1)
+        assert package.vault.Vault.named(package.vault.main_vault()).empty() == [1]
+        monkeypatch.setattr(service_requests, "MAX_BACKLOG", 1)
+        service.jam(100)
+        service.put(1)
+        assert kind_of_failure(service.put, 2, timeout=0) == "Overloaded"
+        assert kind_of_failure(service.add, 2) == "Overloaded"
+    finally:
+        stop()
