@@ -27,8 +27,13 @@ def _listen_nowhere(module: Any) -> None:
         used.add(name)
         return SimpleNamespace(getsockname=lambda: name, close=lambda: used.discard(name))
 
+    def listener(_reactor: object, stream: Any, _connected: object, _tls: object) -> object:
+        return SimpleNamespace(
+            close=stream.close, close_when_empty=stream.close, handshakes={}, is_finished=True
+        )
+
     patches.replace(module, "listen", listen)
-    patches.replace(module, "Listener", lambda _reactor, stream, _connected, _tls: stream)
+    patches.replace(module, "Listener", listener)
 
 
 @patches.each_copy("meshrt.sockets.reactor")
