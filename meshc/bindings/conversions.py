@@ -7,7 +7,7 @@ and return Python expressions as source strings.
 from __future__ import annotations
 
 from meshc.bindings.context import BindingContext
-from meshc.bindings.type_hints import NAMES, WORKFLOWS, hint, run_class
+from meshc.bindings.type_hints import GROUPS, NAMES, WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.print import show_stored
@@ -21,7 +21,7 @@ _CONVERTERS = {
 }
 
 # The types with a handle, and the module that has its class and its function `to_…`.
-_HANDLES = {"Run": WORKFLOWS, "Signal": WORKFLOWS, "Name": NAMES}
+_HANDLES = {"Run": WORKFLOWS, "Signal": WORKFLOWS, "Name": NAMES, "Group": GROUPS}
 
 
 def find_unmarshallable(type_: Type, *, to_python: bool) -> Unmarshallable | None:
@@ -69,6 +69,8 @@ class InboundConversions(Conversions):
         else:
             cls = self.runtime(f"{type_.built_in}Handle", _HANDLES[type_.built_in])
             converted = self.from_python(type_.args[0], part)
+            if type_.built_in == "Group":
+                converted += f", lambda {part}: {self.to_python(type_.args[0], part)}"
         return f"{cls}({value}, lambda {part}: {converted})"
 
     def from_python(self, type_: Type, value: str) -> str:

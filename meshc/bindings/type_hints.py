@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Literal
 
 from meshc.bindings.context import BindingContext
-from meshc.lower.foreign.conversions import class_of
+from meshc.lower.foreign.conversions import class_of, is_service
 from meshc.types.terms.term import UNIT, TCon, TFun, TTuple, TVar, Type, prune
 
 Way = Literal["given", "got", "inside"]
@@ -23,6 +23,7 @@ _CONCRETE = {"List": "list", "Map": "dict", "Set": "set"}
 WORKFLOWS = "meshrt.workflows.python"
 """The module with the Python classes of the types of workflows."""
 
+GROUPS = "meshrt.python.group_handle"
 NAMES = "meshrt.python.name_handle"
 
 # The module and class name for each type. The module is empty for built-in classes.
@@ -62,10 +63,8 @@ def hint(module: BindingContext, type_: Type, way: Way) -> str:
     if isinstance(type_, TVar):
         return _anything(module)
     if type_.module is not None:
-        is_foreign = class_of(module, type_) is not None
-        return (
-            _anything(module) if is_foreign else module.public(type_.module, ("type", type_.name))
-        )
+        is_opaque = is_service(module, type_) or class_of(module, type_) is not None
+        return _anything(module) if is_opaque else module.public(type_.module, ("type", type_.name))
     return _of_library(module, type_, way)
 
 
@@ -93,6 +92,12 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
     if name == "Signal" and way != "inside":
         signal = module.names.import_name(WORKFLOWS, "SignalHandle")
         return f"{signal}[{hint(module, type_.args[0], 'given')}]"
+    if name == "Group" and way != "inside":
+        # A message that is a `Result` is not unwrapped.
+        message = prune(type_.args[0])
+        is_result = isinstance(message, TCon) and message.built_in == "Result"
+        item = _anything(module) if is_result else hint(module, message, "got")
+        return f"{module.names.import_name(GROUPS, 'GroupHandle')}[{item}]"
     class_path = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)
     if class_path is None:
         return _anything(module)

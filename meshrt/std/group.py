@@ -10,6 +10,7 @@ from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.sendable import sendable
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import List, Panic
 from meshrt.values.structs.typed_names import Group, known_type
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
+    from meshrt.node.client.current import Client
     from meshrt.node.driver import Node
     from meshrt.process import Pid
 
@@ -26,6 +28,15 @@ def _node() -> Node | None:
     """Return the started node. A program that is not a node does not import the cluster code."""
     api = sys.modules.get("meshrt.node.api")
     return api.program_node() if api is not None and api.self_name() else None
+
+
+def _client() -> Client | None:
+    """Return the program's client. Any other program does not import the code of clients."""
+    if not RUN_MODE.is_hosted and "meshrt.node.client.current" not in sys.modules:
+        return None
+    from meshrt.node.client.current import current_client
+
+    return current_client()
 
 
 def _local(function: str, pid: Pid) -> Process:
@@ -51,11 +62,17 @@ def join(group: Group, pid: Pid) -> None:
     """Add a process to a group, so that it receives the messages that are published from now on.
 
     The process leaves when it exits. Joining again has no effect. Panics if the process is on
-    another node.
+    another node. A client waits for a node, and fails like a call if none is reachable. It logs a
+    warning whenever the process has missed messages.
 
     Example: (fn news :: Group<Int> -> Group.join(news, Process.self()) end)(Group.of("a")) == ()
     """
-    groups.join((group.text, group.type), _local("join", pid))
+    if (client := _client()) is not None:
+        from meshrt.node.client import groups as client_groups
+
+        client_groups.join(client, group, _local("join", pid))
+    else:
+        groups.join((group.text, group.type), _local("join", pid))
 
 
 @mesh("Group.leave", "(Group<T>, Pid<T>) -> ()", process=True)
@@ -65,6 +82,10 @@ def leave(group: Group, pid: Pid) -> None:
     Example: (fn news :: Group<Int> -> Group.leave(news, Process.self()) end)(Group.of("a")) == ()
     """
     groups.leave((group.text, group.type), _local("leave", pid))
+    if _client() is not None:
+        from meshrt.node.client import groups as client_groups
+
+        client_groups.leave(group, _local("leave", pid))
 
 
 @mesh("Group.publish", "(Group<T>, T) -> ()", process=True, parks=True)
@@ -87,6 +108,10 @@ def publish(group: Group, message: object) -> None:
         return
     if node is not None:
         node.groups.publish(key, message)
+    elif (client := _client()) is not None:
+        from meshrt.node.client import groups as client_groups
+
+        client_groups.publish_or_log(client, group, message)
     else:
         groups.deliver(key, message)
 
@@ -117,11 +142,17 @@ def members(me: Process, group: Group) -> Generator[Any, Any, List]:
     """Return the members of a group on all connected nodes, starting with those on this node.
 
     Omits the members on a node that is silent for a second, or that does not reply in 10 seconds.
+    A member in a client is represented by a process on its node, which passes messages on.
 
     Example: Group.members(Group.of("prices")).all(fn pid -> send(pid, 450) == () end)
     """
     node = _node()
     if node is None:
-        return local(group)
+        if (client := _client()) is None:
+            return local(group)
+        from meshrt.node.client import groups as client_groups
+
+        pids: List = yield from client_groups.members(me, client, group)
+        return pids
     remote = yield from node.groups.members(me, (group.text, group.type))
     return List.adopt([*local(group), *map(node.pid, remote)])

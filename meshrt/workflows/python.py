@@ -19,7 +19,7 @@ from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_int, to_str, to_typed_name, wrong
+from meshrt.python.convert import to_int, to_str, to_timeout, to_typed_name, wrong
 from meshrt.python.errors import (
     RunBlocked,
     RunCancelled,
@@ -118,9 +118,7 @@ class _Handle(Generic[T_co]):
         def convert(outcome: Any) -> T_co:
             return self._convert(unwrap_outcome(outcome))
 
-        if not hasattr(timeout, "__index__"):
-            wrong(timeout, "a timeout in whole milliseconds, such as 5000")
-        return convert, Suspending(api.await_run), self.run, to_int(timeout), _raise_timeout
+        return convert, Suspending(api.await_run), self.run, to_timeout(timeout), _raise_timeout
 
     def _status(self) -> _Request:
         def convert(outcome: Any) -> RunStatus:

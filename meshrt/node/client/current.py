@@ -89,17 +89,18 @@ def exchange(me: Process | None, client: Client, request: Request) -> Generator[
         if me is None:
             yield future
         else:
-            yield from _wait(me, future)
+            yield from wait_for(me, future)
         return future.result()
     finally:
         future.cancel()
 
 
-def _wait(me: Process, future: Future[Outcome]) -> Generator[Any, Any, None]:
+def wait_for(me: Process, future: Future[Any]) -> Generator[Any, Any, None]:
+    """Suspend a process until any thread completes `future`."""
     token = scheduler.token
     assert token is not None
 
-    def resume(done: Future[Outcome]) -> None:
+    def resume(done: Future[Any]) -> None:
         with suppress(trio.RunFinishedError):
             token.run_sync_soon(me.resume, done, None)
 

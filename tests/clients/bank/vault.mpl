@@ -37,6 +37,13 @@ service Vault do
     (coins, spawn(echo))
   end
 
+  call Flood(topic :: String, count :: Int, size :: Int) :: () do |coins|
+    for _ in 0..count do
+      Group.publish(notes(topic), String.repeat("x", size))
+    end
+    (coins, ())
+  end
+
   # Block the service, with a mailbox for `limit` messages.
   cast Jam(limit :: Int) do |coins|
     Process.limit(Process.self(), limit)
@@ -86,3 +93,31 @@ pub fn misuse(action :: String) do
     _ -> println("${Vault.is(vault, Process.self())}")
   end
 end
+
+pub fn deposits() -> Group<Deposit> = Group.of("deposits")
+
+pub fn notes(topic :: String) -> Group<String> = Group.of(topic)
+
+pub fn vaults() -> Group<Vault> = Group.of("vaults")
+
+pub fn count_members(group :: Group<String>) -> Int = List.length(Group.members(group))
+
+actor listener(report :: Pid<String>) do
+  receive do
+    note -> send(report, note)
+  end
+  listener(report)
+end
+
+pub fn listen(group :: Group<String>, report :: Pid<String>) -> Pid<String> do
+  let pid = spawn(listener, report)
+  Group.join(group, pid)
+  Group.join(group, pid)
+  pid
+end
+
+pub fn stop_listening(group :: Group<String>, pid :: Pid<String>) = Group.leave(group, pid)
+
+pub fn kill(pid :: Pid<String>) = Process.exit(pid, "kill")
+
+pub fn announce(group :: Group<String>, note :: String) = Group.publish(group, note)

@@ -1,0 +1,70 @@
+"""Typed groups for Python code."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from dataclasses import dataclass, field
+from typing import Any, Generic, TypeVar
+
+from meshrt.node.client.current import current_client
+from meshrt.process import groups
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import Process
+from meshrt.process.core.suspending import Suspending
+from meshrt.python.cluster_calls import in_cluster, in_cluster_async
+from meshrt.python.convert import to_timeout, to_typed_name
+from meshrt.python.thread_copy import copy_for_thread
+from meshrt.values.structs.typed_names import Group
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class GroupHandle(Generic[T]):
+    """A `Group<T>`. `to_mesh` checks and converts a Python value, and `to_python` reverses it."""
+
+    group: Group
+    to_mesh: Callable[[T], Any] = field(compare=False)
+    to_python: Callable[[Any], T] = field(compare=False)
+
+    def publish(self, message: T, *, timeout: int = 5000) -> None:
+        """Send a message to the members of the group on all nodes, and to all subscribers.
+
+        A client waits up to `timeout` milliseconds until a node has published it.
+
+        Raises:
+            Mismatch: The message does not have the type of the group.
+            MeshCallError: A client cannot reach a node, or has lost its connection.
+        """
+        in_cluster(*self._publication(message, timeout))
+
+    async def apublish(self, message: T, *, timeout: int = 5000) -> None:
+        """Like `publish`, but wait in asyncio or Trio."""
+        await in_cluster_async(*self._publication(message, timeout))
+
+    def _publication(self, message: T, timeout: int) -> tuple[Any, ...]:
+        arguments = self.group, copy_for_thread(self.to_mesh(message)), to_timeout(timeout) / 1000
+        return lambda _result: None, Suspending(_publish), *arguments
+
+    def __repr__(self) -> str:
+        return str(self.group)
+
+
+def _publish(
+    me: Process, group: Group, message: object, timeout: float
+) -> Generator[Any, Any, None]:
+    if (client := current_client()) is not None:
+        # This import is slow, and only a client needs it.
+        from meshrt.node.client.groups import publish
+
+        yield from publish(me, client, group, message, timeout)
+    elif (node := entity_hooks.node.value) is not None:
+        node.groups.publish((group.text, group.type), message)
+    else:
+        groups.deliver((group.text, group.type), message)
+
+
+def to_group(value: Any, message_type: str | None) -> Any:
+    """Return the `Group` of a handle. Raises `Mismatch` if its type is not `message_type`."""
+    group = value.group if isinstance(value, GroupHandle) else value
+    return to_typed_name(group, Group, message_type)
