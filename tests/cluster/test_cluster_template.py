@@ -5,15 +5,14 @@ from __future__ import annotations
 import json
 import signal
 import sys
-from contextlib import closing
-from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.cluster.retried_requests import request
 from tests.support.free_ports import reserved_ports
 from tests.unit.cli.commands import run_commands
 
@@ -31,18 +30,6 @@ def manifests(project: Path) -> list[Any]:
 def container_of(deployment: Any) -> Any:
     (container,) = deployment["spec"]["template"]["spec"]["containers"]
     return container
-
-
-def request(host: str, port: int, method: str, path: str) -> tuple[int, str]:
-    """Send a request, and repeat it after a 503, which a stalled node can cause."""
-    for _ in range(5):
-        with closing(HTTPConnection(host, port, timeout=TIMEOUT)) as connection:
-            connection.request(method, path)
-            response = connection.getresponse()
-            body = response.read().decode()
-        if response.status != 503:
-            break
-    return response.status, body
 
 
 @pytest.mark.parametrize("name", ["null", "a" * 57])

@@ -10,7 +10,6 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from urllib.request import Request, urlopen
 
 import pytest
 import yaml
@@ -18,6 +17,7 @@ import yaml
 pytest.importorskip("docker")
 pytest.importorskip("dockerfile_parse")
 
+from tests.cluster.retried_requests import request
 from tests.deployment.images import TIMEOUT, Builder, Image, StepFailed
 from tests.deployment.wheels import SITE_PACKAGES, link_test_environment, write_wheel
 from tests.support import conda_forge
@@ -154,9 +154,9 @@ def serving(image: Image, env: dict[str, str], empty_directories: list[str]) -> 
 
 
 def fetch(port: int, path: str, method: str = "GET") -> str:
-    request = Request(f"http://127.0.0.1:{port}{path}", method=method)
-    with urlopen(request, timeout=TIMEOUT) as response:
-        return str(response.read().decode())
+    status, body = request("127.0.0.1", port, method, path)
+    assert status == 200, body
+    return body
 
 
 def test_build_without_a_checkout_of_mesh_names_the_option(project: Path, tmp_path: Path) -> None:
