@@ -123,7 +123,7 @@ class LazyLet(LazyGlobal):
         if self.is_per_run:
             from meshrt.process.core.run_state import per_run
 
-            per_run(self)
+            per_run(_run_lets).append(self)
         return values
 
     def _explain(self, reason: str) -> str:
@@ -142,9 +142,17 @@ class LazyLet(LazyGlobal):
         else:
             time.sleep(_POLL_MS / 1000)
 
+
+class _RunLets(list[LazyLet]):
+    """The evaluated `let`s whose values belong to the current run."""
+
     def clear(self) -> None:
-        """Forget the values, so that the next reader evaluates the `let` again."""
-        self.values = None
+        """Forget the values, so that the next reader evaluates each `let` again."""
+        while self:
+            self.pop().values = None
+
+
+_run_lets: Final = _RunLets()
 
 
 def _caller() -> Process | int:

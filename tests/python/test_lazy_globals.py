@@ -1,4 +1,4 @@
-"""A Python host or a Mesh client evaluates top-level `let`s and imports packages on first use."""
+"""A Python host evaluates top-level `let`s and imports packages on first use."""
 
 from __future__ import annotations
 
@@ -127,6 +127,14 @@ def test_host_of_entities_evaluates_all_lets_before_a_handler(
     provide_server_dependencies(monkeypatch)
     lazy.Total.seen()
     assert probe.names == [*ALL_LETS, "handler"]
+
+
+def test_client_evaluates_no_other_lets_although_it_has_a_store(
+    lazy: Any, probe: Probe, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_STORE", "sqlite:store.db")
+    monkeypatch.setenv("MESH_CONNECT", "127.0.0.1:1")
+    assert (lazy.next(), probe.names) == (8, ["counter"])
 
 
 def test_background_start_of_hosting_waits_for_all_lets(
