@@ -195,7 +195,7 @@ def sandbox() -> Sandbox:
 def start_hosting() -> None:
     """Start to host the entity types, if there are any, after all top-level `let`s."""
     may_start = not (entity_hooks.is_testing or scheduler.stopping or _refusal.value)
-    if running_driver() or (may_start and _will_host()):
+    if running_driver() or (may_start and _will_host() and not may_become_client()):
         if any(definition.values is None for definition in LAZY_GLOBALS):
             spawn(_host_after_lets)
         else:
@@ -232,7 +232,7 @@ def _start_later() -> None:
         node = entity_hooks.node.value
         if EVALUATING_LETS or (node is not None and node.is_starting):
             _start_later()
-        elif running_driver() or not may_become_client():
+        else:
             start_hosting()
 
     if TYPES:

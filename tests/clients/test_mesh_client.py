@@ -14,6 +14,10 @@ from tests.cluster.mesh_programs import Program, killing_programs
 _ADDITIONS = """
 @workflow(cron: "* * * * *") fn tick(at :: DateTime) = println("tick")
 
+let server_key = Env.find("SERVER_KEY").expect("only a server has the key")
+
+let greeting = String.to_upper("bye")
+
 fn show<T>(value :: T) where T: Display = println("${value}")
 """
 
@@ -46,16 +50,17 @@ def test_late_client_opens_no_store_and_exits_after_main(node: BankNode, tmp_pat
       show(Workflow.await(run, 30000))
       show(Account.withdraw("mesh", 2))
       show(Account.peers("mesh"))
+      show(greeting)
     """
     client = _start(tmp_path, main, MESH_STORE=f"sqlite:{tmp_path}/local.db")
     status, lines, errors = client.end()
-    assert status == 0 and "schedules" not in errors
+    assert status == 0 and "schedules" not in errors and "server_key" not in errors
     assert lines[0].startswith("Err(the client has no address")
     assert "was refused: the client could not start" in lines[1]
     assert "has rejected the cookie" in lines[2]
     assert lines[3] == "Ok(())"
     assert "already a client" in lines[4]
-    assert lines[5:] == ["Ok(Ok(7))", "Ok(Receipt { cents: 2, note: paid })", "[]"]
+    assert lines[5:] == ["Ok(Ok(7))", "Ok(Receipt { cents: 2, note: paid })", "[]", "BYE"]
     assert not (tmp_path / "local.db").exists()
 
 
@@ -79,6 +84,16 @@ def test_standalone_server_hosts_and_cannot_become_a_client(tmp_path: Path) -> N
       show(Account.deposit("local", 1))
       show(Node.start_client_from_env())
     """
-    status, lines, _ = _start(tmp_path, main, MESH_STORE=f"sqlite:{tmp_path}/local.db").end()
+    store = f"sqlite:{tmp_path}/local.db"
+    status, lines, _ = _start(tmp_path, main, MESH_STORE=store, SERVER_KEY="k").end()
     assert (status, lines[0]) == (0, "1")
     assert "is a node or hosts entities" in lines[1]
+
+
+@pytest.mark.slow
+def test_client_that_fails_to_start_does_not_resume_the_runs_of_a_store(tmp_path: Path) -> None:
+    store = tmp_path / "local.db"
+    store.touch()
+    main = "show(Node.start_client_from_env())"
+    status, _, errors = _start(tmp_path, main, MESH_STORE=f"sqlite:{store}").end()
+    assert (status, errors, store.stat().st_size) == (0, "", 0)
