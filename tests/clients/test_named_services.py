@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 import asyncio
+import shutil
 from collections.abc import Iterator
 from importlib import import_module
+from pathlib import Path
 from typing import Any
 
 import pytest
 import trio
 
 from meshrt.node import service_requests
+from meshrt.node.client.current import HOST_CLIENT
+from meshrt.node.client.pids import encode
+from meshrt.node.client.requests import Delivery, Request
+from meshrt.node.wire.statuses import INCOMPATIBLE
 from meshrt.process.core.scheduler import scheduler
-from meshrt.python import IncompatibleBuild, MeshCallError, MeshPanic, stop
-from tests.clients.bank_nodes import BankNode
+from meshrt.python import IncompatibleBuild, MeshCallError, MeshPanic, connect, stop, subscribe
+from tests.clients.bank_nodes import BANK, COOKIE, BankNode
+from tests.cluster.mesh_programs import Program
 from tests.support.proxy import Proxy
 
 
@@ -47,9 +54,9 @@ def test_pids_in_replies_work_through_the_gateway(vault: Any) -> None:
     branch.put(7)
     assert (vault.Vault.named("north").empty(), service.is_(branch.pid)) == ([7], False)
     service.echo().send(8)
-    while not (coins := service.empty()):
-        pass
-    assert coins == [8]
+    assert next(filter(None, (service.empty() for _ in range(10_000)))) == [8]
+    vault.send_later(9)
+    assert next(filter(None, (service.empty() for _ in range(10_000)))) == [9]
 
 
 def test_name_survives_a_restart_of_its_service(vault: Any) -> None:
@@ -94,6 +101,24 @@ def test_changed_signature_is_an_incompatible_build(
             request(1)
 
 
+def test_gateway_refuses_malformed_requests(vault: Any) -> None:
+    name, handler = encode("vault"), ("Vault.Vault", "put", "(Int)")
+    for operation, *arguments in (
+        ("service.call", name, None, encode((1,))),
+        ("service.cast", name, None, encode(())),
+        ("service.cast", encode(1), handler, encode((1,))),
+        ("service.cast", name, handler, encode(1)),
+        ("service.cast", name, handler, b"\xc1"),
+        ("service.cast", name, handler, b"\x91\x81\xff\xa9Main.Gone"),
+        ("name.whereis", 1),
+        ("group.publish", "a", "Int", 1),
+        ("group.members", "a"),
+        ("subscribe", "a", ()),
+    ):
+        request = Request(operation, tuple(arguments), 60, Delivery.AT_MOST_ONCE)
+        assert HOST_CLIENT[None].submit(request).result().status == INCOMPATIBLE
+
+
 def test_mesh_code_in_a_client_uses_global_names(vault: Any, node: BankNode) -> None:
     assert vault.use_vault() == ([1, 2], True, True, node.name)
     for action in ("link", "monitor", "exit", "register", "spawn", "call"):
@@ -120,3 +145,64 @@ def test_name_works_in_a_program_that_is_not_a_client(
         assert kind_of_failure(service.add, 2) == "Overloaded"
     finally:
         stop()
+
+
+@pytest.mark.slow
+def test_service_on_another_node_than_the_gateway(
+    vault: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "far").mkdir()
+    gateway, far = BankNode(tmp_path, "gateway"), BankNode(tmp_path / "far", "far")
+    try:
+        connect(far.address, cookie=COOKIE, timeout=60_000)
+        pid = vault.Vault.named("vault").branch("far")
+        assert vault.Vault(pid).connect(gateway.name, timeout=60_000) == 0
+        connect(gateway.address, cookie=COOKIE, timeout=60_000)
+        service = vault.Vault.named("far")
+        service.put(1)
+        assert (service.add(2), vault.Vault(pid).empty()) == (2, [1, 2])
+        with subscribe(vault.notes("far")) as notes:
+            service.flood("far", 1, 2)
+            assert notes.get(60_000) == "xx"
+        with monkeypatch.context() as patch, pytest.raises(IncompatibleBuild):
+            handler = vault.mesh_Vault_put.__self__
+            patch.setattr(handler, "full_name", (*handler.full_name[:2], "(Float)"))
+            service.put(1)
+        service.jam(1)
+        with pytest.raises(MeshCallError, match="timed out after 200 ms"):
+            service.add(1, timeout=200)
+        assert kind_of_failure(service.put, 2, timeout=500) == "Overloaded"
+    finally:
+        gateway.kill()
+        far.kill()
+
+
+_MESH_CLIENT = """
+from Vault import Vault, main_vault, notes
+
+actor subscriber() do
+  Group.join(notes("program"), self())
+  Group.publish(notes("program"), "hello")
+  receive do
+    note -> println(note)
+  end
+end
+
+fn main() do
+  Node.start_client_from_env().unwrap()
+  let vault = Name.whereis(main_vault()).unwrap()
+  Vault.put(vault, 1)
+  spawn(subscriber)
+end
+"""
+
+
+@pytest.mark.slow
+def test_mesh_program_delivers_its_messages_and_exits(
+    vault: Any, node: BankNode, tmp_path: Path
+) -> None:
+    project = shutil.copytree(BANK, tmp_path / "client")
+    (project / "main.mpl").write_text(_MESH_CLIENT)
+    program = Program(project, MESH_CONNECT=node.address, MESH_CLUSTER_COOKIE=COOKIE)
+    assert program.end() == (0, ["hello"], "")
+    assert vault.Vault.named("vault").empty() == [1]

@@ -33,6 +33,10 @@ service Vault do
     (coins, pid == Global.whereis("vault"))
   end
 
+  call Connect(node :: String) :: Int do |coins|
+    (coins, Node.connect(node))
+  end
+
   call Echo() :: Pid<Int> do |coins|
     (coins, spawn(echo))
   end
@@ -80,6 +84,8 @@ pub fn use_vault() -> (List<Int>, Bool, Bool, String) do
 end
 
 fn one() = 1
+
+pub fn send_later(coin :: Int) = Timer.send_after(Vault.echo(Global.whereis("vault")), 1, coin)
 
 pub fn misuse(action :: String) do
   let vault = Global.whereis("vault")
