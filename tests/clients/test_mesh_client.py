@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 import signal
 from collections.abc import Iterator
 from pathlib import Path
@@ -31,8 +32,8 @@ def _programs(node: BankNode) -> Iterator[None]:
 def _start(folder: Path, main: str, **environment: str) -> Program:
     """Run the definitions of the bank with another `main`, which hosting may overtake at once."""
     definitions = (BANK / "main.mpl").read_text().partition("fn main() do")[0]
-    path = folder / "main.mpl"
-    path.write_text(f"{definitions}{_ADDITIONS}\nfn main() do\n{main}\nend\n")
+    path = shutil.copytree(BANK, folder / "client")
+    (path / "main.mpl").write_text(f"{definitions}{_ADDITIONS}\nfn main() do\n{main}\nend\n")
     constants = {"meshrt.entities.runtime._START_DELAY": 0.0}
     return Program(path, constants=constants, **environment)
 
