@@ -7,6 +7,7 @@
     bulk           the operations of `meshc store`
     definition     entity types, and the client functions that generated code calls
     gateway        the calls that a node makes for its clients
+    client_check   the check of a client's call against the members' builds
     errors         the conversion of failed calls to `EntityError`
     runtime        starts and stops the program's driver
     driver         runs the rules on Trio and the scheduler

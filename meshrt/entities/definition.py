@@ -45,6 +45,7 @@ from meshrt.node.client.current import Client, current_client, exchange
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
+from meshrt.schema.registry import call_schema_text
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
 from meshrt.values.collections.list import List
@@ -223,8 +224,14 @@ class EntityType(Behaviour):
         seconds = (CALL_TIMEOUT if timeout is None else timeout) / 1000
         fields = (self.name, encoded, handler, types, data, encoded_id, delay)
         if cluster is not None:
+            schema = call_schema_text("handler", self.name, handler)
             request = Request(
-                "entity.call", fields, seconds, Delivery.EXACTLY_ONCE, address=fields[:2]
+                "entity.call",
+                fields,
+                seconds,
+                Delivery.EXACTLY_ONCE,
+                address=fields[:2],
+                schema=schema,
             )
             return self._decode_reply(
                 handler, (yield from self._forward(me, cluster, handler, request))
@@ -273,7 +280,10 @@ class EntityType(Behaviour):
             if (cluster := current_client()) is None:
                 keys = yield from stored_keys(me, current_driver(), *arguments, seconds)
             else:
-                request = Request("entity.keys", arguments, seconds, Delivery.REPEATABLE)
+                schema = call_schema_text("keys", self.name)
+                request = Request(
+                    "entity.keys", arguments, seconds, Delivery.REPEATABLE, schema=schema
+                )
                 keys = yield from self._forward(me, cluster, "keys", request)
         except StoreUnavailable as error:
             raise self._call_error("keys", protocol.UNAVAILABLE, str(error)) from None

@@ -17,7 +17,7 @@ from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.runtime import TYPES, current_driver
 from meshrt.entities.store.interface import Store, StoreUnavailable
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
-from meshrt.node.wire.statuses import INCOMPATIBLE
+from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.values.panic import Panic
@@ -25,6 +25,8 @@ from meshrt.values.panic import Panic
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
     from meshrt.node.wire.messages import ClientRequest, Incarnation
+
+__mesh_preload__ = ("meshrt.entities.client_check", "meshrt.schema.comparison")
 
 Steps = Generator[Any, Any, Any]
 
@@ -39,8 +41,9 @@ def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps
             raise malformed(request)
     if request.args[6].__class__ is bool or protocol.is_too_large(protocol.Request(*request.args)):
         raise malformed(request)
-    driver = driver_for(type_, key)
-    call = Call(request.args, None, time.monotonic() + timeout_of(request), me)
+    deadline = time.monotonic() + timeout_of(request)
+    driver = yield from checked_driver(me, request, type_, key, deadline)
+    call = Call(request.args, None, deadline, me)
     call.set_origin(origin_of(request, driver))
     yield from driver.call(me, call)
     assert call.status is not None
@@ -54,11 +57,13 @@ def _keys(me: Process, _connection: Connection, request: ClientRequest) -> Steps
     """Take the arguments of `stored_keys`, and return the keys."""
     match request.args:
         case (str(type_), bytes(after), int(limit)) if limit >= 0:
-            driver = driver_for(type_, after)
+            deadline = time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
+    driver = yield from checked_driver(me, request, type_, after, deadline)
     try:
-        return tuple((yield from stored_keys(me, driver, type_, after, limit, timeout_of(request))))
+        seconds = deadline - time.monotonic()
+        return tuple((yield from stored_keys(me, driver, type_, after, limit, seconds)))
     except StoreUnavailable as error:
         raise RequestFailed(protocol.UNAVAILABLE, str(error)) from None
 
@@ -74,6 +79,18 @@ def stored_keys(
     return driver.query(me, read_keys, timeout)
 
 
+def checked_driver(
+    me: Process, request: ClientRequest, type_: str, key: bytes, deadline: float
+) -> Generator[Any, Any, Driver]:
+    """Return the driver. Raises `RequestFailed` if the cluster's builds cannot serve `request`."""
+    # Only a node with clients needs the check.
+    from meshrt.entities.client_check import check_call
+
+    driver = driver_for(type_, key)
+    yield from check_call(me, driver, type_, request, deadline)
+    return driver
+
+
 def driver_for(type_: str, key: bytes) -> Driver:
     """Return the driver. Raises `RequestFailed` if no node hosts the entity type."""
     try:
@@ -86,11 +103,8 @@ def driver_for(type_: str, key: bytes) -> Driver:
         return driver
     if any(type_ in member.types for member in membership.members.values()):
         return driver
-    raise RequestFailed(
-        INCOMPATIBLE,
-        f"no node of the cluster has {type_.removeprefix('Main.')}. Deploy the nodes before "
-        "their clients, and check that both are built from the same project",
-    )
+    text = f"no node of the cluster has this entity type or workflow. {MATCH_BUILDS}"
+    raise RequestFailed(INCOMPATIBLE, text)
 
 
 def origin_of(request: ClientRequest, driver: Driver) -> ClientOrigin:

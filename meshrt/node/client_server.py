@@ -8,6 +8,7 @@ silent, or that does not read its replies, is disconnected.
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
@@ -41,6 +42,9 @@ if TYPE_CHECKING:
 MAX_REQUESTS: Final = 10_000
 MAX_REQUEST_BYTES: Final = 64 << 20
 """The number and the size of a client's open requests from which it is overloaded."""
+
+MAX_SCHEMA_BYTES: Final = 16 << 20
+"""The total size of a connection's call schemas above which it is closed."""
 
 MAX_UNREAD: Final = 64 << 20
 MAX_TOTAL_UNREAD: Final = 256 << 20
@@ -83,7 +87,8 @@ class _Client:
         self.connection = connection
         self.connected_at = trio.current_time()
         self.open: dict[int, tuple[Process, ClientRequest]] = {}
-        self.request_count = self.request_bytes = 0
+        self.schemas = [""]
+        self.request_count = self.request_bytes = self.schema_bytes = 0
         self.is_dismissed = False
 
 
@@ -243,7 +248,8 @@ class ClientServer:
             if connection.closed:
                 return
             if message.__class__ is ClientRequest and message.request not in client.open:
-                self._start(client, message)
+                if (request := self._with_schema(client, message)) is not None:
+                    self._start(client, request)
             elif message.__class__ is ClientCancel:
                 if (process := self._close(client, message.request)) is not None:
                     process.interrupt(KILLED)
@@ -253,6 +259,22 @@ class ClientServer:
                 self.send(connection, Pong(message.token))
             else:
                 self._drop(client, f"unexpected message {message.__class__.__name__}")
+
+    def _with_schema(self, client: _Client, request: ClientRequest) -> ClientRequest | None:
+        """Keep or restore the schema of a request. If it is invalid, disconnect and return None."""
+        number, schemas = request.schema_number, client.schemas
+        if not request.schema and number < len(schemas):
+            return replace(request, schema=schemas[number]) if number else request
+        # Each entry also costs memory of its own.
+        client.schema_bytes += len(request.schema) + 64
+        if not request.schema or number != len(schemas):
+            self._drop(client, f"unexpected schema number {number}")
+        elif client.schema_bytes > MAX_SCHEMA_BYTES:
+            self._drop(client, f"it has sent {MAX_SCHEMA_BYTES >> 20} MiB of schemas")
+        else:
+            schemas.append(request.schema)
+            return request
+        return None
 
     def _start(self, client: _Client, request: ClientRequest) -> None:
         client.request_count += 1

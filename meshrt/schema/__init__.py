@@ -11,6 +11,7 @@ report       collects differences, and the uses of each type
 moves        the heuristic that recognizes a field that was moved to another struct
 declarations compares the structs and sum types
 comparison   compares two schemas
+call_schema  the part of a schema on which a client's call depends
 record       a schema that a store has recorded
 carriers     the types to which a build may have passed unknown fields
 history      compares a build with all schemas that a store has recorded

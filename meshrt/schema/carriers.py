@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import VALUE_KINDS, WITH_KEY, Evidence
 from meshrt.schema.model import Field, Schema, Struct
-from meshrt.schema.report import Use, reach
+from meshrt.schema.report import Use
 
 
 def with_carriers(
@@ -42,7 +42,7 @@ def _enclosing_fields(item: Evidence, old: Schema, build: Schema) -> Iterator[tu
             if field.default is None or field_name not in build.structs[name].fields:
                 continue
             is_item = (item.kind, item.name, item.detail) == (WITH_KEY, struct.wire_name, field.key)
-            if is_item or item.name.partition("#")[0] in reach(old, field.type.mentions):
+            if is_item or item.name.partition("#")[0] in old.reach(field.type.mentions):
                 yield struct, field
 
 

@@ -7,7 +7,7 @@ from meshrt.schema.evidence import VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Field, Struct, Sum
 from meshrt.schema.moves import apparent_move
 from meshrt.schema.renames import Rename, as_annotation, is_declared_new, short_name
-from meshrt.schema.report import Report, Use, reach
+from meshrt.schema.report import Report, Use
 
 _IN_KEY = "inside a map key or set member"
 _REQUIRED_FIELDS = (
@@ -39,7 +39,7 @@ def _replacement(report: Report, declaration: Struct | Sum, use: Use) -> str:
         (entity.source_name, as_annotation(entity.state.signature, report.old))
         for key, entity in sorted(report.old.entities.items())
         if key in use.entities
-        and declaration.stored_name in reach(report.old, entity.state.accepts.mentions)
+        and declaration.stored_name in report.old.reach(entity.state.accepts.mentions)
     ]
     if not states:
         return f"{advice}. Use that in new handlers, functions, steps or workflows"

@@ -203,6 +203,16 @@ class Schema:
         """Return the struct or sum type with the stored name `name`, or None."""
         return self.structs.get(name) or self.sums.get(name)
 
+    def reach(self, names: Iterable[str]) -> set[str]:
+        """Return the types that values of the types `names` can contain."""
+        pending, reached = list(names), set()
+        while pending:
+            name = pending.pop()
+            if name not in reached and (declaration := self.declaration(name)):
+                reached.add(name)
+                pending += [m for part in member_types(declaration).values() for m in part.mentions]
+        return reached
+
     def to_json(self) -> str:
         """Return the canonical JSON text, which is ASCII."""
         data = {"format": FORMAT, **to_data(self)}
@@ -231,6 +241,13 @@ class Schema:
     def digest(self) -> str:
         """A hash of `to_json()`, as 32 hexadecimal digits. Each access serializes the schema."""
         return hashlib.sha256(self.to_json().encode()).hexdigest()[:32]
+
+
+def member_types(declaration: Struct | Sum) -> dict[str, Type]:
+    """Return the type of each field, or the payload of each variant."""
+    if isinstance(declaration, Struct):
+        return {name: field.type for name, field in declaration.fields.items()}
+    return {name: variant.accepts for name, variant in declaration.variants.items()}
 
 
 def merge(schemas: Iterable[Schema]) -> Schema:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from meshrt.schema.model import Field, Struct
 from meshrt.schema.renames import Part, Rename, is_declared_new
-from meshrt.schema.report import Report, reach
+from meshrt.schema.report import Report
 
 
 class Move(NamedTuple):
@@ -30,7 +30,7 @@ def apparent_move(report: Report, names: tuple[str, str], removed: Field) -> Mov
     old = report.old
     sources = [(names[0], removed)] + [
         (name, field)
-        for name in sorted(reach(old, removed.type.mentions) & old.structs.keys())
+        for name in sorted(old.reach(removed.type.mentions) & old.structs.keys())
         for field in old.structs[name].fields.values()
     ]
     for origin, source in sources:
@@ -54,11 +54,11 @@ def _destinations(report: Report, name: str, source: Field) -> Iterator[tuple[St
             if source.source_name != field.source_name or source.type.text != field.type.text:
                 continue
             if _is_added(report, other, field):
-                if other in reach(new, [name]) or name in reach(new, [other]):
+                if other in new.reach([name]) or name in new.reach([other]):
                     yield struct, other, field
                 continue
             for outer in new.structs[name].fields.values():
-                if _is_added(report, name, outer) and other in reach(new, outer.type.mentions):
+                if _is_added(report, name, outer) and other in new.reach(outer.type.mentions):
                     yield struct, name, outer
 
 

@@ -25,6 +25,19 @@ def define_schema(module: str, text: str) -> None:
     REGISTRATIONS.append(module)
 
 
+def call_schema_text(kind: str, name: str, member: str = "", signature: str = "") -> str:
+    """Return the JSON text of a `call_schema` of this program, or "" if there is none."""
+    return _call_schema_text(len(REGISTRATIONS), kind, name, member, signature)
+
+
+@lru_cache(maxsize=4096)
+def _call_schema_text(_version: int, *call: str) -> str:
+    from meshrt.schema.call_schema import call_schema
+
+    schema = call_schema(current_schema(), *call)
+    return "" if schema is None else schema.to_json()
+
+
 def current_schema() -> Schema:
     """Return the schema of all modules so far. It is the same object until one registers."""
     return _merged(tuple(SCHEMA_TEXTS.values()))

@@ -7,7 +7,16 @@ from typing import NamedTuple
 
 from meshrt.schema.difference import Difference, Severity
 from meshrt.schema.evidence import STRUCT, VARIANT, Evidence
-from meshrt.schema.model import Definition, Endpoint, Entity, Schema, Struct, Sum, Type
+from meshrt.schema.model import (
+    Definition,
+    Endpoint,
+    Entity,
+    Schema,
+    Struct,
+    Sum,
+    Type,
+    member_types,
+)
 from meshrt.schema.renames import Rename, Renames, TypeRenames, rename_advice, short_name
 
 
@@ -174,8 +183,8 @@ class Report:
         """Record the types that the upgrades of `entity` replace, under the rows' type `name`."""
         old_types = [m for upgrade in entity.upgrades.values() for m in upgrade.accepts.mentions]
         if old_types:
-            current = reach(self.new, entity.state.accepts.mentions)
-            for type_ in sorted(reach(self.new, old_types) - current):
+            current = self.new.reach(entity.state.accepts.mentions)
+            for type_ in sorted(self.new.reach(old_types) - current):
                 self.replaced.setdefault(type_, set()).add(name)
 
     def finish(self) -> list[Difference]:
@@ -191,28 +200,11 @@ class Report:
         self, old: Struct | Sum, new: Struct | Sum
     ) -> Iterator[tuple[Type, Type, TypeRenames]]:
         """Yield the types of the fields or variants that are the same in both declarations."""
-        after = _member_types(new)
-        for name, type_ in _member_types(old).items() if type(old) is type(new) else ():
+        after = member_types(new)
+        for name, type_ in member_types(old).items() if type(old) is type(new) else ():
             renamed = self.renames.align(type_.text, after[name].text) if name in after else None
             if renamed is not None:
                 yield type_, after[name], renamed
-
-
-def reach(schema: Schema, names: Iterable[str]) -> set[str]:
-    """Return the types of `schema` that values of the types `names` can contain."""
-    pending, reached = list(names), set()
-    while pending:
-        name = pending.pop()
-        if name not in reached and (declaration := schema.declaration(name)):
-            reached.add(name)
-            pending += [m for part in _member_types(declaration).values() for m in part.mentions]
-    return reached
-
-
-def _member_types(declaration: Struct | Sum) -> dict[str, Type]:
-    if isinstance(declaration, Struct):
-        return {name: field.type for name, field in declaration.fields.items()}
-    return {name: variant.accepts for name, variant in declaration.variants.items()}
 
 
 def _moved_names(old: Endpoint, new: Endpoint) -> str:

@@ -17,6 +17,7 @@ from meshrt.entities.rules.turn import RUNNING, encode_name, serialize
 from meshrt.entities.runtime import current_driver
 from meshrt.entities.store.interface import encode_key
 from meshrt.node.client.current import Client, current_client
+from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.call_failure import catch_failed_call
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
@@ -136,7 +137,11 @@ def _await_as_client(
         if failure.is_permanent:
             raise
         return on_timeout(failure)
-    return outcomes.result_of(run, record)
+    try:
+        return outcomes.result_of(run, record)
+    except Panic as failure:
+        text = f"{failure.message}. {MATCH_BUILDS}"
+        raise client.call_failure(_address(run)[0], "await", INCOMPATIBLE, text) from None
 
 
 def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None]:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.gateway import driver_for, origin_of
+from meshrt.entities.gateway import checked_driver, driver_for, origin_of
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
 from meshrt.entities.store.interface import encode_key
@@ -16,9 +17,10 @@ from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
+from meshrt.schema.registry import call_schema_text
 from meshrt.workflows import client
 from meshrt.workflows.client import Address
-from meshrt.workflows.rules.record import TYPE_PREFIX, Record
+from meshrt.workflows.rules.record import TYPE_PREFIX, Record, split_signal_name
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -42,8 +44,18 @@ def change_run(
 ) -> Generator[Any, Any, None]:
     """Start, signal or cancel a run through a node. Raises `EntityCallFailed`."""
     fields = (*address, handler, encode_term(arguments), id)
+    name, schema = address[0].removeprefix(TYPE_PREFIX), ""
+    if handler == "start":
+        schema = call_schema_text("workflow", name)
+    elif handler == "signal":
+        schema = call_schema_text("signal", name, *split_signal_name(arguments[0]))
     request = Request(
-        "workflow.change", fields, client.TIMEOUT, Delivery.EXACTLY_ONCE, address=address
+        "workflow.change",
+        fields,
+        client.TIMEOUT,
+        Delivery.EXACTLY_ONCE,
+        address=address,
+        schema=schema,
     )
     status, text = yield from exchange(me, cluster, request)
     if status != protocol.OK:
@@ -75,14 +87,15 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_) if (
             handler in _CHANGES and type_.startswith(TYPE_PREFIX)
         ):
-            driver, address = driver_for(type_, encode_key(run_id)), (type_, run_id)
+            address, deadline = (type_, run_id), time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
     try:
         arguments = decode_term(data)
     except UnreadableState:
         raise malformed(request) from None
-    seconds, origin = timeout_of(request), origin_of(request, driver)
+    driver = yield from checked_driver(me, request, type_, encode_key(run_id), deadline)
+    seconds, origin = deadline - time.monotonic(), origin_of(request, driver)
     send = partial(client.request, me, driver, address, handler, arguments, seconds, id_, origin)
     try:
         yield from client.to_existing(me, driver, address, send, seconds)

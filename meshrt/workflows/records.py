@@ -12,7 +12,8 @@ from functools import partial
 from typing import Any, Final
 
 from meshrt.entities.definition import EntityType
-from meshrt.entities.rules.turn import Refusal, current_turn, defer_effect
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.entities.rules.turn import Incompatible, Refusal, current_turn, defer_effect
 from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
@@ -86,6 +87,21 @@ class _Turn:
     def rules(self) -> Lifecycle:
         """The transitions of the run. Raises `Refusal` if it does not exist."""
         return Lifecycle(self.existing, self)
+
+    def check_client(self, data: bytes, types: tuple[str, str] | None = None) -> None:
+        """Raise `Incompatible` for a client's value or start with which the run would block.
+
+        A member's request is stored anyway, because a node with its build can continue the run.
+        """
+        if not self._turn.request.client:
+            return
+        workflow = WORKFLOWS[self.type]
+        if types not in (None, (workflow.parameters, workflow.result_type)):
+            raise Incompatible("the workflow has another signature in the owner's build")
+        try:
+            decode_term(data)
+        except UnreadableState as error:
+            raise Incompatible(f"the owner cannot read the arguments: {error}") from None
 
     def hosts(self) -> Sequence[int]:
         membership = self._dispatcher.driver.host.membership
@@ -161,6 +177,7 @@ class _Turn:
 def _start(turn: _Turn, parameters: str, result: str, data: bytes, parent: tuple[Any, ...]) -> None:
     trace = ""
     if turn.record is None:
+        turn.check_client(data, (parameters, result))
         for instrument in INSTRUMENTS:
             trace = instrument.run_started((turn.type, turn.id))
     turn.record = lifecycle.start(turn, turn.record, parameters, result, data, parent, trace)
@@ -168,6 +185,7 @@ def _start(turn: _Turn, parameters: str, result: str, data: bytes, parent: tuple
 
 
 def _signal(turn: _Turn, name: str, data: bytes) -> None:
+    turn.check_client(data)
     turn.rules.signal(name, data)
 
 

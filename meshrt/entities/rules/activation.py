@@ -152,7 +152,9 @@ class Activation:
             turn.handler, turn.deletes = _DELETION, True
             return True
         if not self.has_valid_key:
-            turn.fail("the key does not have the type that the owner's build expects", REFUSED)
+            turn.fail_as_incompatible(
+                "the key does not have the type that the owner's build expects"
+            )
             return False
         if self.state.problem:
             turn.fail(self.state.problem, REFUSED)
@@ -166,7 +168,7 @@ class Activation:
         try:
             turn.handler = self._resolve(turn)
         except UnreadableState as error:
-            turn.fail(str(error), REFUSED)
+            turn.fail_as_incompatible(str(error))
             return False
         if request.delay is not None:
             name, signature = request.handler, request.signature

@@ -19,6 +19,7 @@ from typing import Any, Final, NamedTuple
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import (
+    INCOMPATIBLE,
     OK,
     OVERLOADED,
     REDIRECTED,
@@ -262,7 +263,7 @@ class Client:
             call.route = None
             self._resent.discard(number)
             self.is_waiting = True
-        elif REDIRECTED < status <= OVERLOADED:
+        elif REDIRECTED < status <= OVERLOADED or status == INCOMPATIBLE:
             call.route = None
             text, _, site = (data or b"").partition(SITE_SEPARATOR)
             reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))

@@ -32,6 +32,8 @@ REDIRECTED: Final = statuses.REDIRECTED
 PANICKED: Final = statuses.PANICKED
 REFUSED: Final = statuses.REFUSED
 OVERLOADED: Final = statuses.OVERLOADED
+# A refusal because of the owner's build. Only a request of a client gets it.
+INCOMPATIBLE: Final = statuses.INCOMPATIBLE
 # The failures that only the caller's own member reports.
 UNAVAILABLE: Final = statuses.UNAVAILABLE
 UNKNOWN: Final = statuses.UNKNOWN

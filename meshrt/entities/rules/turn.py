@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from meshrt.crash.report import crash_site
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import (
+    INCOMPATIBLE,
     MAX_NAME,
     MAX_REPLY,
     MAX_STATE,
@@ -31,6 +32,7 @@ from meshrt.entities.rules.serialization import (
 )
 from meshrt.entities.rules.source_names import handler_title, type_title
 from meshrt.entities.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
+from meshrt.node.wire.statuses import MATCH_BUILDS
 from meshrt.node.wire.terms import Unsendable, without_unknown_fields
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
@@ -71,6 +73,10 @@ class Refusal(Exception):
     def __init__(self, text: str, *, max_attempts: int = 0) -> None:
         super().__init__(text)
         self.max_attempts = max_attempts
+
+
+class Incompatible(Refusal):
+    """A refusal of a request that only another build could serve."""
 
 
 class Handler(NamedTuple):
@@ -333,9 +339,10 @@ class Turn:
         """Decode the stored state and the arguments, and return whether the turn can run."""
         if state.stored is not None:
             state.decode()
-        problem = state.problem or (self.decode_arguments() if self.arguments is None else "")
-        if problem:
+        if problem := state.problem:
             self.fail(problem, REFUSED)
+        elif self.arguments is None and (problem := self.decode_arguments()):
+            self.fail_as_incompatible(problem)
         return not problem
 
     @preemptible_passthrough
@@ -441,7 +448,10 @@ class Turn:
         return self.request.id is None and self.is_remote_write
 
     def _refuse(self, refusal: Refusal) -> None:
-        self.fail(str(refusal), REFUSED)
+        if isinstance(refusal, Incompatible):
+            self.fail_as_incompatible(str(refusal))
+        else:
+            self.fail(str(refusal), REFUSED)
         if self.message is not None and 0 < refusal.max_attempts <= self.message.attempts + 1:
             self.crashes = MAX_CRASHES
 
@@ -496,6 +506,13 @@ class Turn:
         self.after, self.casts, self.timers, self.effects = self.before, (), None, None
         self.rows = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
+
+    def fail_as_incompatible(self, text: str) -> None:
+        """Refuse a request that this build cannot serve. A client gets a status of its own."""
+        if self.request.client:
+            self.fail(f"{text}. {MATCH_BUILDS}", INCOMPATIBLE)
+        else:
+            self.fail(text, REFUSED)
 
     def fail_by_exit(self) -> None:
         """Fail a turn whose handler stops the program. It counts as a crash of a stored message."""

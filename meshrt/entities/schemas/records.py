@@ -7,6 +7,7 @@ it, so of two builds that start at the same time, the second is checked against 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -29,6 +30,8 @@ SELECT schemas_version, coalesce(digest, '') AS digest, coalesce(used, 0) AS use
     (SELECT count(*) FROM _mesh_store_members WHERE schema_digest = digest) AS members
 FROM (SELECT schemas_version FROM _mesh_store LIMIT 1) AS store
 LEFT JOIN _mesh_store_schemas ON true"""
+_MEMBERS: Final = "SELECT id, coalesce(schema_digest, '') AS digest FROM _mesh_store_members"
+_SCHEMAS: Final = "SELECT digest, schema, checksum FROM _mesh_store_schemas WHERE digest IN ({})"
 _SWAP: Final = """
 UPDATE _mesh_store SET schemas_version = $1 + 1
 WHERE schemas_version = $1 AND {guard} RETURNING 1"""
@@ -68,6 +71,11 @@ class _SchemaRow(NamedTuple):
     digest: str
     schema: str
     checksum: int
+
+
+class _MemberRow(NamedTuple):
+    id: int
+    digest: str
 
 
 class History:
@@ -117,7 +125,7 @@ class History:
 
     def _load(self, digests: Sequence[str]) -> Task[None]:
         marks = ", ".join(f"${number + 1}" for number in range(len(digests)))
-        sql = f"SELECT digest, schema, checksum FROM _mesh_store_schemas WHERE digest IN ({marks})"
+        sql = _SCHEMAS.format(marks)
         for row in (yield partial(self._store.select_records, _SchemaRow, sql, *digests)):
             try:
                 self.schemas[row.digest] = parse_schema(*row)
@@ -155,6 +163,19 @@ class History:
             if entry.digest != digest and (evidence := absent.get(entry.digest))
         ]
         return bool((yield partial(self._store.write_if, (_SWAP, (self._version,)), *statements)))
+
+
+async def member_digests(store: SqlStore) -> dict[int, str]:
+    """Return the digest of each member's schema, or "" if it has none, by the member's id."""
+    return dict(await store.select_records(_MemberRow, _MEMBERS))
+
+
+async def read_schema(store: SqlStore, digest: str) -> Schema | None:
+    """Return the schema with `digest`, or None if its record is missing or damaged."""
+    for row in await store.select_records(_SchemaRow, _SCHEMAS.format("$1"), digest):
+        with suppress(InvalidSchema):
+            return parse_schema(*row)
+    return None
 
 
 def parse_schema(digest: str, text: str, checksum: int) -> Schema:

@@ -69,6 +69,7 @@ class Request:
             serialized already, because another thread may send the request.
         timeout: The seconds until the request fails, or `inf`.
         address: For `EXACTLY_ONCE`, the identity of the entity.
+        schema: The result of `call_schema_text`, which the node checks against the cluster.
         on_event: For a stream, a function that takes each event, in the driver's thread. A stream
             starts again on each connection.
 
@@ -82,6 +83,7 @@ class Request:
     __slots__ = (
         *("address", "arguments", "deadline", "delivery", "doubt_since", "is_in_flight"),
         *("lost_nodes", "number", "on_event", "operation", "sent_at", "timeout", "waiter"),
+        "schema",
     )
 
     def __init__(
@@ -92,6 +94,7 @@ class Request:
         delivery: Delivery,
         *,
         address: Hashable = None,
+        schema: str = "",
         on_event: Callable[[Any], None] | None = None,
     ) -> None:
         self.operation = operation
@@ -99,6 +102,7 @@ class Request:
         self.timeout = timeout if timeout < _MAX_TIMEOUT else inf
         self.delivery = delivery
         self.address = address
+        self.schema = schema
         self.on_event = on_event
         self.number = 0
         self.deadline = inf
@@ -136,6 +140,8 @@ class OpenRequests:
         # The numbers of the `EXACTLY_ONCE` requests: all of them, and those of each entity.
         self._numbers: dict[int, None] = {}
         self._by_address: dict[Hashable, dict[int, None]] = {}
+        # The numbers of the call schemas that the present connection has carried.
+        self._schemas: dict[str, int] = {}
         self._has_news = False
         # Whether an attempt was left unanswered, and can still arrive at its entity.
         self._has_strays = False
@@ -160,6 +166,7 @@ class OpenRequests:
         if (since := request.doubt_since) is not None:
             age = ceil(1000 * max(now.monotonic - since.monotonic, now.wall - since.wall))
         is_numbered = request.delivery is Delivery.EXACTLY_ONCE
+        schema_number = self._schemas.get(request.schema)
         message = ClientRequest(
             request.number,
             request.operation,
@@ -169,6 +176,8 @@ class OpenRequests:
             next(iter(self._by_address[request.address])) if is_numbered else 0,
             age,
             request.lost_nodes,
+            len(self._schemas) if schema_number is None else schema_number,
+            request.schema if schema_number is None else "",
         )
         try:
             self._send(message)
@@ -176,12 +185,13 @@ class OpenRequests:
             self.fail(request, REFUSED, str(error))
         else:
             request.is_in_flight, request.sent_at = True, now
+            self._schemas[request.schema] = message.schema_number
 
     # The connection.
 
     def on_connected(self, send: Callable[[Message], None], now: Time) -> None:
         """Send all requests in their order. `send` may raise `TooLarge`."""
-        self._send, self.is_leaving = send, False
+        self._send, self.is_leaving, self._schemas = send, False, {"": 0}
         for request in list(self.requests.values()):
             if now.monotonic < request.deadline:
                 self._transmit(request, now)

@@ -573,6 +573,9 @@ class ClientRequest(Message):
         floor: The lowest number for which the client still awaits a reply from the same entity.
         age_ms: The time since the first attempt that was not answered, or None if there was none.
         lost_nodes: The nodes that have left such attempts unanswered, and may have crashed.
+        schema_number: The number of the call's schema on this connection, from 1, or 0 for none.
+        schema: The JSON text of that `CallSchema`. It is sent only the first time, and the node
+            restores it in the other requests.
     """
 
     request: U64
@@ -583,6 +586,8 @@ class ClientRequest(Message):
     floor: U64
     age_ms: U64 | None
     lost_nodes: tuple[Incarnation, ...]
+    schema_number: U32 = 0
+    schema: str = ""
 
 
 @message(0x51)

@@ -27,3 +27,9 @@ UNAUTHENTICATED: Final = 8
 
 TIMED_OUT: Final = "it timed out"
 """The text of a failure that has no other cause than the request's timeout."""
+
+MATCH_BUILDS: Final = (
+    "Build the client from the project and the version that the nodes run. If the client is newer, "
+    "deploy all nodes first. `meshc compat OLD NEW` lists the differences"
+)
+"""The advice for a definition that differs between a client and the nodes."""

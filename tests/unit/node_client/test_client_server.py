@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Generator
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
@@ -83,6 +84,27 @@ async def test_open_requests_are_limited(server: ClientServer, patch: pytest.Mon
     many.abort("reset")
     await wait_all_tasks_blocked()
     assert len(PROCESSES) == 1 and len(server.statuses()) == 1
+
+
+@with_server
+async def test_schemas_are_numbered_and_limited(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    def echo(_me: Process, _connection: object, request: ClientRequest) -> Generator[Any, Any, str]:
+        yield from ()
+        return request.schema
+
+    def with_schema(number: int, schema_number: int, text: str = "") -> ClientRequest:
+        return replace(request(number, "echo"), schema_number=schema_number, schema=text)
+
+    patch.setitem(OPERATIONS, "echo", echo)
+    patch.setattr(client_server, "MAX_SCHEMA_BYTES", 1000)
+    client, other = await connect(server), await connect(server)
+    await statuses(client, with_schema(1, 1, "first"), with_schema(2, 0), with_schema(3, 1))
+    assert {reply.request: reply.value for reply in client.sent} == {1: "first", 2: "", 3: "first"}
+    await statuses(other, with_schema(1, 1))
+    await statuses(client, with_schema(4, 2, "x" * 1000))
+    assert client.closed and other.closed
 
 
 @with_server
