@@ -95,6 +95,12 @@ def test_standalone_server_hosts_and_cannot_become_a_client(tmp_path: Path) -> N
 def test_client_that_fails_to_start_does_not_resume_the_runs_of_a_store(tmp_path: Path) -> None:
     store = tmp_path / "local.db"
     store.touch()
-    main = "show(Node.start_client_from_env())"
-    status, _, errors = _start(tmp_path, main, MESH_STORE=f"sqlite:{store}").end()
+    # A program that can also be a node evaluates its `let`s first, so it could host at once.
+    main = """
+      case Env.args() do
+        [_, "serve"] -> show(Node.start("bank@localhost:0", "cookie"))
+        _ -> show(Node.start_client_from_env())
+      end
+    """
+    status, _, errors = _start(tmp_path, main, MESH_STORE=f"sqlite:{store}", SERVER_KEY="k").end()
     assert (status, errors, store.stat().st_size) == (0, "", 0)
