@@ -92,15 +92,14 @@ def test_standalone_server_hosts_and_cannot_become_a_client(tmp_path: Path) -> N
 
 
 @pytest.mark.slow
-def test_client_that_fails_to_start_does_not_resume_the_runs_of_a_store(tmp_path: Path) -> None:
+def test_client_that_returns_before_its_start_resumes_no_runs(tmp_path: Path) -> None:
     store = tmp_path / "local.db"
     store.touch()
-    # A program that can also be a node evaluates its `let`s first, so it could host at once.
     main = """
       case Env.args() do
-        [_, "serve"] -> show(Node.start("bank@localhost:0", "cookie"))
-        _ -> show(Node.start_client_from_env())
+        [_, "connect"] -> show(Node.start_client_from_env())
+        _ -> show("usage")
       end
     """
-    status, _, errors = _start(tmp_path, main, MESH_STORE=f"sqlite:{store}", SERVER_KEY="k").end()
+    status, _, errors = _start(tmp_path, main, MESH_STORE=f"sqlite:{store}").end()
     assert (status, errors, store.stat().st_size) == (0, "", 0)
