@@ -37,13 +37,10 @@ EVALUATING_LETS: list[None] = []
 LAZY_GLOBALS: list[Any] = []
 """The program's instances of `meshrt.lazy_globals.LazyGlobal`, in the order of their definition."""
 
-CLIENT_MODULES: list[str] = []
-"""The loaded modules that can start a client. Each one adds its name when it is imported."""
 
-
-def declare_client(module: str) -> None:
-    """Register a module that uses `Node.start_client` or `Node.start_client_from_env`."""
-    CLIENT_MODULES.append(module)
+def declare_client() -> None:
+    """Record that a loaded module uses `Node.start_client` or `Node.start_client_from_env`."""
+    RUN_MODE.can_start_client = True
 
 
 class ProgramFinder:
@@ -123,7 +120,7 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
         roots |= finder.roots
     for name in [name for name in sys.modules if name.partition(".")[0] in roots]:
         del sys.modules[name]
-    CLIENT_MODULES.clear()
+    RUN_MODE.can_start_client = False
     LAZY_GLOBALS.clear()
     finder = ProgramFinder(codes)
     sys.meta_path.insert(0, finder)

@@ -382,7 +382,7 @@ def _client_declaration(module: ModuleContext) -> list[ast.stmt]:
     ):
         return []
     declare = module.runtime("meshrt.loader", "declare_client")
-    return [py.expression(py.call(declare, [py.constant(typed.name)]))]
+    return [py.expression(py.call(declare, []))]
 
 
 def _start(module: ModuleContext) -> list[ast.stmt]:

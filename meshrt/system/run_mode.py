@@ -13,6 +13,7 @@ class RunMode:
     Attributes:
         is_standalone: Whether the OS process is a Mesh program, and not a Python host.
         is_hosted: Whether a Python program has imported a Mesh package.
+        can_start_client: Whether the loaded program has code that starts a client.
         is_supervised: Whether the OS process is a node of the launcher, which handles a second
             signal.
         forbid_restart: A function that tells the launcher, if there is one, that a restart of this
@@ -26,6 +27,7 @@ class RunMode:
     """
 
     __slots__ = (
+        "can_start_client",
         "disable_watchdog",
         "forbid_restart",
         "is_hosted",
@@ -38,6 +40,7 @@ class RunMode:
     def __init__(self) -> None:
         self.is_standalone = False
         self.is_hosted = False
+        self.can_start_client = False
         self.is_supervised = False
         self.forbid_restart = self.report_serving = _do_nothing
         self.start_heartbeats = self.disable_watchdog = _do_nothing

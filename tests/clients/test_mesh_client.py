@@ -79,14 +79,16 @@ def test_call_before_the_start_fails_and_ctrl_c_is_clean(node: BankNode, tmp_pat
 
 
 @pytest.mark.slow
-def test_standalone_server_hosts_and_cannot_become_a_client(tmp_path: Path) -> None:
+def test_standalone_server_hosts_and_cannot_become_a_client(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     main = """
-      Node.start_from_env()
+      Node.start_from_env().unwrap()
       show(Account.deposit("local", 1))
       show(Node.start_client_from_env())
     """
-    store = f"sqlite:{tmp_path}/local.db"
-    status, lines, _ = _start(tmp_path, main, MESH_STORE=store, SERVER_KEY="k").end()
+    monkeypatch.chdir(tmp_path)
+    status, lines, _ = _start(tmp_path, main, SERVER_KEY="k").end()
     assert (status, lines[0]) == (0, "1")
     assert "is a node or hosts entities" in lines[1]
 

@@ -29,7 +29,7 @@ from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
 from meshc.tools.repl.shell import BANNER, Backend, Shell
-from meshrt.loader import install
+from meshrt.loader import declare_client, install
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.process import Process
@@ -41,6 +41,7 @@ from meshrt.repl.tracing import Tracer
 from meshrt.std import load as load_library
 from meshrt.system.crash_mode import show_values_by_default
 from meshrt.system.line_reader import STANDARD_INPUT
+from meshrt.system.settings import CONNECT
 from meshrt.system.stdio import OUTPUT, write_out
 
 
@@ -105,6 +106,9 @@ def repl(options: argparse.Namespace) -> int:
         return reporter.failure(str(error))
     show_values_by_default()
     install({})
+    if CONNECT.is_set():
+        # The user may import entities long before the input that starts the client.
+        declare_client()
     local_evaluator = LocalEvaluator()
     lines = lines_for(lambda before: complete(shell.session, before))
 

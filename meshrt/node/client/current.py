@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
-from meshrt.loader import CLIENT_MODULES
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
@@ -48,7 +47,7 @@ IS_SERVER: Final[RunLocal[bool]] = RunLocal()
 def may_become_client() -> bool:
     """Return whether a Mesh program has code that starts a client, and has not chosen to serve."""
     is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
-    return bool(CLIENT_MODULES) and not (is_python_host or IS_SERVER.value)
+    return RUN_MODE.can_start_client and not (is_python_host or IS_SERVER.value)
 
 
 def is_client() -> bool:
