@@ -44,6 +44,22 @@ def test_history_check_fails_without_a_safeguard(removed: str, violation: str) -
     assert re.search(violation, failure("the history is correct", removed=removed))
 
 
+def _clients_failure(seeds: str, removed: str = "") -> str:
+    options = "--sim-seeds", seeds, "--sim-no-shrink", "-j", "1"
+    results = outcomes(str(_PROGRAMS / "clients.test.mpl"), *options, REMOVED_SAFEGUARD=removed)
+    return results["no call of a client is doubled or lost"].failure
+
+
+@pytest.mark.slow
+def test_calls_of_clients_take_effect_once_under_random_faults() -> None:
+    assert _clients_failure("4") == ""
+
+
+@pytest.mark.slow
+def test_history_check_fails_without_the_deduplication_of_clients() -> None:
+    assert "extra write" in _clients_failure("20", "client deduplication")
+
+
 @pytest.mark.slow
 def test_single_faults_with_the_default_settings() -> None:
     results = outcomes(str(_PROGRAMS / "failover.test.mpl"), "-j", "1")

@@ -159,7 +159,9 @@ def install(removed: str) -> None:
 
     def find_reply(self: Replies, request: Any) -> bytes | None:
         if (reply := find(self, request)) is not None:
-            _seen.add("deduplicated retry")
+            _seen.add("repetition of a client" if request.client else "deduplicated retry")
+        if removed == "client deduplication" and request.client:
+            return None
         return None if removed == "deduplication" else reply
 
     def reply_to_reads_at_once(self: Owner, entity: Any, turn: Any) -> None:
