@@ -18,7 +18,7 @@ from meshrt.system import settings
 COMMANDS = (
     *("run", "check", "build", "test", "fmt", "verify", "repl", "explain", "doc", "lsp"),
     *("dap", "init", "python", "stubs", "deps", "publish", "migrate", "cluster", "observe"),
-    *("entities", "workflows", "store", "compat"),
+    *("call", "entities", "workflows", "store", "compat"),
 )
 """The command names, in the order of `--help`. Each has a module that defines `HELP`,
 `DESCRIPTION`, `add_options(parser)` and `execute(options)`, which returns the exit status.
@@ -48,7 +48,8 @@ def execute(arguments: list[str]) -> int:
             )
         command, parser = _command(name)
         # Plain parsing rejects an optional argument after an option: `NODE --once PROCESS`.
-        parse = parser.parse_known_intermixed_args if name == "observe" else parser.parse_known_args
+        is_intermixed = name in ("observe", "call")
+        parse = parser.parse_known_intermixed_args if is_intermixed else parser.parse_known_args
         options, unknown = parse(command_arguments)
         if unknown:
             advice = "Pass arguments to the program after `--`: meshc run PATH -- ARGS..."

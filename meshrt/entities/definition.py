@@ -268,14 +268,16 @@ class EntityType(Behaviour):
     def _call_error(self, handler: str, status: int, text: str) -> Panic:
         return EntityCallFailed(handler_title(self.name, handler), status, text)
 
-    def keys(self, me: Process, after: Any, limit: int) -> Generator[Any, Any, List]:
+    def keys(
+        self, me: Process, after: Any, limit: int, *, timeout: int = CALL_TIMEOUT
+    ) -> Generator[Any, Any, List]:
         """Return at most `limit` stored keys in order, after the key in the Option `after`."""
         if limit < 0:
             raise Panic(f"the limit of `keys` must not be negative, but is {limit}")
         # Keys of the other type, which an earlier build may have stored, sort before or after.
         prefix = encode_key("" if self.key_type == "String" else 0)[:1]
         start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
-        arguments, seconds = (self.name, start, limit), CALL_TIMEOUT / 1000
+        arguments, seconds = (self.name, start, limit), timeout / 1000
         try:
             if (cluster := current_client()) is None:
                 keys = yield from stored_keys(me, current_driver(), *arguments, seconds)

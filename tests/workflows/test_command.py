@@ -19,8 +19,8 @@ import trio
 from meshc.cli import main
 from meshc.cli.commands.observe import overview_lines
 from meshc.cli.entities import terminal
+from meshc.cli.json_values import UnknownType, value_of
 from meshc.cli.term_text import term_text
-from meshc.cli.workflows.json_values import UnknownType, value_of
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.store.opening import existing_store
 from meshrt.entities.store.tables import SqlStore

@@ -6,5 +6,4 @@ control      `cancel` and `resume`
 signals      `signal`
 check        `check`
 project      the build of a project that can replay runs
-json_values  the conversion of JSON to a value of a printed type
 """

@@ -14,12 +14,11 @@ from typing import Final, NamedTuple
 
 from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
 from meshc.cli.entities.reports import Rejected
+from meshc.cli.json_values import Declarations, declarations_of
 from meshc.cli.report import Reporter
-from meshc.cli.workflows.json_values import Declarations
 from meshc.discovery import ProjectError, discover
 from meshc.types.determinism.state_readers import StateReaders, state_readers
 from meshc.types.determinism.top_level_values import lets_of_workflows
-from meshc.types.environment.declarations import AliasInfo
 from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import TCon, free_variables
 from meshc.types.typed import TypedModule
@@ -113,10 +112,4 @@ def _describe(modules: list[TypedModule], readers: StateReaders) -> Project:
         for type_ in module.types.values()
         if isinstance(type_, TCon) and type_.built_in == "Signal" and not free_variables([type_])
     }
-    types = {
-        info.stored_name: info
-        for module in modules
-        for info in module.interface.types.values()
-        if not isinstance(info, AliasInfo)
-    }
-    return Project(types, signals, signal_types, readers.impure_upgrades)
+    return Project(declarations_of(modules), signals, signal_types, readers.impure_upgrades)

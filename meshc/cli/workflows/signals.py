@@ -7,9 +7,9 @@ import os
 from typing import TYPE_CHECKING
 
 from meshc.cli.entities.reports import Rejected, Report
+from meshc.cli.json_values import UnknownType, value_of
 from meshc.cli.term_text import term_text
 from meshc.cli.workflows.control import deliver
-from meshc.cli.workflows.json_values import UnknownType, value_of
 from meshc.cli.workflows.selection import named_run
 from meshc.discovery import project_root
 from meshrt.entities.rules.turn import encode_name, serialize

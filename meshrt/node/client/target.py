@@ -71,9 +71,14 @@ def parse_target(addresses: str | None, cookie: str | None) -> Target:
     """
     if addresses is None and not (addresses := CONNECT.get()):
         raise InvalidTarget(f"the client has no address. Pass HOST:PORT, or set {CONNECT}")
-    target = Target(tuple(_parse_address(text.strip()) for text in addresses.split(",")), cookie)
+    target = Target(parse_addresses(addresses), cookie)
     _transport(target)
     return target
+
+
+def parse_addresses(text: str) -> tuple[names.NodeName, ...]:
+    """Return the `HOST[:PORT]` entries that are separated by commas. Raises `InvalidTarget`."""
+    return tuple(_parse_address(entry.strip()) for entry in text.split(","))
 
 
 def _parse_address(text: str) -> names.NodeName:

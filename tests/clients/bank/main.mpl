@@ -63,6 +63,14 @@ pub fn approval() -> Signal<Bool> = Signal.of("approval")
   end
 end
 
+@workflow pub fn refund(cents :: Int) -> Int ! String do
+  if cents > 0 do
+    Ok(cents)
+  else
+    Err("nothing to refund")
+  end
+end
+
 pub fn transfer(from :: String, to :: String, cents :: Int) -> Int ! String do
   Account.withdraw(from, cents)?
   Ok(Account.deposit(to, cents))

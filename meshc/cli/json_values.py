@@ -10,7 +10,7 @@ import re
 from base64 import b64decode
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
@@ -31,6 +31,9 @@ from meshrt.values.collections.range import Range
 from meshrt.values.structs.typed_names import Group, Name
 from meshrt.values.structs.workflows import Run, Signal
 
+if TYPE_CHECKING:
+    from meshc.types.typed import TypedModule
+
 Declarations = Mapping[str, StructInfo | SumInfo]
 """The types of a project, by stored name."""
 
@@ -43,6 +46,16 @@ _TYPED_NAMES: Final[dict[str, Callable[[str, str], object]]] = {
 
 class UnknownType(Exception):
     """A type is not among the declarations. The message is its name."""
+
+
+def declarations_of(modules: Sequence[TypedModule]) -> Declarations:
+    """Return the structs and the sum types of `modules`."""
+    return {
+        info.stored_name: info
+        for module in modules
+        for info in module.interface.types.values()
+        if isinstance(info, StructInfo | SumInfo)
+    }
 
 
 def value_of(text: str, type: str, declarations: Declarations) -> Any:

@@ -1,0 +1,6 @@
+"""The parts of `meshc call`. The command itself is `meshc.cli.commands.call`.
+
+targets    the handlers and workflows of a project, and the lookup of a name
+arguments  the conversion of command-line arguments to values
+requests   the request for each kind of target, and the exit status of its outcome
+"""

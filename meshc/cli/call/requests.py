@@ -1,0 +1,92 @@
+"""The request of `meshc call` for each kind of target, and the exit status of its outcome.
+
+The requests take the same path as those of a Python client, so the program must be one.
+"""
+
+from __future__ import annotations
+
+import argparse
+from enum import IntEnum
+from importlib import import_module
+from typing import Any
+
+from meshc.cli.call.targets import Kind, Target
+from meshc.lower.pyast.global_names import plan
+from meshc.modules.naming import python_name
+from meshc.types.terms.term import TCon, Type
+from meshrt.node.client.pids import RoutedPid
+from meshrt.process import Suspending
+from meshrt.python.client import call_service, entity_request
+from meshrt.python.cluster_calls import in_cluster
+from meshrt.python.errors import CallInDoubt, ClientError, MeshPanic
+from meshrt.values import Ok, workflow_error
+from meshrt.workflows import api
+
+
+class Status(IntEnum):
+    """The exit statuses of `meshc call`, apart from those of a usage error and of Ctrl-C."""
+
+    SUCCESS = 0
+    NO_EFFECT = 1
+    ERR = 3
+    UNKNOWN = 4
+    NO_RESULT = 5
+
+
+class RequestFailed(Exception):
+    """A request that has no result. The message says why."""
+
+    def __init__(self, status: Status, text: str) -> None:
+        super().__init__(text)
+        self.status = status
+
+
+def perform(target: Target, values: list[Any], options: argparse.Namespace) -> tuple[Any, Type]:
+    """Send the request, and return its result and the type of that. Raises `RequestFailed`."""
+    module = import_module(python_name(target.module.name))
+    function = getattr(module, plan(target.module).names[target.definition])
+    try:
+        result = _send(target, function, values, options)
+    except (MeshPanic, ClientError) as error:
+        status = Status.UNKNOWN if isinstance(error, CallInDoubt) else Status.NO_EFFECT
+        raise RequestFailed(status, str(error)) from None
+    if target.kind is not Kind.WORKFLOW:
+        return result, target.result
+    if options.wait:
+        return _await_result(result, options.timeout_ms), target.result
+    return result, TCon("Run", (target.result,))
+
+
+def _send(target: Target, function: Any, values: list[Any], options: argparse.Namespace) -> Any:
+    if target.kind is Kind.WORKFLOW:
+        return in_cluster(_unchanged, Suspending(api.start), values[0], function, *values[1:])
+    if target.kind in (Kind.SERVICE_CALL, Kind.SERVICE_CAST):
+        pid = RoutedPid(options.name)
+        return call_service(_unchanged, function, pid, options.timeout_ms, *values)
+    keywords = {"timeout": options.timeout_ms, "id": options.id, "after": options.after_ms}
+    request = entity_request(function, **{k: v for k, v in keywords.items() if v is not None})
+    return in_cluster(_unchanged, request, *[None] * target.is_keyless, *values)
+
+
+def _unchanged(value: Any) -> Any:
+    return value
+
+
+def _await_result(run: Any, ms: int) -> Any:
+    try:
+        outcome = in_cluster(_unchanged, Suspending(api.await_run), run, ms)
+    except (MeshPanic, ClientError) as error:
+        reason = f"has been started, but its result is unavailable: {error}"
+    else:
+        if isinstance(outcome, Ok):
+            return outcome._0
+        match outcome._0:
+            case workflow_error.Blocked() as blocked:
+                reason = f"is blocked: {blocked._0}"
+            case workflow_error.Cancelled:
+                reason = "was cancelled"
+            case workflow_error.NotFound:
+                reason = "has been deleted"
+            case _:
+                reason = f"has not finished within {ms} ms. Repeat the command to wait again"
+    raise RequestFailed(Status.NO_RESULT, f"the run `{run.id}` {reason}")

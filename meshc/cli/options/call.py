@@ -1,0 +1,79 @@
+"""Command-line arguments of `meshc call`."""
+
+from __future__ import annotations
+
+import argparse
+
+from meshc.cli.parser import Parser, add_cookie, non_empty_text, unicode_text, whole_number
+
+HELP = "call an entity, a service or a workflow of a running cluster"
+DESCRIPTION = (
+    "Send one request to a running cluster, and print the result as JSON. Without a TARGET, list "
+    "the handlers and workflows of the project. Example: meshc call Order.place order-17 12000"
+)
+
+_MILLISECONDS = whole_number("a positive number of milliseconds", 10**15)
+
+
+def add_options(parser: Parser) -> None:
+    parser.usage = "meshc call [OPTIONS] [TARGET [ARGUMENT...]]"
+    parser.epilog = (
+        "exit status: 0 success, 1 failure without effect, 2 usage error, 3 the result is an Err, "
+        "4 unknown outcome, 5 the run has been started but has no result"
+    )
+    parser.add_argument(
+        "target", metavar="TARGET", nargs="?", help="a handler such as Order.place, or a workflow"
+    )
+    parser.add_argument(
+        "arguments",
+        metavar="ARGUMENT",
+        nargs="*",
+        type=unicode_text,
+        help="the entity's key or the run's id, and then the arguments, each as JSON; a String "
+        "needs no quotes, and - reads standard input",
+    )
+    parser.add_argument(
+        "--project",
+        metavar="PATH",
+        type=non_empty_text,
+        help="the program that the cluster runs (default: the project of the current directory)",
+    )
+    parser.add_argument(
+        "--connect",
+        metavar="HOST:PORT",
+        type=non_empty_text,
+        help="the address of a node, or several with commas in between (default: $MESH_CONNECT)",
+    )
+    add_cookie(parser)
+    parser.add_argument(
+        "--timeout-ms",
+        type=_MILLISECONDS,
+        default=15_000,
+        metavar="N",
+        help="wait N milliseconds for the reply, or for the result of a run (default: 15000)",
+    )
+    parser.add_argument(
+        "--id",
+        type=non_empty_text,
+        help="for an entity: apply the request only once, however often it is sent with this id",
+    )
+    parser.add_argument(
+        "--after-ms",
+        type=_MILLISECONDS,
+        metavar="N",
+        help="for a cast to an entity: deliver it after N milliseconds",
+    )
+    parser.add_argument("--name", type=non_empty_text, help="for a service: its global name")
+    parser.add_argument(
+        "--wait",
+        action="store_true",
+        default=None,
+        help="for a workflow: wait for the run, and print its result",
+    )
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
+
+
+def execute(options: argparse.Namespace) -> int:
+    from meshc.cli.commands.call import call
+
+    return call(options)
