@@ -161,8 +161,8 @@ class Dialler:
 async def _resolve(address: names.NodeName) -> list[names.NodeName]:
     """Return an entry for each IP address, because the first may accept connections and hang."""
     with trio.move_on_after(_DIAL_TIMEOUT), suppress(OSError, UnicodeError):
-        if hosts := await _look_up(*address.address):
-            return [names.NodeName(address.text, "", host, address.port) for host in hosts]
+        if ips := await _look_up(*address.address):
+            return [names.NodeName(address.text, "", ip, address.port) for ip in ips]
     # Dialling looks the name up again, and reports a failure.
     return [address]
 

@@ -2,6 +2,7 @@
 
 names               node names
 messages            the message types
+statuses            the statuses of replies to entity requests and to clients
 terms, codec        serialization of Mesh values and of messages
 framing, outbox     frames, and the queue of outgoing messages
 handshake, cookies  authentication
