@@ -55,7 +55,7 @@ class Client:
 def call_service(
     convert: Callable[[Any], R], client: Any, pid: Pid, timeout: int | None, *arguments: Any
 ) -> R:
-    """Perform a call or a cast with the client function `client`, and block meanwhile."""
+    """Perform a call or a cast with the client function `client`, and wait for it."""
     run = in_cluster if pid.is_routed else in_process
     return run(convert, *_service_request(client, pid, timeout), *arguments)
 

@@ -122,7 +122,7 @@ def test_gateway_drops_messages_for_a_client_that_does_not_read(
     monkeypatch.setattr(event_buffer, "MAX_BYTES", 1 << 30)
     group = vault.notes("flood")
     with subscribe(group) as subscription:
-        # The publisher does not yield, so the node cannot write to the socket meanwhile.
+        # The publisher does not yield, so the node cannot write to the socket during the flood.
         vault.Vault.named("vault").flood("flood", 40, 1 << 20, timeout=PATIENCE)
         with pytest.raises(MessagesMissed, match="too slow"):
             for _ in range(40):
