@@ -8,6 +8,7 @@ native Python values and, unlike the compiled modules, validate their arguments.
 names              the Python names of Mesh definitions
 type_hints         Mesh types as Python annotations
 context            the lowering context of a wrapper module
+exceptions         the exception classes of error types
 conversions        conversions of arguments and results
 function_builder   builds one wrapper function
 definitions        functions, types, workflows, services and actors as Python source

@@ -16,12 +16,14 @@ class BindingContext(ModuleContext):
 
     A wrapper imports definitions from the compiled modules, which do not validate arguments, and
     from other wrappers. `paths` maps each Mesh module name to the name of its wrapper module.
-    `awaits` is true for a module of the `aio` subpackage.
+    `awaits` is true for a module of the `aio` subpackage. `error_types` has the module and the name
+    of each type that needs an exception class.
     """
 
     paths: dict[str, str] = field(default_factory=dict)
     names_by_module: dict[str, dict[Key, str]] = field(default_factory=dict)
     awaits: bool = False
+    error_types: set[tuple[str, str]] = field(default_factory=set)
 
     def definition(self, module: str, key: OwnKey) -> str:
         """Import a definition from a compiled module, and return its local name."""

@@ -7,6 +7,7 @@ and return Python expressions as source strings.
 from __future__ import annotations
 
 from meshc.bindings.context import BindingContext
+from meshc.bindings.exceptions import exception_class
 from meshc.bindings.type_hints import GROUPS, NAMES, WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
@@ -132,7 +133,7 @@ class InboundConversions(Conversions):
     def result(self, type_: Type, value: str) -> str:
         """Return code that converts the result in the variable `value` to a Python value.
 
-        The generated code raises `MeshError` for an `Err`, unless the error is a `WorkflowError`.
+        The generated code raises the `exception_class` of an `Err`.
         """
         type_ = prune(type_)
         if not (isinstance(type_, TCon) and type_.built_in == "Result"):
@@ -145,4 +146,6 @@ class InboundConversions(Conversions):
         ok, error = (self.to_python(part, f"{value}._0") for part in type_.args)
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
         rejected = self.runtime("raise_mesh_error", "meshrt.python.exception_mapping")
-        return f"({ok} if {is_ok} else {rejected}({error}))"
+        assert isinstance(self.f.module, BindingContext)
+        cls = exception_class(self.f.module, type_.args[1])
+        return f"({ok} if {is_ok} else {rejected}({cls}, {error}))"

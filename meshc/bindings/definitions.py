@@ -24,6 +24,7 @@ from textwrap import indent
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import find_unmarshallable
+from meshc.bindings.exceptions import ERRORS, with_raises
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, name_parameters
 from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import WORKFLOWS, hint
@@ -82,9 +83,10 @@ class Definitions:
         body = routine.call(type_.result, called, routine.arguments())
         public = module.public(module.typed.name, ("fn", name, function.arity))
         result = hint(module, type_.result, "got")
-        return routine.definition(public, result, body, self.hidden, function.clauses[0].doc)
+        doc = with_raises(module, function.clauses[0].doc, type_.result)
+        return routine.definition(public, result, body, self.hidden, doc)
 
-    def _workflow(self, function: Function, parameters: Parameters, run: Type) -> ast.stmt:
+    def _workflow(self, function: Function, parameters: Parameters, run: TCon) -> ast.stmt:
         """Return a class whose methods `start` and `handle` return a handle of the type `run`."""
         module, key = self.module, ("fn", function.name, function.arity)
         workflow, result = module.definition(module.typed.name, key), hint(module, run, "got")
@@ -98,7 +100,8 @@ class Definitions:
         start = module.runtime("meshrt.workflows.api", "start")
         called = f"{module.runtime('meshrt.process', 'Suspending')}({start})"
         body = routine.call(run, called, [run_id, workflow, *arguments])
-        methods = [routine.definition("start", result, body, self.hidden, function.clauses[0].doc)]
+        doc = with_raises(module, function.clauses[0].doc, run.args[0], "result")
+        methods = [routine.definition("start", result, body, self.hidden, doc)]
 
         routine = self._routine(function.name, parameters[:1])
         handle = module.runtime("meshrt.workflows.api", "handle")
@@ -168,6 +171,19 @@ class Definitions:
         if union != [public]:
             out.append(ast.parse(f"{public} = {' | '.join(union)}").body[0])
         return out
+
+    def exception(self, name: str) -> ast.stmt | None:
+        """Return the exception class for the struct or sum type `name`, if it needs one."""
+        module = self.module
+        info = module.typed.interface.types[name]
+        is_foreign = isinstance(info, SumInfo) and info.python is not None
+        if is_foreign or (module.typed.name, name) not in module.error_types:
+            return None
+        public, error = (
+            module.public(module.typed.name, (kind, name)) for kind in ("exception", "type")
+        )
+        lines = [repr(f"A Mesh function returned an `Err` with a `{error}`."), f"error: {error}"]
+        return self._named_class(f"{public}({module.runtime(ERRORS, 'MeshError')})", lines)
 
     def _class(
         self,
@@ -291,7 +307,8 @@ class Definitions:
                 body = routine.call(type_.result, called, arguments)
                 result = hint(module, type_.result, "got")
             method = public_name(client_name) + "_" * (client_name in ("pid", "named"))
-            lines.append(ast.unparse(routine.definition(method, result, body, self.hidden)))
+            doc = with_raises(module, None, type_.result)
+            lines.append(ast.unparse(routine.definition(method, result, body, self.hidden, doc)))
         base = module.runtime("meshrt.python.client", "Client")
         return self._named_class(f"{public}({base})", lines)
 
@@ -334,7 +351,8 @@ class Definitions:
             no_key = ["None"] if info.is_keyless else []
             body = routine.call(type_.result, function, [*no_key, *routine.arguments()])
             result = hint(module, type_.result, "got")
-            method = routine.definition(public_name(client_name), result, body, self.hidden)
+            doc = with_raises(module, None, type_.result)
+            method = routine.definition(public_name(client_name), result, body, self.hidden, doc)
             lines += ["@staticmethod", ast.unparse(method)]
         return self._named_class(module.public(module.typed.name, ("service", name)), lines)
 

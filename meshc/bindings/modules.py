@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from meshc.bindings.context import BindingContext
 from meshc.bindings.definitions import Definitions
+from meshc.bindings.exceptions import error_types
 from meshc.bindings.names import hidden_builtins, module_path, public_name, public_names
 from meshc.build.pipeline import Analysis, analyse_program, program_of
 from meshc.build.program import Program
@@ -55,10 +56,11 @@ def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Bindi
             places[module.name] = "." + unique.claim(module_path(relative[module.source.path]))
     bound = bound_to_processes(analysis.modules, analysis.effects)
     paths = {name: package + place for name, place in places.items()}
+    errors = error_types(analysis.modules)
     for module in analysis.modules:
-        builder = _Module(analysis, module, paths)
+        builder = _Module(analysis, module, paths, errors)
         blocking = builder.source(bound)
-        asynchronous = _Module(analysis, module, paths).source(bound, builder.exported)
+        asynchronous = _Module(analysis, module, paths, errors).source(bound, builder.exported)
         for root, source in ((package, blocking), (f"{package}.aio", asynchronous)):
             if module.name == ENTRY:
                 _import_submodules(source, root, [places[m.name] for m in analysis.modules])
@@ -82,7 +84,13 @@ class _Module:
 
     exported: set[str]
 
-    def __init__(self, analysis: Analysis, typed: TypedModule, paths: dict[str, str]) -> None:
+    def __init__(
+        self,
+        analysis: Analysis,
+        typed: TypedModule,
+        paths: dict[str, str],
+        errors: set[tuple[str, str]],
+    ) -> None:
         self.analysis = analysis
         self.typed = typed
         self.names = Globals()
@@ -104,6 +112,7 @@ class _Module:
             ranges=Ranges(),
             cycles=[],
             paths=paths,
+            error_types=errors,
             names_by_module={typed.name: python_names},
         )
 
@@ -121,6 +130,8 @@ class _Module:
             body += map(make.struct, typed.structs)
             for sum_ in typed.sums:
                 body += make.sum_type(sum_)
+            body += (make.exception(struct.ref.name) for struct in typed.structs)
+            body += (make.exception(sum_.definition.name) for sum_ in typed.sums)
         for function in typed.functions:
             unit = (typed.name, function.name, function.arity)
             if function.public and (unit in bound or not awaits):
@@ -171,7 +182,7 @@ def _defined_names(statement: ast.stmt) -> Iterator[str]:
 
 
 def _parameters(typed: TypedModule) -> Iterator[str]:
-    """Yield the Python names of all parameters and struct fields in a module."""
+    """Yield the Python names of all parameters, struct fields and methods in a module."""
     listed = [clause.clause.params for f in typed.functions for clause in f.clauses]
     listed += [actor.definition.params for actor in typed.actors]
     if typed.workflows:
@@ -180,6 +191,8 @@ def _parameters(typed: TypedModule) -> Iterator[str]:
         yield "timeout"
         if service.entity is not None:
             yield from ("key", "id", "after", "limit")
+        # In a stub, the method `list` would hide the type in the rest of its class.
+        yield from map(public_name, typed.interface.services[service.definition.name].clients)
         listed += [clause.clause.params for clause in service.init]
         listed += [handler.definition.params for handler in service.handlers]
     for params in listed:

@@ -19,7 +19,7 @@ from meshc.types.typed import TypedModule
 
 Key = tuple[str | int, ...]
 """The identity of a definition: `("fn", name, arity)`, `("type", name)`, `("variant", type,
-name)`, `("actor", name)` or `("service", name)`.
+name)`, `("exception", type)`, `("actor", name)` or `("service", name)`.
 """
 
 _BUILTINS = frozenset(dir(builtins))
@@ -73,6 +73,9 @@ def public_names(typed: TypedModule) -> dict[Key, str]:
     for service in typed.services:
         name = service.definition.name
         python_names["service", name] = names.claim(_definition_name(name))
+    # These come last, so that they never displace a name of the program.
+    for type_key in [key[1] for key in python_names if key[0] == "type"]:
+        python_names["exception", type_key] = names.claim(f"{public_name(str(type_key))}Exception")
     return python_names
 
 

@@ -22,14 +22,19 @@ def stub_files(bindings: Iterable[Binding]) -> dict[str, str]:
 
 def stub(source: ast.Module) -> str:
     """Return the stub source for one wrapper module."""
-    body = [declaration for node in source.body for declaration in _stub_statements(node)]
+    imports = [node for node in source.body if isinstance(node, ast.ImportFrom)]
+    # A field can hide a built-in decorator.
+    aliases = {
+        a.name: a.asname for node in imports if node.module == "builtins" for a in node.names
+    }
+    getter = aliases.get("property") or "property"
+    body = [declaration for node in source.body for declaration in _stub_statements(node, getter)]
     used = {
         node.id
         for declaration in body
         for node in ast.walk(declaration)
         if isinstance(node, ast.Name)
     }
-    imports = [node for node in source.body if isinstance(node, ast.ImportFrom)]
     head = [
         node
         for node in imports
@@ -39,23 +44,24 @@ def stub(source: ast.Module) -> str:
     return ast.unparse(ast.Module([*head, *body], [])) + "\n"
 
 
-def _stub_statements(node: ast.stmt) -> Iterator[ast.stmt]:
+def _stub_statements(node: ast.stmt, getter: str) -> Iterator[ast.stmt]:
     if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
         yield _signature(node)
     elif isinstance(node, ast.ClassDef):
-        members = [declaration for member in node.body for declaration in _member(member)]
-        yield ast.ClassDef(node.name, node.bases, [], members or _NOTHING, [])
+        members = [declaration for member in node.body for declaration in _member(member, getter)]
+        doc = node.body[:1] if ast.get_docstring(node) is not None else []
+        yield ast.ClassDef(node.name, node.bases, node.keywords, [*doc, *members] or _NOTHING, [])
     elif isinstance(node, ast.Assign) and isinstance(node.value, ast.BinOp | ast.Name | ast.List):
         # The union alias of a sum type, or `__all__`.
         yield node
 
 
-def _member(node: ast.stmt) -> Iterator[ast.stmt]:
+def _member(node: ast.stmt, getter: str) -> Iterator[ast.stmt]:
     if isinstance(node, ast.AnnAssign):
         # Fields are immutable, so declare them as read-only properties.
         assert isinstance(node.target, ast.Name)
         yield from ast.parse(
-            f"@property\ndef {node.target.id}(self) -> {ast.unparse(node.annotation)}: ..."
+            f"@{getter}\ndef {node.target.id}(self) -> {ast.unparse(node.annotation)}: ..."
         ).body
     elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef) and node.name != "mesh_parts":
         yield _signature(node)

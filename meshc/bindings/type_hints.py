@@ -79,7 +79,8 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
         return f"{module.names.import_name('collections.abc', _ABSTRACT[name])}[{items}]"
     if name == "Option":
         if way == "inside":
-            some = module.names.import_name("meshrt.values", "Some")
+            some = module.names.import_name("meshrt.python.classes", "SomeOf")
+            some += f"[{hint(module, type_.args[0], way)}]"
             return f"{some} | {module.names.import_name('meshrt.values', 'NoneVariant')}"
         some = hint(module, type_.args[0], way)
         return "None" if some == "None" else f"{some} | None"

@@ -133,9 +133,9 @@ def client_error_class(status: int) -> type[ClientError] | None:
     return {UNAUTHENTICATED: AuthenticationFailed, INCOMPATIBLE: IncompatibleBuild}.get(status)
 
 
-def raise_mesh_error(error: object) -> NoReturn:
+def raise_mesh_error(cls: type[MeshError], error: object) -> NoReturn:
     """Raise the `MeshError` that represents `Err(error)` in Python."""
-    raise MeshError(error)
+    raise cls(error)
 
 
 def call_callback(

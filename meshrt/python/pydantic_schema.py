@@ -41,7 +41,7 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
     before = _around.set(around | {cls})
     try:
         hints = get_type_hints(cls.__new__)
-        schemas = [handler(_concrete(hints[name])) for name in cls.__match_args__]
+        schemas = [handler(_concrete(hints[name])) for name in cls.mesh_field_names]
     finally:
         _around.reset(before)
     name = cls.mesh_class.mesh_name
@@ -69,7 +69,7 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
         try:
             if is_variant:
                 return cls(*field_values["fields"])
-            slots = zip(cls.__match_args__, parts, strict=True)
+            slots = zip(cls.mesh_field_names, parts, strict=True)
             return cls(**{slot: field_values[part] for slot, part in slots if part in field_values})
         except Mismatch as failure:
             # pydantic reports a ValueError as a validation error.

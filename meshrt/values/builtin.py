@@ -16,6 +16,7 @@ _DERIVES = frozenset({"Display", "Debug", "Eq", "Ord", "Hash"})
 
 class Some(Variant):
     __slots__ = ("_0",)
+    __match_args__ = ("_0",)  # for type checkers
     mesh_type = "Option"
     mesh_name = "Some"
     mesh_derives = _DERIVES

@@ -41,5 +41,6 @@ def test_mypy_checks_the_caller_against_the_stubs(tmp_path: Path) -> None:
     done = forking.meshc(["stubs", str(PROJECT), "-o", "."], tmp_path, dict(os.environ))
     assert done.returncode == 0, done.stderr
     # `--strict` also reports each `type: ignore` whose line has no error.
-    done = run_python(tmp_path, "-m", "mypy", "--strict", "caller.py")
+    shutil.copy(PROJECT / "typed_client.py", tmp_path)
+    done = run_python(tmp_path, "-m", "mypy", "--strict", "caller.py", "typed_client.py", "saga")
     assert done.returncode == 0, done.stdout

@@ -7,9 +7,16 @@ from typing import TypeVar, assert_type
 
 import saga
 import trio
-from saga import aio
+from saga import aio, sales, stock
 
-from meshrt.python import MeshError, MeshPanic, Mismatch, RunNotFound, WorkflowError
+from meshrt.python import (
+    MeshError,
+    MeshPanic,
+    Mismatch,
+    RunNotFound,
+    StringException,
+    WorkflowError,
+)
 from meshrt.workflows.python import AsyncRunHandle, RunHandle, RunState
 
 E = TypeVar("E", bound=Exception)
@@ -37,8 +44,14 @@ assert "other arguments" in str(failure(MeshPanic, lambda: saga.checkout.start("
 
 refused = saga.checkout.start("b", "tea", [])
 refused.signal(saga.approval(), [False])
-assert failure(MeshError, lambda: refused.result(LONG)).error == "not approved"
+assert failure(StringException, lambda: refused.result(LONG)).error == "not approved"
 assert failure(MeshError, lambda: saga.wait(refused)).error == "not approved"
+
+declined = failure(stock.RefusalException, lambda: stock.Item.take("tea", 1))
+assert pickle.loads(pickle.dumps(declined)).error == stock.OutOfStock(0)
+assert failure(type(declined), lambda: sales.sell.start("d").result(LONG)).error == stock.Closed()
+assert type(failure(MeshError, sales.codes)) is MeshError
+assert stock.Item.take.__doc__ == "Raises `RefusalException` for an `Err`."
 
 missing = saga.checkout.handle("missing")
 assert failure(WorkflowError, missing.status).kind == "NotFound"
