@@ -33,11 +33,17 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
     from meshrt.node.wire.transport import TlsConnection
+
+_IS_TRACING: Final = is_tracing()
+
+if _IS_TRACING:
+    from meshrt.node.spans import traced_operation
 
 MAX_REQUESTS: Final = 10_000
 MAX_REQUEST_BYTES: Final = 64 << 20
@@ -299,6 +305,8 @@ class ClientServer:
     ) -> Generator[Any, Any, None]:
         try:
             function = OPERATIONS.get(request.operation, _unknown_operation)
+            if _IS_TRACING and request.trace:
+                function = traced_operation(request, function)
             value = yield from function(me, client.connection, request)
             self._reply(client, request, OK, value)
         except RequestFailed as failure:

@@ -1,4 +1,7 @@
-"""The spans of calls and casts between nodes. Only peers with the flag `TRACING` get a context."""
+"""The spans of calls and casts between nodes, and of the requests of clients.
+
+Only peers with the flag `TRACING` get a context.
+"""
 
 from __future__ import annotations
 
@@ -10,8 +13,25 @@ from typing import TYPE_CHECKING, Any
 from meshrt.node.pending_requests import Requests
 from meshrt.node.sending import Sender
 from meshrt.node.wire.connection import TRACING
-from meshrt.node.wire.messages import Call, CallReply, Message, Request, TracedCall, TracedRequest
-from meshrt.observe.tracing.spans import CLIENT, CURRENT, SERVER, Span, clip, parse_context, run_in
+from meshrt.node.wire.messages import (
+    Call,
+    CallReply,
+    ClientRequest,
+    Message,
+    Request,
+    TracedCall,
+    TracedRequest,
+)
+from meshrt.observe.tracing.spans import (
+    CLIENT,
+    CURRENT,
+    SERVER,
+    Span,
+    clip,
+    parse_context,
+    run_in,
+    start_trace,
+)
 from meshrt.process.core.scheduler import scheduler
 
 if TYPE_CHECKING:
@@ -69,3 +89,12 @@ def traced_function(call: TracedCall, function: Callable[..., Any]) -> Callable[
     if parent is None:
         return function
     return partial(run_in, Span(parent, clip(call.name), SERVER), function)
+
+
+def traced_operation(request: ClientRequest, function: Callable[..., Any]) -> Callable[..., Any]:
+    """Wrap the operation that a client requests in a SERVER span."""
+    parent = parse_context(request.trace)
+    if parent is None:
+        return function
+    span = start_trace(parent, f"client {clip(request.operation)}", SERVER)
+    return partial(run_in, span, function)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
+from meshrt.node.client.trace_context import current_context
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
@@ -83,6 +84,7 @@ def exchange(me: Process | None, client: Client, request: Request) -> Generator[
 
     Without a process, this yields the future, and must be resumed when that is done.
     """
+    request.trace = current_context(me)
     future = client.submit(request)
     try:
         if me is None:

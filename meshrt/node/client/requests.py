@@ -77,13 +77,14 @@ class Request:
         is_in_flight: Whether the present connection has carried it.
         doubt_since: The time of the first attempt that will never be answered, or None.
         lost_nodes: The nodes whose connections were lost with such attempts.
+        trace: The caller's trace context, or "".
         waiter: The driver's record of the caller.
     """
 
     __slots__ = (
         *("address", "arguments", "deadline", "delivery", "doubt_since", "is_in_flight"),
         *("lost_nodes", "number", "on_event", "operation", "sent_at", "timeout", "waiter"),
-        "schema",
+        *("schema", "trace"),
     )
 
     def __init__(
@@ -103,6 +104,7 @@ class Request:
         self.delivery = delivery
         self.address = address
         self.schema = schema
+        self.trace = ""
         self.on_event = on_event
         self.number = 0
         self.deadline = inf
@@ -178,6 +180,7 @@ class OpenRequests:
             request.lost_nodes,
             len(self._schemas) if schema_number is None else schema_number,
             request.schema if schema_number is None else "",
+            request.trace,
         )
         try:
             self._send(message)

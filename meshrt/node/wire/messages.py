@@ -576,6 +576,7 @@ class ClientRequest(Message):
         schema_number: The number of the call's schema on this connection, from 1, or 0 for none.
         schema: The JSON text of that `CallSchema`. It is sent only the first time, and the node
             restores it in the other requests.
+        trace: The context of the caller's span, or "".
     """
 
     request: U64
@@ -588,6 +589,7 @@ class ClientRequest(Message):
     lost_nodes: tuple[Incarnation, ...]
     schema_number: U32 = 0
     schema: str = ""
+    trace: str = ""
 
 
 @message(0x51)
