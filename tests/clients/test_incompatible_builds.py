@@ -10,7 +10,10 @@ from typing import Any
 import pytest
 
 import meshc.importer
+from meshrt.node.wire import handshake
 from meshrt.python import IncompatibleBuild, RunNotFound, connect, disconnect
+from meshrt.values.structs.workflows import Run
+from meshrt.workflows.python import RunHandle
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.support.proxy import Proxy
 from tests.support.python_host import python_host
@@ -138,6 +141,8 @@ def test_compatible_changes_work_until_a_value_needs_the_new_build(shop: Any) ->
     assert "cannot read the arguments" in refusal(run.signal, shop.paid(), shop.Card())
     assert 'no signal "refunded" of type Int' in refusal(run.signal, shop.refunded(), 1)
     assert run.result(60_000) == 1
+    retyped = RunHandle(Run("Main.order", "b", "String"), str)
+    assert "the type Int instead of String" in refusal(retyped.result, 60_000)
 
 
 def test_new_connection_carries_the_schemas_again(shop: Any, old_node: BankNode) -> None:
@@ -148,6 +153,20 @@ def test_new_connection_carries_the_schemas_again(shop: Any, old_node: BankNode)
         assert shop.Till.total("c") == 0 and proxy.dropped_answer.is_set()
         refusal(shop.Till.sell, "c", 5)
         connect(old_node.address, cookie=COOKIE, timeout=60_000)
+
+
+def test_other_protocol_version_is_incompatible(
+    shop: Any, old_node: BankNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    disconnect()
+    monkeypatch.setattr(handshake, "PROTOCOL_VERSION", handshake.PROTOCOL_VERSION + 1)
+    with pytest.raises(IncompatibleBuild, match="Install the same version of Mesh"):
+        connect(old_node.address, cookie=COOKIE, timeout=60_000)
+    with pytest.raises(IncompatibleBuild, match="Install the same version of Mesh"):
+        shop.Till.total("e")
+    disconnect()
+    monkeypatch.undo()
+    connect(old_node.address, cookie=COOKIE, timeout=60_000)
 
 
 @pytest.mark.slow
