@@ -9,7 +9,14 @@ import pytest
 from meshrt.entities.rules import replies
 from meshrt.entities.rules.client import ClientOrigin
 from meshrt.entities.rules.client_floors import ClientFloors
-from meshrt.entities.rules.protocol import OK, REPLY_LIFETIME, RETRY_WINDOW, UNKNOWN
+from meshrt.entities.rules.protocol import (
+    INCOMPATIBLE,
+    OK,
+    REFUSED,
+    REPLY_LIFETIME,
+    RETRY_WINDOW,
+    UNKNOWN,
+)
 from meshrt.entities.store.interface import StoreUnavailable
 from meshrt.node.wire.messages import FINAL_FLOOR
 from tests.unit.entities.entity_box import BOX, HANDLERS, ask, rows
@@ -131,3 +138,9 @@ def test_node_is_cut_off_only_if_its_peers_reach_the_store(
     assert cut_off() == [False, True]
     pair[1].store.repair()
     cluster.until(lambda: cut_off() == [False, False])
+
+
+def test_only_a_client_learns_that_the_owner_is_incompatible(pair: tuple[Node, Node]) -> None:
+    for node in pair:
+        assert ask(node, "missing", origin=first())[0] == INCOMPATIBLE
+        assert ask(node, "missing")[0] == REFUSED
