@@ -16,7 +16,7 @@ from meshrt.node.wire.cookies import (
     CookieFiles,
     NoCookie,
     configured_cookie,
-    local_cookie_path,
+    launcher_cookie_file,
     read_cookie,
 )
 from meshrt.node.wire.peer_log import printable
@@ -60,9 +60,7 @@ def _launcher_cookie_file(target: str) -> str:
         name = names.parse(target)
     except names.InvalidName as error:
         raise NoCookie(f"{error}; write the full name, such as node1@127.0.0.1:4370") from None
-    if names.is_loopback(name.host) and os.path.exists(path := local_cookie_path(name.port)):
-        return path
-    return ""
+    return launcher_cookie_file(name)
 
 
 def show_replies(

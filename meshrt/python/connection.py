@@ -25,7 +25,8 @@ def connect(
         address: `HOST:PORT` of a node or of a TCP load balancer, or several of them with commas in
             between. The default is `MESH_CONNECT`, and the default port is 4370.
         cookie: The cluster's cookie, which gives full control of the cluster. The default is
-            `MESH_CLUSTER_COOKIE`, or the contents of `MESH_CLUSTER_COOKIE_FILE`.
+            `MESH_CLUSTER_COOKIE`, or the contents of `MESH_CLUSTER_COOKIE_FILE`, or else the
+            cookie that `meshc run --nodes` has saved for a loopback address.
         timeout: The milliseconds for which to try to reach a node.
         wait: Whether to connect now. Otherwise the first call connects.
 

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.node.wire.cookies import local_cookie_path
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     AuthenticationFailed,
@@ -124,7 +125,7 @@ def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> Non
         with pytest.raises(NotConnected, match="Use HOST:PORT"):
             connect("http://shop:80", cookie=COOKIE)
         with pytest.raises(NotConnected, match="set MESH_CLUSTER_COOKIE"):
-            connect(node.address)
+            connect("bank.invalid")
         with pytest.raises(AuthenticationFailed, match=r"rejected the cookie\. Pass the cookie"):
             connect(node.address, cookie="another cookie", timeout=60_000)
         with pytest.raises(AuthenticationFailed, match="rejected the cookie"):
@@ -138,13 +139,33 @@ def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> Non
         disconnect()
 
 
+def test_client_finds_the_cookie_of_a_local_cluster_that_starts_later(
+    package: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    try:
+        with pytest.raises(ClusterUnreachable, match=r"meshc run --nodes.*MESH_CLUSTER_COOKIE"):
+            connect(node.address, timeout=100)
+        path = Path(local_cookie_path(node.port))
+        path.parent.mkdir()
+        path.touch(0o600)
+        path.write_text(COOKIE)
+        assert package.Account.host("ivy") == node.name
+        with pytest.raises(NotConnected, match="no cookie"):
+            connect(f"bank.invalid:{node.port}")
+    finally:
+        disconnect()
+
+
 def test_environment_alone_makes_a_client(
     package: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("MESH_CONNECT", node.address)
     monkeypatch.setenv("MESH_STORE", "sqlite:unused.db")
-    with pytest.raises(NotConnected, match="no cookie"):
+    monkeypatch.setenv("MESH_CLUSTER_COOKIE_FILE", "missing")
+    with pytest.raises(NotConnected, match="cannot read cookie file"):
         package.Account.host("ida")
+    monkeypatch.delenv("MESH_CLUSTER_COOKIE_FILE")
     monkeypatch.setenv("MESH_CLUSTER_COOKIE", COOKIE)
     try:
         assert package.Account.host("ida") == node.name

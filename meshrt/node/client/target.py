@@ -17,7 +17,7 @@ from meshrt.node.wire import names
 from meshrt.node.wire.ca_certificates import BadCertificate, configured_authority
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import CLIENT, SERVES_CLIENTS, TOOL
-from meshrt.node.wire.cookies import NoCookie, configured_cookie
+from meshrt.node.wire.cookies import NoCookie, configured_cookie, launcher_cookie_file, read_cookie
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.peer_log import Reporter, printable
@@ -72,7 +72,10 @@ def parse_target(addresses: str | None, cookie: str | None) -> Target:
     if addresses is None and not (addresses := CONNECT.get()):
         raise InvalidTarget(f"the client has no address. Pass HOST:PORT, or set {CONNECT}")
     target = Target(parse_addresses(addresses), cookie)
-    _transport(target)
+    for address in target.addresses:
+        # A local cluster may start later than its client.
+        with suppress(ConnectFailed):
+            _transport(target, address)
     return target
 
 
@@ -93,15 +96,29 @@ def _parse_address(text: str) -> names.NodeName:
         ) from None
 
 
-def _transport(target: Target) -> TransportConfig:
+def _cookie(target: Target, address: names.NodeName) -> str:
+    """Return the cookie for `address`. Raises `NoCookie`, or `ConnectFailed` if one may appear."""
+    cookie = configured_cookie() if target.cookie is None else target.cookie
+    if cookie is not None:
+        return cookie
+    if path := launcher_cookie_file(address):
+        # The launcher creates the file before it writes it, and deletes it when it stops.
+        with suppress(NoCookie):
+            return read_cookie(path)
+    advice = f"the cluster's cookie, or set {CLUSTER_COOKIE} or {CLUSTER_COOKIE_FILE}"
+    if not names.is_loopback(address.host):
+        raise NoCookie(f"the client has no cookie. Pass {advice}")
+    raise ConnectFailed(
+        UNAVAILABLE,
+        f"the client has no cookie, and no local cluster has saved one for {address}. Start one "
+        f"with `meshc run --nodes N`. For any other cluster, pass {advice}",
+    )
+
+
+def _transport(target: Target, address: names.NodeName) -> TransportConfig:
     """Return the configuration for one attempt, with the secrets that are now on disk."""
     try:
-        cookie = configured_cookie() if target.cookie is None else target.cookie
-        if cookie is None:
-            raise NoCookie(
-                f"the client has no cookie. Pass the cluster's cookie, or set {CLUSTER_COOKIE} or "
-                f"{CLUSTER_COOKIE_FILE}"
-            )
+        cookie = _cookie(target, address)
         # A node from before clients would take a peer without `TOOL` for a member.
         identity = Identity(_client_name(), secrets.randbits(32) or 1, cookie, TOOL | CLIENT)
         authority = configured_authority()
@@ -146,7 +163,7 @@ class Dialler:
             _RANDOM.shuffle(self._untried)
         address = self._untried.pop()
         try:
-            connection = await dial(_transport(self._target), address, check_name=False)
+            connection = await dial(_transport(self._target, address), address, check_name=False)
         except InvalidTarget as error:
             raise ConnectFailed(UNAUTHENTICATED, str(error)) from None
         except DialFailed as failure:

@@ -14,6 +14,7 @@ import stat
 from collections.abc import Callable
 from pathlib import Path
 
+from meshrt.node.wire.names import NodeName, is_loopback
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, TMPDIR
 
 MAX_BYTES = 4096
@@ -104,6 +105,12 @@ def local_cookie_path(port: int) -> str:
     """Return the file in which the launcher saves the private cookie of its node on `port`."""
     directory = TMPDIR.get() or "/tmp"
     return os.path.join(directory, f"mesh-nodes-{os.geteuid()}", f"{port}.cookie")
+
+
+def launcher_cookie_file(node: NodeName) -> str:
+    """Return the cookie file of `node` if `meshc run --nodes` has started it here, or else ""."""
+    path = local_cookie_path(node.port)
+    return path if is_loopback(node.host) and os.path.exists(path) else ""
 
 
 class CookieFiles:
