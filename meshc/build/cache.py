@@ -124,9 +124,15 @@ def fetch(key: str) -> Program | None:
         return None
     paths, stamps, *parts = entry
     try:
-        return Program(*parts) if _stamps(paths) == stamps else None
+        current = _stamps(paths)
     except OSError:
         return None
+    # The layers of a container image keep only the whole seconds of a modification time.
+    is_valid = current == stamps or all(
+        stamp in ((size, changed), (size, changed - changed % 10**9))
+        for stamp, (size, changed) in zip(current, stamps, strict=True)
+    )
+    return Program(*parts) if is_valid else None
 
 
 def store(key: str, program: Program) -> None:

@@ -62,6 +62,15 @@ def test_entry_is_invalidated_when_a_compiler_file_changes(
     assert cache.fetch("k") is None
 
 
+def test_entry_survives_an_image_layer_that_truncates_times(compiler_file: Path) -> None:
+    os.utime(compiler_file, ns=(0, 7_500_000_000))
+    cache.store("k", program())
+    os.utime(compiler_file, (0, 7))
+    assert cache.fetch("k") is not None
+    os.utime(compiler_file, (0, 8))
+    assert cache.fetch("k") is None
+
+
 def test_nothing_is_cached_if_the_compiler_changed_while_running(
     compiler_file: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
