@@ -2,6 +2,8 @@
 
 hooks        the pytest hooks; loads nothing else unless there are Mesh test files
 collection   test files and their tests as pytest items
-cluster      the `mesh_cluster` fixture
+isolation    the separation of a test from the application's real cluster
+cluster      the `mesh_cluster` and `mesh_client` fixtures
+members      the OS processes of a test cluster's nodes
 node_main    the entry point of a test cluster's node
 """

@@ -1,64 +1,50 @@
-"""Test clusters: the test's own node, plus member nodes in separate OS processes."""
+"""Test clusters, of which the pytest process is either a node or a client."""
 
 from __future__ import annotations
 
 import os
-import secrets
-import subprocess
-import sys
 from collections.abc import Callable, Generator
 from typing import Any
 
+import pytest
+
+from meshc.pytest_plugin.members import Members
+from meshrt.node.client.background import BackgroundClient
+from meshrt.node.client.current import HOST_CLIENT, RefusingClient
+from meshrt.node.client.target import parse_target
 from meshrt.process import Process, Suspending
+from meshrt.python.connection import wait_for_node
 from meshrt.python.inbound_calls import in_process
 from meshrt.std import node
+from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, CONNECT
 
-# The time to wait for a node's OS process to exit, in seconds.
-_EXIT_TIMEOUT_SECONDS = 60
+_CONNECT_TIMEOUT_MS = 60_000
 
 
 class Cluster:
     """A cluster for one test. `name` is the name of the node that runs in the pytest process."""
 
-    def __init__(self) -> None:
-        self._cookie = secrets.token_hex(16)
-        self._members: dict[str, subprocess.Popen[str]] = {}
-        started = _node(Suspending(node.start), "test@127.0.0.1:0", self._cookie)
+    def __init__(self, store: str) -> None:
+        self._members = Members(store)
+        started = _node(Suspending(node.start), "test@127.0.0.1:0", self._members.cookie)
         if started:
             raise RuntimeError(f"cannot start the test's node: Node.start returned {started}")
         self.name: str = _node(node.self_name)
 
-    def start(self, project: str | os.PathLike[str], count: int = 1) -> list[str]:
+    def start(
+        self, project: str | os.PathLike[str], count: int = 1, *, setup: str | None = None
+    ) -> list[str]:
         """Start `count` nodes, connect to them, and return their names.
 
-        Each node loads `project` but does not run its `main`. Raises RuntimeError if a node fails
-        to start. The node prints the reason to stderr.
+        Each node loads `project` but does not run its `main`. `setup` names a `pub fn` of the entry
+        module, which the last node calls without arguments, for example to register a service.
+
+        Raises RuntimeError if a node fails to start. The node prints the reason to stderr.
         """
-        command = [sys.executable, "-P", "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
-        first = len(self._members) + 1
-        started = [
-            subprocess.Popen(
-                [*command, f"member{first + at}@127.0.0.1:0"],
-                stdin=subprocess.PIPE,
-                stdout=subprocess.PIPE,
-                text=True,
-            )
-            for at in range(count)
-        ]
-        for process in started:
-            assert process.stdin is not None
-            process.stdin.write(self._cookie + "\n")
-            process.stdin.flush()
-        names = []
-        for process in started:
-            assert process.stdout is not None
-            name = process.stdout.readline().strip()
-            if not name or _node(Suspending(node.connect), name):
-                for member in started:
-                    member.kill()
-                raise RuntimeError(f"{name or 'a node of the cluster'} failed to start")
-            self._members[name] = process
-            names.append(name)
+        names = self._members.start(project, count, setup)
+        for name in names:
+            if _node(Suspending(node.connect), name):
+                raise RuntimeError(f"cannot connect to {name}")
         return names
 
     def nodes(self) -> list[str]:
@@ -68,9 +54,7 @@ class Cluster:
 
     def kill(self, name: str) -> None:
         """Kill a node's OS process, and wait until the test's node detects the failure."""
-        process = self._members.pop(name)
-        _node(Suspending(_await_node_down), name, process.kill)
-        process.wait(_EXIT_TIMEOUT_SECONDS)
+        _node(Suspending(_await_node_down), name, lambda: self._members.kill(name))
 
     def cut(self, name: str) -> None:
         """Disconnect from a node without stopping it, and wait until the connection is closed."""
@@ -78,11 +62,58 @@ class Cluster:
 
     def stop(self) -> None:
         """Stop all member nodes. The test's own node stops together with its Mesh processes."""
-        for process in self._members.values():
-            assert process.stdin is not None
-            process.stdin.close()
-        for process in self._members.values():
-            process.wait(_EXIT_TIMEOUT_SECONDS)
+        self._members.stop()
+
+
+class ClientCluster:
+    """A cluster for one test, of which the pytest process is a client."""
+
+    def __init__(self, store: str, patch: pytest.MonkeyPatch) -> None:
+        self._members = Members(store)
+        self._patch = patch
+        HOST_CLIENT[None] = RefusingClient(
+            "the test's cluster has no nodes. Call `mesh_client.start(project)` first"
+        )
+
+    def start(
+        self, project: str | os.PathLike[str], count: int = 1, *, setup: str | None = None
+    ) -> list[str]:
+        """Start nodes like `Cluster.start`, and connect as a client of all running nodes.
+
+        This also sets `MESH_CONNECT` and `MESH_CLUSTER_COOKIE`, for the test's subprocesses.
+        """
+        names = self._members.start(project, count, setup)
+        addresses = ",".join(name.partition("@")[2] for name in self.nodes())
+        self._patch.setenv(CONNECT.name, addresses)
+        self._patch.setenv(CLUSTER_COOKIE.name, self._members.cookie)
+        self._patch.delenv(CLUSTER_COOKIE_FILE.name, raising=False)
+        HOST_CLIENT[None].close()
+        HOST_CLIENT[None] = BackgroundClient(parse_target(addresses, self._members.cookie))
+        self.gateway()
+        return names
+
+    def nodes(self) -> list[str]:
+        """Return the names of the running nodes."""
+        return self._members.names()
+
+    def gateway(self) -> str:
+        """Wait until the client is connected, and return the name of the node that it uses."""
+        client = HOST_CLIENT[None]
+        if not (self.nodes() and isinstance(client, BackgroundClient)):
+            raise RuntimeError("the test's cluster has no nodes. Call `start` first")
+        wait_for_node(client, _CONNECT_TIMEOUT_MS)
+        if (name := client.gateway) is None:
+            raise RuntimeError("the client's node has failed")
+        return name
+
+    def kill(self, name: str) -> None:
+        """Kill a node's OS process, as in `kill(gateway())`, and wait until it has exited."""
+        self._members.kill(name)
+
+    def stop(self) -> None:
+        """Close the client, and stop all nodes."""
+        HOST_CLIENT[None].close()
+        self._members.stop()
 
 
 def _node(function: Callable[..., Any], *arguments: Any) -> Any:

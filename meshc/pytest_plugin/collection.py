@@ -25,6 +25,7 @@ from meshc.confinement import readable
 from meshc.diagnostics import render
 from meshc.discovery import ProjectError, project_root
 from meshc.modules.desugar_tests import listed_tests
+from meshc.pytest_plugin.isolation import isolated
 from meshc.sim_options import sim_options
 from meshc.source import Source
 from meshc.syntax import parse
@@ -103,7 +104,9 @@ class TestFile(pytest.File):
         options = Options(no_color=True, silent=True, chosen=chosen, sim=sim)
         runner = Runner(options, Reporter(no_color=True), project)
         runner.parallel_files = getattr(self.config, "workerinput", {}).get("workercount", 1)
-        return runner.file(selection.files[0])
+        # A Mesh test has its own store, and its simulated clients must reach its simulated nodes.
+        with isolated("allow"):
+            return runner.file(selection.files[0])
 
 
 class TestItem(pytest.Item):

@@ -3,23 +3,29 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
 from meshc.sim_options import add_sim_options, sim_options
 from meshrt.system import settings
+from meshrt.system.connect_policy import CONNECT_POLICY
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from meshc.pytest_plugin.cluster import Cluster
+    from meshc.pytest_plugin.cluster import ClientCluster, Cluster
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the options of `Sim.run`."""
-    group = parser.getgroup("mesh", "simulations in Mesh tests")
+    """Add `--mesh-connect` and the options of `Sim.run`."""
+    group = parser.getgroup("mesh", "Mesh tests and simulations")
+    group.addoption(
+        "--mesh-connect",
+        action="store_true",
+        help="let tests without a Mesh fixture reach the cluster in connect() or MESH_CONNECT",
+    )
     add_sim_options(group.addoption)
     # Other plugins define `--shuffle`.
     group.addoption(
@@ -27,8 +33,24 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_load_initial_conftests(early_config: pytest.Config) -> Generator[None, object, object]:
+    """Forbid connections before a `conftest.py` or pytest-django imports the application."""
+    _forbid_connections(early_config, early_config.known_args_namespace.mesh_connect)
+    return (yield)
+
+
+def _forbid_connections(config: pytest.Config, is_allowed: bool) -> None:
+    if not is_allowed:
+        patch = pytest.MonkeyPatch()
+        patch.setattr(CONNECT_POLICY, "mode", "refuse")
+        config.add_cleanup(patch.undo)
+
+
 def pytest_configure(config: pytest.Config) -> None:
     """Reject conflicting options and invalid settings, and warn of unknown settings."""
+    # The earlier hook is not called if a `conftest.py` loads this plugin.
+    _forbid_connections(config, config.option.mesh_connect)
     try:
         sim_options(config.option, None)
         warnings = settings.check()
@@ -54,12 +76,17 @@ def mesh() -> Iterator[Any]:
     """Run the Mesh runtime for one test, and provide the `meshrt.python` module.
 
     For example, the test can call `mesh.Inbox()` and `mesh.send(pid, 1)`. Entities start with an
-    empty store in memory.
+    empty store in memory. `connect`, `disconnect` and `MESH_CONNECT` have no effect.
     """
     import meshrt.python
+    from meshc.pytest_plugin.isolation import isolated
+    from meshrt.node.client.current import PROGRAM_CLIENT
     from meshrt.process.core.entity_hooks import entity_hooks
 
-    with pytest.MonkeyPatch.context() as patch:
+    if entity_hooks.is_node_or_host() or PROGRAM_CLIENT.value is not None:
+        # Earlier code has left a run that uses a real store or cluster.
+        meshrt.python.stop()
+    with isolated("ignore"), pytest.MonkeyPatch.context() as patch:
         patch.setattr(entity_hooks, "is_testing", True)
         with meshrt.python.running():
             yield meshrt.python
@@ -76,10 +103,32 @@ def mesh_cluster(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterato
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(entity_hooks, "is_testing", False)
-        store = tmp_path_factory.mktemp("mesh-store") / "store.db"
-        patch.setenv(settings.STORE.name, f"sqlite:{store}")
-        cluster = Cluster()
+        store = _temporary_store(tmp_path_factory)
+        patch.setenv(settings.STORE.name, store)
+        cluster = Cluster(store)
         try:
             yield cluster
         finally:
             cluster.stop()
+
+
+@pytest.fixture
+def mesh_client(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator[ClientCluster]:
+    """Provide a `ClientCluster` for one test. The pytest process becomes its client.
+
+    The nodes share an empty temporary store for their entities.
+    """
+    from meshc.pytest_plugin.cluster import ClientCluster
+    from meshrt.process.core.entity_hooks import entity_hooks
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(entity_hooks, "is_testing", False)
+        cluster = ClientCluster(_temporary_store(tmp_path_factory), patch)
+        try:
+            yield cluster
+        finally:
+            cluster.stop()
+
+
+def _temporary_store(directories: pytest.TempPathFactory) -> str:
+    return f"sqlite:{directories.mktemp('mesh-store') / 'store.db'}"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.node.client.background import BackgroundClient
-from meshrt.node.client.current import HOST_CLIENT
+from meshrt.node.client.current import HOST_CLIENT, TEST_WITHOUT_FIXTURE, Client
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.statuses import OK
@@ -11,6 +11,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.program import check_host_settings
 from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected
 from meshrt.python.exception_mapping import client_error_class
+from meshrt.system.connect_policy import CONNECT_POLICY
 
 
 def connect(
@@ -19,7 +20,8 @@ def connect(
     """Make this program a client of a cluster. It then hosts nothing, and opens no store.
 
     The client reconnects by itself, and also works in a forked child. Calling this again with the
-    same arguments only checks the connection. Other arguments replace the client.
+    same arguments only checks the connection. Other arguments replace the client. Under pytest,
+    this reaches no cluster without `--mesh-connect`: the calls use the test's fixture.
 
     Args:
         address: `HOST:PORT` of a node or of a TCP load balancer, or several of them with commas in
@@ -43,7 +45,7 @@ def connect(
     if timeout.__class__ is not int or timeout <= 0:
         raise ValueError(f"the timeout must be whole milliseconds, such as 5000, not {timeout!r}")
     check_host_settings()
-    if entity_hooks.is_testing:
+    if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.
         return
     if entity_hooks.is_node_or_host():
@@ -51,6 +53,10 @@ def connect(
             "this program is a node or hosts entities, so it cannot be a client. Call `connect` "
             "before the first call, and remove `Node.start`"
         )
+    if CONNECT_POLICY.mode == "refuse":
+        # The program must still be a client, or else it would host the store in `MESH_STORE`.
+        HOST_CLIENT[None] = TEST_WITHOUT_FIXTURE
+        return
     try:
         target = parse_target(address, cookie)
     except InvalidTarget as error:
@@ -61,13 +67,18 @@ def connect(
         if previous is not None:
             previous.close()
     if wait:
-        future = client.submit(Request("hello", (), timeout / 1000, Delivery.REPEATABLE))
-        try:
-            status, text = future.result()
-        finally:
-            future.cancel()
-        if status != OK:
-            raise (client_error_class(status) or ClusterUnreachable)(text)
+        wait_for_node(client, timeout)
+
+
+def wait_for_node(client: Client, timeout: int) -> None:
+    """Wait up to `timeout` milliseconds for a node's answer. Raises a `ClientError` without one."""
+    future = client.submit(Request("hello", (), timeout / 1000, Delivery.REPEATABLE))
+    try:
+        status, text = future.result()
+    finally:
+        future.cancel()
+    if status != OK:
+        raise (client_error_class(status) or ClusterUnreachable)(text)
 
 
 def disconnect() -> None:
@@ -75,5 +86,5 @@ def disconnect() -> None:
 
     A program need not call this before it exits.
     """
-    if (client := HOST_CLIENT.pop(None, None)) is not None:
+    if CONNECT_POLICY.mode != "ignore" and (client := HOST_CLIENT.pop(None, None)) is not None:
         client.close()

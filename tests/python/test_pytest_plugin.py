@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+from tests.python.pytest_runs import run
 from tests.support.project_files import write_files
 
 FILES = {
@@ -70,24 +70,6 @@ def test_cluster(mesh, mesh_cluster):
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
     return write_files(tmp_path, FILES)
-
-
-def run(project: Path, *arguments: str, autoload: bool = False) -> str:
-    """Run pytest and return its output, without durations.
-
-    With `autoload`, pytest discovers the plugin through its entry point, and first applies
-    assertion rewriting to all modules of the Mesh distribution.
-    """
-    plugins = [] if autoload else ["--disable-plugin-autoload", "-p", "mesh", "-p", "xdist"]
-    done = subprocess.run(
-        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *plugins, *arguments],
-        cwd=project,
-        stdout=subprocess.PIPE,
-        text=True,
-        timeout=300,
-        check=False,
-    )
-    return re.sub(r" in \d+\.\d+s", "", done.stdout)
 
 
 @pytest.mark.slow
@@ -201,7 +183,8 @@ def test_plugin_imports_the_compiler_lazily(tmp_path: Path) -> None:
         "import sys\n\n\ndef test_a():\n"
         "    loaded = {m for m in sys.modules if m.startswith(('meshrt.', 'meshc.'))}\n"
         "    assert {m for m in loaded if 'pytest' not in m} == "
-        "{'meshc.sim_options', 'meshrt.system', 'meshrt.system.settings'}\n"
+        "{'meshc.sim_options', 'meshrt.system', 'meshrt.system.settings', "
+        "'meshrt.system.connect_policy'}\n"
     )
     assert "1 passed" in run(tmp_path)
 

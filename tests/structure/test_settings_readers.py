@@ -12,6 +12,7 @@ SETTINGS = "meshrt/system/settings.py"
 
 USERS_OF_THE_ENVIRONMENT = {
     "meshc/cli/testing/sim_client.py": "passes it to the simulator",
+    "meshc/pytest_plugin/members.py": "passes it to the nodes of a test",
     "meshc/tools/packages/git.py": "passes it to git",
     "meshc/tools/packages/pip.py": "passes it to pip",
     "meshrt/sim/clocks.py": "sets the time zone",

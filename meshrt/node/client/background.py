@@ -76,6 +76,12 @@ class BackgroundClient:
     def __init__(self, target: Target) -> None:
         self.target = target
 
+    @property
+    def gateway(self) -> str | None:
+        """The name of the node to which this OS process is connected, if there is one."""
+        running = _threads.get((self, os.getpid()))
+        return None if running is None else running.driver.gateway
+
     def submit(self, request: Request) -> Future[Outcome]:
         """Send a request, like `ClientDriver.submit`. Raises RuntimeError without a free thread."""
         running = _threads.get((self, os.getpid()))

@@ -17,6 +17,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT
 from meshrt.values.panic import NoStorePanic
@@ -35,10 +36,31 @@ class Client(Protocol):
         """Send a request from any thread. Cancelling the future ends the request."""
 
 
+class RefusingClient:
+    """The client of a test that has no cluster. Each request panics with `reason`."""
+
+    target = None
+
+    def __init__(self, reason: str) -> None:
+        self.reason = reason
+
+    def submit(self, request: Request) -> Future[Outcome]:
+        """Panic. A Python caller gets `NotConnected`."""
+        raise NoStorePanic(self.reason)
+
+    def close(self) -> None:
+        """Do nothing, because there is no connection."""
+
+
+TEST_WITHOUT_FIXTURE: Final = RefusingClient(
+    "under pytest, `connect` and MESH_CONNECT reach no cluster. Add the fixture `mesh` or "
+    "`mesh_client` to this test. To use the real cluster, run pytest with --mesh-connect"
+)
+
 PROGRAM_CLIENT: Final[RunLocal[Client]] = RunLocal()
 """The client that Mesh code has started in this run."""
 
-HOST_CLIENT: Final[dict[None, BackgroundClient]] = {}
+HOST_CLIENT: Final[dict[None, BackgroundClient | RefusingClient]] = {}
 """The client of a Python program, if it has one. It outlives the runs of the scheduler."""
 
 IS_SERVER: Final[RunLocal[bool]] = RunLocal()
@@ -60,7 +82,9 @@ def is_client() -> bool:
         return True
     if RUN_MODE.is_standalone or entity_hooks.is_testing:
         return False
-    return bool(HOST_CLIENT) or (RUN_MODE.is_hosted and CONNECT.is_set())
+    if HOST_CLIENT:
+        return True
+    return RUN_MODE.is_hosted and CONNECT_POLICY.mode != "ignore" and CONNECT.is_set()
 
 
 def current_client() -> Client | None:
@@ -69,6 +93,8 @@ def current_client() -> Client | None:
         return None
     client = PROGRAM_CLIENT.value or HOST_CLIENT.get(None)
     if client is None:
+        if CONNECT_POLICY.mode == "refuse":
+            return TEST_WITHOUT_FIXTURE
         from meshrt.node.client.background import BackgroundClient
         from meshrt.node.client.target import InvalidTarget, parse_target
 

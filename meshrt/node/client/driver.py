@@ -79,6 +79,12 @@ class ClientDriver:
 
     # Any thread.
 
+    @property
+    def gateway(self) -> str | None:
+        """The name of the node to which the client is connected, if there is one."""
+        connection = self._connection
+        return None if connection is None else connection.peer.name
+
     def submit(self, request: Request) -> Future[Outcome]:
         """Send a request, and return its outcome. Cancelling the future ends the request."""
         future: Future[Outcome] = Future()

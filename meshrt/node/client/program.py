@@ -8,7 +8,7 @@ from typing import Any, Final
 
 import trio
 
-from meshrt.node.client.current import PROGRAM_CLIENT, exchange, is_client
+from meshrt.node.client.current import PROGRAM_CLIENT, TEST_WITHOUT_FIXTURE, exchange, is_client
 from meshrt.node.client.driver import ClientDriver
 from meshrt.node.client.requests import Delivery, Outcome, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
@@ -16,6 +16,7 @@ from meshrt.node.wire.statuses import OK, REFUSED
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.values import Err, Ok
 
 # The seconds for which the start tries to reach a node.
@@ -71,7 +72,7 @@ async def _run(driver: ClientDriver, stopped: trio.Event) -> None:
 
 def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any, Any, Any]:
     """Implement `Node.start_client`. None selects the environment's value."""
-    if entity_hooks.is_testing:
+    if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.
         return Ok(())
     if entity_hooks.is_node_or_host():
@@ -79,6 +80,9 @@ def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any
             "this program is a node or hosts entities, so it cannot be a client. Start the client "
             "before the first call of an entity or a workflow, and do not start a node"
         )
+    if CONNECT_POLICY.mode == "refuse":
+        PROGRAM_CLIENT.value = TEST_WITHOUT_FIXTURE
+        return Err(TEST_WITHOUT_FIXTURE.reason)
     if not is_client():
         PROGRAM_CLIENT.value = created = _ProgramClient()
         scheduler.at_shutdown(created.close)

@@ -1,0 +1,25 @@
+"""The permission of a Python program to connect to the cluster that it names.
+
+The pytest plugin withdraws it before it imports any code of the application.
+"""
+
+from __future__ import annotations
+
+from typing import Final, Literal, TypeAlias
+
+Mode: TypeAlias = Literal["allow", "refuse", "ignore"]
+
+
+class ConnectPolicy:
+    """The effect of `connect`, `Node.start_client` and `MESH_CONNECT` in a Python program.
+
+    Attributes:
+        mode: With `"refuse"`, they make the program a client whose calls all fail. With `"ignore"`,
+            they have no effect, because a fixture has chosen the store or the cluster.
+    """
+
+    def __init__(self) -> None:
+        self.mode: Mode = "allow"
+
+
+CONNECT_POLICY: Final = ConnectPolicy()

@@ -1,0 +1,138 @@
+"""The pytest plugin, with an application that is a client of a cluster."""
+
+from __future__ import annotations
+
+import socket
+from pathlib import Path
+
+import pytest
+
+from tests.python.pytest_runs import run
+from tests.support.project_files import write_files
+
+APPLICATION = {
+    "app/main.mpl": """\
+@entity service Counter do
+  fn init(_key :: Int) = 0
+
+  call Next() :: Int do |count|
+    (count + 1, count + 1)
+  end
+end
+
+service Till do
+  fn init() = 7
+
+  call Cash() :: Int do |cash|
+    (cash, cash)
+  end
+end
+
+pub fn open_till() do
+  println("this is not the name of a node")
+  Global.register("till", Till.start())
+end
+
+pub fn dial() -> Bool = Node.start_client_from_env().is_ok()
+""",
+    "conftest.py": """\
+import os
+
+import meshc.importer
+from meshrt.python import connect
+
+meshc.importer.install("app")
+ADDRESS = os.environ["MESH_CONNECT"]
+connect()
+""",
+}
+
+IN_MEMORY = """\
+import os
+
+import pytest
+from app import Counter, dial
+from conftest import ADDRESS
+from meshrt.python import NotConnected, connect, disconnect
+
+def assert_refused():
+    with pytest.raises(NotConnected, match="Add the fixture `mesh`"):
+        Counter.next(1)
+
+@pytest.fixture(scope="module")
+def lifespan():
+    connect(ADDRESS)
+
+def test_before():
+    assert_refused()
+    assert not dial()
+
+@pytest.mark.parametrize("repetition", range(2))
+def test_with_fixture(lifespan, mesh, repetition):
+    connect(ADDRESS)
+    assert dial()
+    assert Counter.next(1) == 1
+    assert ".invalid" in os.environ["MESH_CONNECT"]
+    disconnect()
+
+def test_only_connect_remains(monkeypatch):
+    assert os.environ["MESH_CONNECT"] == ADDRESS
+    monkeypatch.delenv("MESH_CONNECT")
+    assert_refused()
+
+def test_only_the_variable_remains():
+    disconnect()
+    assert_refused()
+"""
+
+REAL_NODES = """\
+import pytest
+from app import Counter, Till, dial
+from conftest import ADDRESS
+from meshrt.python import NotConnected, connect, disconnect
+
+def test_client(mesh_client):
+    with pytest.raises(NotConnected, match="mesh_client.start"):
+        Counter.next(1)
+    names = mesh_client.start("app", 2, setup="open_till")
+    connect(ADDRESS)
+    disconnect()
+    assert dial()
+    assert Till.named("till").cash() == 7
+    assert Counter.next(1, timeout=60_000) == 1
+    names.remove(gateway := mesh_client.gateway())
+    mesh_client.kill(gateway)
+    assert Counter.next(1, timeout=60_000) == 2
+    assert [mesh_client.gateway()] == mesh_client.nodes() == names
+
+def test_node(mesh_cluster):
+    connect(ADDRESS)
+    assert Counter.next(1) == 1
+
+def test_afterwards():
+    with pytest.raises(NotConnected, match="Add the fixture `mesh`"):
+        Counter.next(1)
+"""
+
+
+@pytest.mark.parametrize(
+    ("tests", "count"),
+    [
+        pytest.param(IN_MEMORY, 5, id="in_memory"),
+        pytest.param(REAL_NODES, 3, id="real_nodes", marks=pytest.mark.slow),
+    ],
+)
+def test_application_under_test_never_reaches_its_cluster_or_store(
+    tests: str, count: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write_files(tmp_path, APPLICATION | {"test_app.py": tests})
+    with socket.create_server(("127.0.0.1", 0)) as cluster:
+        monkeypatch.setenv("MESH_CONNECT", f"127.0.0.1:{cluster.getsockname()[1]}")
+        monkeypatch.setenv("MESH_CLUSTER_COOKIE", "the real cookie")
+        monkeypatch.setenv("MESH_STORE", "sqlite:real.db")
+        output = run(tmp_path)
+        assert f"= {count} passed =" in output, output
+        cluster.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            cluster.accept()
+    assert not (tmp_path / "real.db").exists()
