@@ -11,6 +11,7 @@ from meshrt.python.errors import (
     CallRejected,
     CallUnavailable,
     ClientError,
+    IdReused,
     IncompatibleBuild,
     MeshError,
     MeshPanic,
@@ -118,11 +119,13 @@ def to_python_exception(failure: Exception) -> Exception:
 def _call_error(failure: CallPanic, message: str) -> Exception:
     if failure.status is not None and (cls := client_error_class(failure.status)) is not None:
         return cls(message)
-    from meshrt.node.wire.statuses import UNAVAILABLE
+    from meshrt.node.wire.statuses import REUSED_REQUEST_ID, REUSED_RUN_ID, UNAVAILABLE
 
     kind = failure.error.mesh_name
     if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)
+    if kind == "Refused" and message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID)):
+        return IdReused(message, kind)
     return (CallRejected if kind in ("Panicked", "Refused") else CallInDoubt)(message, kind)
 
 

@@ -18,6 +18,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     AuthenticationFailed,
     ClusterUnreachable,
+    IdReused,
     MeshCallError,
     MeshError,
     MeshPanic,
@@ -116,6 +117,15 @@ def test_timeout_says_whether_the_call_can_have_taken_effect(bank: Any, proxy: P
     with pytest.raises(MeshCallError) as unsent:
         bank.Account.deposit("hal", 1, timeout=1)
     assert (sent.value.kind, unsent.value.kind) == ("Unknown", "Unavailable")
+
+
+def test_reused_id_has_its_own_exception(bank: Any) -> None:
+    bank.Account.deposit("hugo", 1, id="first")
+    with pytest.raises(IdReused):
+        bank.Account.deposit("hugo", 2, id="first")
+    bank.grant.start("reused", "hugo", 1)
+    with pytest.raises(IdReused):
+        bank.grant.start("reused", "hugo", 2)
 
 
 def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> None:

@@ -25,6 +25,7 @@ import msgpack
 
 from meshrt.entities.rules.protocol import Request
 from meshrt.node.wire import terms
+from meshrt.node.wire.statuses import REUSED_REQUEST_ID
 
 _Entries = list[tuple[Any, Any]]
 
@@ -59,7 +60,7 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
     is_legacy = len(stored_digest) == _LEGACY_SIZE
     content = stored_digest if is_legacy else stored_digest[:-_SIZE]
     if not is_same_content(content, _content_hashes(request, is_legacy=is_legacy)):
-        return "the id was used with another handler or other arguments"
+        return REUSED_REQUEST_ID
     expected = _reply_type(request.signature)
     if _fits(stored_reply, expected) if is_legacy else stored_digest.endswith(_hash(expected)):
         return ""

@@ -33,3 +33,8 @@ MATCH_BUILDS: Final = (
     "deploy all nodes first. `meshc compat OLD NEW` lists the differences"
 )
 """The advice for a definition that differs between a client and the nodes."""
+
+# The endings of the reasons of `REFUSED` by which a caller recognizes a reused id. A status of its
+# own would be unknown to the older nodes of a rolling upgrade.
+REUSED_REQUEST_ID: Final = "the id was used with another handler or other arguments"
+REUSED_RUN_ID: Final = "was started with other arguments"

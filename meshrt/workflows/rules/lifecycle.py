@@ -20,6 +20,7 @@ from typing import Any, Final, NamedTuple, Protocol
 
 from meshrt.entities.rules.request_digest import content_digest, is_same_content
 from meshrt.entities.rules.turn import Refusal
+from meshrt.node.wire.statuses import REUSED_RUN_ID
 from meshrt.workflows.rules import journal, limits
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import (
@@ -145,9 +146,9 @@ def start(
     if stored is not None:
         has_same_types = (stored.parameters, stored.result_type) == (parameters, result_type)
         if not (has_same_types and is_same_content(stored.digest, digest)):
-            difference = "arguments" if has_same_types else "types"
+            difference = REUSED_RUN_ID if has_same_types else "was started with other types"
             # A stored start that was retried would succeed when the run has expired.
-            text = f"the run `{context.id}` exists, and was started with other {difference}"
+            text = f"the run `{context.id}` exists, and {difference}"
             raise Refusal(text, max_attempts=1)
         is_earlier_child = parent and stored.parent[:3] == parent[:3] and stored.parent != parent
         if is_earlier_child and stored.state in FINISHED:
