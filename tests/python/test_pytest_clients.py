@@ -85,6 +85,23 @@ def test_only_the_variable_remains():
     assert_refused()
 """
 
+SIMULATION = """\
+fn dial() do
+  case Node.start_client("a:4370", "cookie") do
+    Ok(_) -> ()
+    Err(reason) -> Sim.note("error", "${reason.contains("cannot reach")}")
+  end
+end
+
+test("a simulated client dials") do
+  Sim.run(fn ->
+    Sim.start("b", %{}, dial)
+    Sim.eventually("an error", 60000, fn -> Sim.history("error").length() == 1 end)
+    assert_eq(Sim.history("error").map(fn ((_, text)) -> text end), ["true"])
+  end)
+end
+"""
+
 REAL_NODES = """\
 import pytest
 from app import Counter, Till, dial
@@ -116,21 +133,26 @@ def test_afterwards():
 
 
 @pytest.mark.parametrize(
-    ("tests", "count"),
+    ("files", "count"),
     [
-        pytest.param(IN_MEMORY, 5, id="in_memory"),
-        pytest.param(REAL_NODES, 3, id="real_nodes", marks=pytest.mark.slow),
+        pytest.param({"test_app.py": IN_MEMORY}, 5, id="in_memory"),
+        pytest.param(
+            {"test_app.py": REAL_NODES, "app/dial.test.mpl": SIMULATION},
+            4,
+            id="real_nodes",
+            marks=pytest.mark.slow,
+        ),
     ],
 )
 def test_application_under_test_never_reaches_its_cluster_or_store(
-    tests: str, count: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    files: dict[str, str], count: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    write_files(tmp_path, APPLICATION | {"test_app.py": tests})
+    write_files(tmp_path, APPLICATION | files)
     with socket.create_server(("127.0.0.1", 0)) as cluster:
         monkeypatch.setenv("MESH_CONNECT", f"127.0.0.1:{cluster.getsockname()[1]}")
         monkeypatch.setenv("MESH_CLUSTER_COOKIE", "the real cookie")
         monkeypatch.setenv("MESH_STORE", "sqlite:real.db")
-        output = run(tmp_path)
+        output = run(tmp_path, "--sim-seeds", "1")
         assert f"= {count} passed =" in output, output
         cluster.setblocking(False)
         with pytest.raises(BlockingIOError):
