@@ -2,25 +2,22 @@
 
 from __future__ import annotations
 
-import json
+import os
 import re
-import signal
-import socket
+import shutil
 import subprocess
-import sys
 import threading
-import time
-import urllib.error
-import urllib.request
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 
+from tests.docs.code_blocks import blocks_of
 from tests.docs.samples import SAMPLES, command, documented_output
+from tests.docs.shell import Shell, play
 from tests.support.free_ports import free_ports
 
 
@@ -38,17 +35,6 @@ def running(line: list[str]) -> Iterator[subprocess.Popen[str]]:
     finally:
         process.kill()
         process.communicate()
-
-
-def wait_for_listener(port: int, server: subprocess.Popen[str]) -> None:
-    """Block until `port` accepts connections. Fail if the server exits first."""
-    while server.poll() is None:
-        try:
-            socket.create_connection(("127.0.0.1", port), 60).close()
-            return
-        except ConnectionRefusedError:
-            time.sleep(0.05)
-    raise AssertionError(server.communicate())
 
 
 @pytest.mark.external
@@ -92,32 +78,21 @@ def test_digits_runs_on_three_nodes() -> None:
     assert (done.stdout, done.returncode) == (expected, 0)
 
 
-def post_order(port: int, item: str, count: int) -> tuple[int, object]:
-    """Post an order and return the response's status and JSON body."""
-    body = json.dumps({"item": item, "count": count}).encode()
-    request = urllib.request.Request(
-        f"http://127.0.0.1:{port}/orders", body, {"Content-Type": "application/json"}
-    )
-    try:
-        with urllib.request.urlopen(request, timeout=60) as answer:
-            return answer.status, json.load(answer)
-    except urllib.error.HTTPError as refused:
-        return refused.code, json.load(refused)
-
-
 @pytest.mark.external
-def test_shop_accepts_orders_until_stock_runs_out() -> None:
-    pytest.importorskip("fastapi")
-    pytest.importorskip("uvicorn")
-    port, own, warehouse = free_ports(3)
-    with running(command("python/shop/stock", str(warehouse))) as stock:
-        assert stock.stdout is not None
-        assert stock.stdout.readline() == "the warehouse is open\n"
-        line = [sys.executable, str(SAMPLES / "python/shop/shop.py"), *map(str, (port, own))]
-        with running([*line, str(warehouse)]) as shop:
-            wait_for_listener(port, shop)
-            assert post_order(port, "tea", 3) == (200, 7)
-            assert post_order(port, "tea", 10) == (409, {"detail": "there are only 7 of tea"})
-            shop.send_signal(signal.SIGINT)
-            assert shop.communicate(timeout=60) == ("", "")
-            assert shop.returncode == 130
+def test_shop_behaves_as_its_readme_shows(tmp_path: Path) -> None:
+    for package in ("fastapi", "mypy", "uvicorn"):
+        pytest.importorskip(package)
+    sample = SAMPLES / "python/shop"
+    shutil.copytree(sample, tmp_path, dirs_exist_ok=True, ignore=shutil.ignore_patterns(".*"))
+    with closing(Shell(tmp_path)) as shell:
+        shell.environment["MYPY_CACHE_DIR"] = os.devnull
+        ports = shell.reserve_cluster_ports() | {"8080": str(free_ports(1)[0])}
+
+        def with_ports(text: str) -> str:
+            return re.sub("|".join(ports), lambda match: ports[match[0]], text)
+
+        sessions = [b for b in blocks_of(sample / "README.md") if b.language == "console"]
+        assert len(sessions) == 2
+        for session in sessions:
+            play(shell, session, with_ports)
+            shell.close()

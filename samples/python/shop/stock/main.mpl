@@ -1,35 +1,71 @@
-# The warehouse node, which runs the inventory service. `shop.py` also imports this project.
+# The stock and the orders of the shop. The nodes run this project, and `shop.py` imports it for its
+# types and client functions.
 pub struct Order do
   item :: String
   count :: Int
 end
 
-fn cookie() -> String = "a long and random secret"
+pub struct Receipt do
+  cents :: Int
+  payment :: String
+end
 
-service Stock do
-  fn init() = %{"tea" => 10, "cake" => 2}
+pub type OrderError do
+  UnknownItem
+  InvalidCount
+  SoldOut(left :: Int)
+  Declined
+end
 
-  call Take(order :: Order) :: Int ! String do |stock|
-    let left = stock.get_or(order.item, 0) - order.count
-    if left < 0 do
-      (stock, Err("there are only ${left + order.count} of ${order.item}"))
+fn first_stock() = %{"tea" => 10, "cake" => 2}
+
+pub fn is_on_sale(item :: String) -> Bool = first_stock().has_key(item)
+
+@entity service Stock do
+  fn init(item :: String) = first_stock().get_or(item, 0)
+
+  call Left() :: Int do |left|
+    (left, left)
+  end
+
+  call Take(count :: Int) :: Int ! OrderError do |left|
+    if count < 1 do
+      (left, Err(InvalidCount))
+    else if count > left do
+      (left, Err(SoldOut(left)))
     else
-      (stock.put(order.item, left), Ok(left))
+      (left - count, Ok(left - count))
     end
+  end
+
+  call Add(count :: Int) :: Int do |left|
+    (left + count, left + count)
   end
 end
 
-# The API for `shop.py`: call `enter` once to connect, then `take` for each order. `take` returns
-# the remaining stock.
-pub fn enter(own_port :: Int, port :: Int) -> Bool do
-  Node.start("shop@localhost:${own_port}", cookie()) == 0
-    and Node.connect("warehouse@localhost:${port}") == 0
+# A step can run again after a crash, so a real one sends this key to the payment provider.
+@step fn charge(cents :: Int) -> String ! OrderError do
+  if cents > 2000 do
+    Err(Declined)
+  else
+    Ok(Workflow.idempotency_key())
+  end
 end
 
-pub fn take(order :: Order) -> Int ! String = Stock.take(Global.whereis("stock"), order)
+@workflow pub fn checkout(order :: Order) -> Receipt ! OrderError do
+  if not is_on_sale(order.item) do
+    return Err(UnknownItem)
+  end
+  Stock.take(order.item, order.count)?
+  Workflow.on_failure(fn -> Stock.add(order.item, order.count) end)
+  let cents = 400 * order.count
+  Ok(Receipt {
+    cents: cents,
+    payment: charge(cents)?
+  })
+end
 
 fn main() do
-  Node.start("warehouse@localhost:${Env.args().head()}", cookie())
-  Global.register("stock", Stock.start())
-  println("the warehouse is open")
+  Node.start_from_env().unwrap()
+  println("the stock is open")
 end

@@ -1,0 +1,85 @@
+"""The replay of a document's shell session."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+from tests.docs.code_blocks import TIMEOUT, Block
+from tests.support.free_ports import consecutive_ports
+
+IGNORED_OUTPUT = re.compile(r" +$|^(mesh node: cannot connect to|Simulating) .*\n", re.MULTILINE)
+
+
+class Shell:
+    """A command runner for one directory. Commands followed by `&` run until `close`."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.environment = os.environ | {
+            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+            "HOME": str(directory),
+        }
+        self.started: list[subprocess.Popen[str]] = []
+
+    def start(self, line: str) -> subprocess.Popen[str]:
+        return subprocess.Popen(
+            ["sh", "-c", line],
+            cwd=self.directory,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            start_new_session=True,
+        )
+
+    def run(self, line: str) -> str:
+        """Run a command and return its output, or "" for a background command."""
+        if assignment := re.fullmatch(r"export (\w+)=(\S+)", line):
+            self.environment[assignment[1]] = assignment[2]
+            return ""
+        program = self.start(line.removesuffix("&"))
+        self.started.append(program)
+        if line.endswith("&"):
+            return ""
+        return program.communicate(timeout=TIMEOUT)[0]
+
+    def reserve_cluster_ports(self) -> dict[str, str]:
+        """Move a local cluster of two nodes to free ports, and return them by default port."""
+        first, second = map(str, consecutive_ports(2))
+        # A killed launcher leaves its cookie files behind.
+        self.environment |= {"MESH_CLUSTER_PORT": first, "TMPDIR": str(self.directory)}
+        return {"4370": first, "4371": second}
+
+    def close(self) -> None:
+        """Kill all commands that are still running."""
+        for program in self.started:
+            try:
+                os.killpg(program.pid, signal.SIGKILL)
+            except ProcessLookupError:
+                continue
+            print("---", program.args, program.communicate()[0], sep="\n")
+        self.started.clear()
+
+
+def as_pattern(text: str) -> str:
+    text = re.sub(r"\d+\.\d+(?= ?s\b)", "…", text)
+    # pytest centres its summary, so the padding depends on the number of digits in the duration.
+    return re.sub("={10,}", "=+", re.escape(text)).replace("…", "(?s:.*?)")
+
+
+def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
+    commands = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", session.text, re.MULTILINE)
+    for command, expected in commands:
+        printed = IGNORED_OUTPUT.sub("", shell.run(here(command)))
+        if printed and not printed.endswith("\n"):
+            printed += "\n"
+        assert re.fullmatch(as_pattern(here(expected)), printed), (
+            f"{session.place}: {command}\n{printed}"
+        )
