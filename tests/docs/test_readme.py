@@ -240,7 +240,7 @@ EXECUTED = {
     "sh": {"README.md", "docs/how-to/cluster.md", "docs/guide/14-deploying.md"},
     "python": {
         *("docs/internals/generated-code.md", "docs/internals/scheduler.md"),
-        *("docs/guide/from-python.md", "docs/how-to/views.md"),
+        *("docs/guide/from-python.md", "docs/how-to/views.md", "docs/how-to/clients.md"),
         *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md", "docs/how-to/chat.md"),
     },
     "elixir": {"docs/guide/from-elixir.md"},
