@@ -62,6 +62,14 @@ def pytest_configure(config: pytest.Config) -> None:
             print(f"Mesh warning: {warning}", file=sys.stderr)
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtestloop() -> Generator[None, object, object]:
+    """Let tests and fixtures connect to their own nodes, now that the application is imported."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(CONNECT_POLICY, "allows_local_nodes", True)
+        return (yield)
+
+
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
     """Collect the tests of a `*.test.mpl` file."""
     if not file_path.name.endswith(".test.mpl"):

@@ -6,6 +6,7 @@ from meshrt.node.client.background import BackgroundClient
 from meshrt.node.client.current import HOST_CLIENT, TEST_WITHOUT_FIXTURE, Client
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
+from meshrt.node.wire.names import is_loopback
 from meshrt.node.wire.statuses import OK
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.program import check_host_settings
@@ -21,7 +22,8 @@ def connect(
 
     The client reconnects by itself, and also works in a forked child. Calling this again with the
     same arguments only checks the connection. Other arguments replace the client. Under pytest,
-    this reaches no cluster without `--mesh-connect`: the calls use the test's fixture.
+    the calls use the test's fixture instead, unless a test without one passes a loopback address
+    and a cookie, or `--mesh-connect` is set.
 
     Args:
         address: `HOST:PORT` of a node or of a TCP load balancer, or several of them with commas in
@@ -53,7 +55,7 @@ def connect(
             "this program is a node or hosts entities, so it cannot be a client. Call `connect` "
             "before the first call, and remove `Node.start`"
         )
-    if CONNECT_POLICY.mode == "refuse":
+    if CONNECT_POLICY.mode == "refuse" and not _names_local_nodes(address, cookie):
         # The program must still be a client, or else it would host the store in `MESH_STORE`.
         HOST_CLIENT[None] = TEST_WITHOUT_FIXTURE
         return
@@ -68,6 +70,15 @@ def connect(
             previous.close()
     if wait:
         wait_for_node(client, timeout)
+
+
+def _names_local_nodes(address: str | None, cookie: str | None) -> bool:
+    if not CONNECT_POLICY.allows_local_nodes or address is None or cookie is None:
+        return False
+    try:
+        return all(is_loopback(name.host) for name in parse_target(address, cookie).addresses)
+    except InvalidTarget:
+        return False
 
 
 def wait_for_node(client: Client, timeout: int) -> None:

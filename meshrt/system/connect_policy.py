@@ -16,10 +16,13 @@ class ConnectPolicy:
     Attributes:
         mode: With `"refuse"`, they make the program a client whose calls all fail. With `"ignore"`,
             they have no effect, because a fixture has chosen the store or the cluster.
+        allows_local_nodes: Whether `"refuse"` spares a `connect` whose arguments are a cookie and
+            loopback addresses. A test passes those for nodes that it has started itself.
     """
 
     def __init__(self) -> None:
         self.mode: Mode = "allow"
+        self.allows_local_nodes = False
 
 
 CONNECT_POLICY: Final = ConnectPolicy()

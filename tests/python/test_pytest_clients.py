@@ -44,6 +44,7 @@ from meshrt.python import connect
 meshc.importer.install("app")
 ADDRESS = os.environ["MESH_CONNECT"]
 connect()
+connect(ADDRESS, cookie="the real cookie")
 """,
 }
 
@@ -53,7 +54,7 @@ import os
 import pytest
 from app import Counter, dial
 from conftest import ADDRESS
-from meshrt.python import NotConnected, connect, disconnect
+from meshrt.python import ClusterUnreachable, NotConnected, connect, disconnect
 
 def assert_refused():
     with pytest.raises(NotConnected, match="Add the fixture `mesh`"):
@@ -83,6 +84,13 @@ def test_only_connect_remains(monkeypatch):
 def test_only_the_variable_remains():
     disconnect()
     assert_refused()
+
+def test_own_nodes():
+    connect("cluster.invalid", cookie="the real cookie")
+    assert_refused()
+    with pytest.raises(ClusterUnreachable):
+        connect("127.0.0.1:1", cookie="the cookie of the test", timeout=1)
+    disconnect()
 """
 
 SIMULATION = """\
@@ -135,7 +143,7 @@ def test_afterwards():
 @pytest.mark.parametrize(
     ("files", "count"),
     [
-        pytest.param({"test_app.py": IN_MEMORY}, 5, id="in_memory"),
+        pytest.param({"test_app.py": IN_MEMORY}, 6, id="in_memory"),
         pytest.param(
             {"test_app.py": REAL_NODES, "app/dial.test.mpl": SIMULATION},
             4,
