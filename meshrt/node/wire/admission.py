@@ -7,6 +7,8 @@ Two resources are shared fairly between source addresses:
   supporting TCP with per-flow queueing", 1998). Connections are grouped by network, then by
   address, then by the stage of the handshake. A flood therefore evicts its own connections, however
   long a member's handshake takes. An address has no fixed quota, so many members can share one.
+  Within an address, a handshake that has just started is evicted last. Otherwise a thousand clients
+  behind one proxy would evict each other, and none would ever finish.
 * **CPU time.** A token bucket limits the TLS handshakes that an address starts without
   authenticating. Each enclosing network has twice the rate of the level below it. An attacker gains
   little from changing addresses within a network, and one address cannot exhaust a network's rate.
@@ -18,6 +20,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from enum import Enum, auto
 from ipaddress import IPv6Address, ip_address
+from math import inf
 from typing import Final, Generic, TypeVar
 
 MAX_PENDING_HANDSHAKES: Final = 64
@@ -25,6 +28,8 @@ HANDSHAKES_PER_SECOND: Final = 100
 """The sustained rate for one address."""
 BURST_SECONDS: Final = 3
 """A token bucket holds the tokens of this many seconds."""
+GRACE_SECONDS: Final = 2.0
+"""The time for which a TLS handshake has priority over the other connections of its address."""
 
 _MAX_BUCKETS: Final = 4096
 
@@ -41,6 +46,7 @@ class _Stage(Enum):
 class _Pending:
     prefixes: tuple[bytes, ...]
     stage: _Stage = _Stage.SILENT
+    grace_until: float = -inf
 
     def group(self, depth: int) -> bytes | _Stage:
         return self.prefixes[depth] if depth < len(self.prefixes) else self.stage
@@ -57,15 +63,15 @@ class Admission(Generic[_Key]):
     def __len__(self) -> int:
         return len(self._pending)
 
-    def add(self, key: _Key, address: str) -> _Key | None:
-        """Add a connection from the IP address `address`.
+    def add(self, key: _Key, address: str, now: float) -> _Key | None:
+        """Add a connection from the IP address `address`. `now` is a monotonic time in seconds.
 
-        Return the connection that was evicted for it, if any. The caller must close that one.
+        Return the evicted connection, if any, which may be the new one. The caller must close it.
         """
         self._pending[key] = _Pending(_prefixes(address))
         if len(self._pending) <= MAX_PENDING_HANDSHAKES:
             return None
-        evicted = self._choose_eviction()
+        evicted = self._choose_eviction(now)
         del self._pending[evicted]
         return evicted
 
@@ -85,7 +91,7 @@ class Admission(Generic[_Key]):
             # This bounds the memory. Forgetting a bucket grants one more burst at most.
             self._full_at.clear()
         self._full_at |= charged
-        pending.stage = _Stage.TLS
+        pending.stage, pending.grace_until = _Stage.TLS, now + GRACE_SECONDS
         return True
 
     def finish_tls(self, key: _Key) -> None:
@@ -101,11 +107,13 @@ class Admission(Generic[_Key]):
                 if prefix in self._full_at:
                     self._full_at[prefix] -= cost
 
-    def _choose_eviction(self) -> _Key:
+    def _choose_eviction(self, now: float) -> _Key:
         """Return the oldest connection of the largest group. The older group loses a tie."""
         keys = list(self._pending)
         depth = 0
-        while depth <= len(self._pending[keys[0]].prefixes):
+        while depth <= (address_depth := len(self._pending[keys[0]].prefixes)):
+            if depth == address_depth:
+                keys = [key for key in keys if self._pending[key].grace_until <= now] or keys
             groups: defaultdict[bytes | _Stage, list[_Key]] = defaultdict(list)
             for key in keys:
                 groups[self._pending[key].group(depth)].append(key)

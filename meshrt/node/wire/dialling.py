@@ -350,8 +350,9 @@ class Listener:
                     await trio.sleep(_PAUSE_WITHOUT_DESCRIPTORS)
                 continue
             close_on_fork(sock)
-            scope = trio.CancelScope(deadline=trio.current_time() + listen_config.wire.deadline)
-            evicted = self._admission.add(scope, address)
+            now = trio.current_time()
+            scope = trio.CancelScope(deadline=now + listen_config.wire.deadline)
+            evicted = self._admission.add(scope, address, now)
             if evicted is not None:
                 evicted.cancel()
             nursery.start_soon(self._authenticate, scope, sock, address, listen_config)

@@ -6,6 +6,7 @@ import pytest
 
 from meshrt.node.wire.admission import (
     BURST_SECONDS,
+    GRACE_SECONDS,
     HANDSHAKES_PER_SECOND,
     MAX_PENDING_HANDSHAKES,
     Admission,
@@ -33,7 +34,7 @@ def try_handshake(
     admission: Admission[object], address: str, now: float = 0, *, succeeds: bool = False
 ) -> bool:
     key = object()
-    admission.add(key, address)
+    admission.add(key, address, now)
     is_allowed = admission.start_tls(key, now)
     admission.remove(key, authenticated=is_allowed and succeeds)
     return is_allowed
@@ -45,9 +46,9 @@ def test_flood_evicts_only_its_own_connections(
     member: str, attacker: Callable[[int], str], completes_tls: bool
 ) -> None:
     admission: Admission[object] = Admission()
-    admission.add("member", member)
+    admission.add("member", member, 0)
     for number in FLOOD:
-        assert admission.add(number, attacker(number)) != "member"
+        assert admission.add(number, attacker(number), 0) != "member"
         if completes_tls:
             admission.finish_tls(number)
     assert len(admission) == MAX_PENDING_HANDSHAKES
@@ -64,26 +65,36 @@ def test_flood_exhausts_only_its_own_rate(member: str, attacker: Callable[[int],
 def test_members_sharing_one_address_retain_half_of_the_slots() -> None:
     admission: Admission[object] = Admission()
     for number in FLOOD:
-        admission.add(number, "10.0.0.2")
+        admission.add(number, "10.0.0.2", 0)
     members = [f"member {number}" for number in range(MAX_PENDING_HANDSHAKES // 2)]
-    evicted = [admission.add(member, "10.0.0.1") for member in members]
-    evicted += [admission.add(-1 - number, "10.0.0.2") for number in FLOOD]
+    evicted = [admission.add(member, "10.0.0.1", 0) for member in members]
+    evicted += [admission.add(-1 - number, "10.0.0.2", 0) for number in FLOOD]
     assert not set(evicted) & set(members)
 
 
 def test_one_address_may_use_every_free_slot() -> None:
     admission: Admission[int] = Admission()
     for number in range(MAX_PENDING_HANDSHAKES):
-        assert admission.add(number, "10.0.0.1") is None
-    assert admission.add(-1, "10.0.0.1") == 0
+        assert admission.add(number, "10.0.0.1", 0) is None
+    assert admission.add(-1, "10.0.0.1", 0) == 0
 
 
 def test_stalled_handshakes_do_not_evict_new_connections_from_the_same_address() -> None:
     admission: Admission[int] = Admission()
     for number in range(MAX_PENDING_HANDSHAKES):
-        admission.add(number, "10.0.0.1")
+        admission.add(number, "10.0.0.1", 0)
         admission.finish_tls(number)
-    assert [admission.add(key, "10.0.0.1") for key in (-1, -2)] == [0, 1]
+    assert [admission.add(key, "10.0.0.1", 0) for key in (-1, -2)] == [0, 1]
+
+
+def test_storm_from_one_address_lets_its_started_handshakes_finish() -> None:
+    admission: Admission[object] = Admission()
+    for number in range(MAX_PENDING_HANDSHAKES):
+        admission.add(number, "10.0.0.1", 0)
+        admission.start_tls(number, 0)
+    assert admission.add("early", "10.0.0.1", GRACE_SECONDS / 2) == "early"
+    assert admission.add("other address", "10.0.0.2", GRACE_SECONDS / 2) == 0
+    assert admission.add("late", "10.0.0.1", GRACE_SECONDS) == 1
 
 
 def test_mapped_address_shares_the_rate_of_its_ipv4_address_until_it_refills() -> None:
