@@ -48,8 +48,11 @@ from meshrt.system.wall_clock import wall_clock
 
 _T = TypeVar("_T")
 
-# The number of turns that one event runs before other processes get the CPU.
+# The number of turns that start before other processes get the CPU.
 _TURNS: Final = 256
+
+# A turn in a process counts as this many more, because the size of its result is known only later.
+_SPAWN_SURCHARGE: Final = 3
 
 # Intervals in seconds: between two checks of timeouts, two dials, and two equal log lines.
 _EXPIRY_INTERVAL: Final = 0.01
@@ -130,6 +133,8 @@ class Driver:
         self.idle_checks: list[Callable[[], bool]] = []
         self.due_times: list[tuple[str, Callable[[], float]]] = []
         self.is_stopped = self.is_draining = self._is_posted = False
+        # The turns that may still start before the next `_continue`.
+        self._budget = _TURNS
         self._store = store
         # The store of a test outlives its drivers.
         self._closes_store = not entity_hooks.is_testing
@@ -375,9 +380,8 @@ class Driver:
         while owner.abandoned:
             if (process := self._processes.get(owner.abandoned.pop())) is not None:
                 process.interrupt(KILLED)
-        budget = _TURNS
-        while owner.ready and budget:
-            budget -= 1
+        while owner.ready and self._budget > 0 and owner.can_run:
+            self._budget -= 1
             turn = owner.ready.popleft()
             if turn not in owner.running:
                 continue
@@ -388,12 +392,13 @@ class Driver:
                 _run_inline(turn)
                 owner.finish(turn, time.monotonic())
             else:
+                self._budget -= _SPAWN_SURCHARGE
                 self._spawn(turn)
         if host.client.done:
             done, host.client.done = host.client.done, []
             for call in done:
                 call.waiter.resume(call, None)
-        if (owner.ready or host.outbox) and not self._is_posted:
+        if not self._is_posted and (host.outbox or owner.can_run):
             # The processes that are runnable now add their requests to the same batch.
             self._is_posted = True
             scheduler.post(self._continue)
@@ -402,7 +407,7 @@ class Driver:
             self.wake()
 
     def _continue(self) -> None:
-        self._is_posted = False
+        self._is_posted, self._budget = False, _TURNS
         self._flush()
         self._drive()
 

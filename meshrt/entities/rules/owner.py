@@ -18,7 +18,7 @@ from meshrt.entities.rules.cache import Cache, Load
 from meshrt.entities.rules.long_polls import LongPolls
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import is_pinned, pin_of, shard_of
-from meshrt.entities.rules.protocol import OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
+from meshrt.entities.rules.protocol import NODE_IS_FULL, OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import Quarantine
 from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Address, Loaded, Message
@@ -50,7 +50,7 @@ class Owner:
         closing: The shards to release.
         entities: The active entities, as in `Cache`.
         long_polls: The parked requests, which do not count as turns of their entities.
-        ready: The turns that the driver must run.
+        ready: The turns that the driver must run, as long as `can_run` is true.
         abandoned: The turns that the driver must stop. Their results are ignored.
         running: The entity of each turn that is ready or running.
         uncommitted: The bytes that the unanswered turns take, without their stored messages.
@@ -86,6 +86,14 @@ class Owner:
         """Return whether the entity's shard is open, and no other member pins the entity."""
         return shard_of(*address) in self.epochs and not is_pinned(self.membership, address)
 
+    @property
+    def can_run(self) -> bool:
+        """Whether the driver should start a ready turn now, and not after the next commit.
+
+        Requests for many entities are small when they are admitted, but their results may be large.
+        """
+        return bool(self.ready) and (self.uncommitted < 2 * MAX_UNCOMMITTED or not self.changed)
+
     def admit(self, turn: Turn, now: float) -> None:
         """Queue a call, or reject it at once."""
         request = turn.request
@@ -94,7 +102,7 @@ class Owner:
         if self.epochs.get(shard) != request.epoch:
             turn.fail("", REDIRECTED)
         elif self.uncommitted >= MAX_UNCOMMITTED:
-            turn.fail(f"its node has {MAX_UNCOMMITTED >> 20} MiB of uncommitted data", OVERLOADED)
+            turn.fail(f"its node has {MAX_UNCOMMITTED >> 20} {NODE_IS_FULL}", OVERLOADED)
         elif entity is not None and entity.queue and _is_full(entity.queue, turn):
             turn.fail(f"{MAX_QUEUE} requests are waiting for the entity", OVERLOADED)
         elif self.uncommitted >= (half := MAX_UNCOMMITTED // 2) and _queued_bytes(entity) >= half:

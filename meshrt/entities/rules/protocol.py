@@ -26,6 +26,9 @@ RETRY_WINDOW: Final = 300.0
 REPLY_LIFETIME: Final = 2 * RETRY_WINDOW
 """The seconds for which the kept replies of a client, and those of a deleted entity, last."""
 
+NODE_IS_FULL: Final = "MiB of uncommitted data"
+"""The end of the text of `OVERLOADED` if the limit is that of the whole member."""
+
 # The statuses of a reply. After `REDIRECTED`, the caller looks up the owner again and retries.
 OK: Final = statuses.OK
 REDIRECTED: Final = statuses.REDIRECTED

@@ -232,7 +232,7 @@ class Node:
     def _run_turns(self) -> None:
         owner, held = self.host.owner, []
         owner.abandoned.clear()
-        while owner.ready:
+        while owner.can_run:
             turn = owner.ready.popleft()
             if turn not in owner.running:
                 continue

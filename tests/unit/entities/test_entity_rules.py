@@ -116,6 +116,20 @@ def test_too_much_uncommitted_data_is_overloaded(node: Node) -> None:
     assert [call.status for call in calls] == [None] * 32 + [OVERLOADED]
 
 
+def test_large_replies_of_many_entities_wait_for_room(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node.holds = lambda _turn: True
+    calls = [node.call(("Box", str(key)), "fill") for key in range(40)]
+    cluster.until(lambda: len(node.host.owner.running) == 40)
+    monkeypatch.setattr(owner, "MAX_UNCOMMITTED", node.host.owner.uncommitted // 2 + 2000)
+    sizes, commit = [], cluster.store.commit
+    monkeypatch.setattr(cluster.store, "commit", lambda c: sizes.append(len(c.states)) or commit(c))
+    node.holds = lambda _turn: False
+    assert {cluster.outcome(call)[0] for call in calls} == {OK}
+    assert max(sizes) < 40
+
+
 def test_large_states_are_spread_over_several_commits(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
