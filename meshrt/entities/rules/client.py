@@ -12,7 +12,7 @@ A long poll is exempt from all of this. It has no effect, and is open whenever i
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
@@ -20,6 +20,7 @@ from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import (
     INCOMPATIBLE,
+    NODE_IS_FULL,
     OK,
     OVERLOADED,
     REDIRECTED,
@@ -34,6 +35,12 @@ from meshrt.process.behaviours.call_failure import with_crash_site
 
 MAX_LOST_OWNERS: Final = 2
 """The number of members that may fail while they have a call, before the call fails."""
+
+MAX_WAITING_FOR_ROOM: Final = 100
+"""The number of a client's calls that are sent again after a full member has rejected them."""
+
+# The seconds before its deadline from which such a call fails instead, and so reports the cause.
+_LAST_ATTEMPT: Final = 1.0
 
 # The seconds after which twice as many calls are sent again at once, because they may be slow.
 _DOUBLING_TIME: Final = 0.2
@@ -143,6 +150,8 @@ class Client:
         # The numbers of the suspects in flight, and the time at which the first was sent.
         self._resent: set[int] = set()
         self._resending_since: float | None = None
+        # The number of calls of each client that `reroute` will send to a full member again.
+        self._waiting_for_room: Counter[int] = Counter()
 
     @property
     def has_only_long_polls(self) -> bool:
@@ -202,6 +211,7 @@ class Client:
         """Send the calls again that have no route or whose route is gone."""
         self.is_waiting = False
         self.suspects.clear()
+        self._waiting_for_room.clear()
         for call in list(self.calls.values()):
             if call.route is not None:
                 # A member answers each attempt, even after it has released the shard.
@@ -259,7 +269,7 @@ class Client:
         if status == OK:
             call.data, call.value = data, value
             self._complete(call, OK)
-        elif status == REDIRECTED:
+        elif status == REDIRECTED or (status == OVERLOADED and self._wait_for_room(call, data)):
             call.route = None
             self._resent.discard(number)
             self.is_waiting = True
@@ -268,6 +278,19 @@ class Client:
             text, _, site = (data or b"").partition(SITE_SEPARATOR)
             reason = with_crash_site(text.decode(errors="replace"), site.decode(errors="replace"))
             self.fail(call, status, reason)
+
+    def _wait_for_room(self, call: Call, text: bytes | None) -> bool:
+        """Count a rejected call as waiting, if it may wait. Return whether it does.
+
+        One client's burst of large replies fills a member until they are committed. That must not
+        fail the calls of the other clients.
+        """
+        if call.origin is None or not (text or b"").endswith(NODE_IS_FULL.encode()):
+            return False
+        if call.deadline - call.sent_at < _LAST_ATTEMPT:
+            return False
+        self._waiting_for_room[call.origin.client] += 1
+        return self._waiting_for_room[call.origin.client] <= MAX_WAITING_FOR_ROOM
 
     def restart_default_timeouts(self, now: float) -> None:
         """Restart the timeouts of the calls that were never sent, unless a caller has chosen it."""
