@@ -21,7 +21,7 @@ from statistics import median
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import Failed
-from scripts.benchmarks.workflows.systems import SYSTEMS, Result, System, Task, running
+from scripts.benchmarks.workflows.systems import SYSTEMS, Result, System, Task, available, running
 from tests.support.conda_forge import Missing
 from tests.support.postgres import databases
 
@@ -103,13 +103,8 @@ def main(arguments: list[str]) -> int:
         "--system", choices=SYSTEMS, action="append", help="measure only this system (repeatable)"
     )
     options = parser.options(arguments)
-    systems, versions = [], []
-    for system in (SYSTEMS[name] for name in SYSTEMS if name in (options.system or SYSTEMS)):
-        try:
-            versions += [system.version()] if system.packages else []
-            systems.append(system)
-        except LookupError as reason:
-            print(f"bench: skipping {system.title}: {reason}", file=sys.stderr)
+    names = options.system or SYSTEMS
+    systems, versions = available(SYSTEMS[name] for name in SYSTEMS if name in names)
     if not systems:
         return 1
     print(setting(options.rounds, versions), flush=True)

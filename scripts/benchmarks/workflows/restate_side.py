@@ -9,6 +9,9 @@ from __future__ import annotations
 import asyncio
 import os
 import sys
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from functools import partial
 from typing import Any
 
 import aiohttp
@@ -47,14 +50,19 @@ async def _run(context: restate.WorkflowContext, request: dict) -> int:
 app = restate.app([_checkout])
 
 
-async def main(folder: str) -> None:
+@asynccontextmanager
+async def deployed(folder: str, target: str) -> AsyncIterator[Callable[[str, object], Any]]:
+    """Start the server in `folder`, and deploy the application `target`, as in `MODULE:NAME`.
+
+    Yield an asynchronous function that posts JSON to a path of the ingress and returns the reply.
+    """
     streams = {"stdin": asyncio.subprocess.DEVNULL, "stdout": sys.stderr}
     await asyncio.create_subprocess_exec(
         "restate-server", "--no-logo", cwd=folder, env=os.environ | _SETTINGS, **streams
     )
     await asyncio.create_subprocess_exec(
         *(sys.executable, "-m", "granian", "--interface", "asginl", "--http", "2", "--no-log"),
-        *("--port", str(_APP_PORT), f"{__spec__.name}:app"),
+        *("--port", str(_APP_PORT), target),
         **streams,
     )
     async with aiohttp.ClientSession(raise_for_status=True) as session:
@@ -63,12 +71,17 @@ async def main(folder: str) -> None:
             async with session.post(f"http://127.0.0.1:{port}/{path}", json=body) as response:
                 return await response.json(content_type=None)
 
-        async def run(_mode: str, steps: int, order: Order) -> int:
-            request = {"order": order, "steps": steps}
-            return await post(_INGRESS_PORT, f"Checkout/{order['id']}/run", request)
-
         deployment = {"uri": f"http://127.0.0.1:{_APP_PORT}"}
         await when_ready(lambda: post(_ADMIN_PORT, "deployments", deployment), aiohttp.ClientError)
+        yield partial(post, _INGRESS_PORT)
+
+
+async def main(folder: str) -> None:
+    async with deployed(folder, f"{__spec__.name}:app") as post:
+
+        async def run(_mode: str, steps: int, order: Order) -> int:
+            return await post(f"Checkout/{order['id']}/run", {"order": order, "steps": steps})
+
         await serve(run)
 
 

@@ -10,7 +10,7 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -96,6 +96,18 @@ class System:
         return f"{self.packages[0]} {versions.split()[0]}"
 
 
+def available(candidates: Iterable[System]) -> tuple[list[System], list[str]]:
+    """Return the installed systems and the versions of their packages. Report the others."""
+    systems, versions = [], []
+    for system in candidates:
+        try:
+            versions += [system.version()] if system.packages else []
+            systems.append(system)
+        except LookupError as reason:
+            print(f"bench: skipping {system.title}: {reason}", file=sys.stderr)
+    return systems, versions
+
+
 SYSTEMS = {
     system.name: system
     for system in (
@@ -152,11 +164,16 @@ def _store(kind: str) -> Iterator[_Store]:
         yield _Store(f"sqlite:{folder}/store.db", commits) if kind == "sqlite" else _Store(folder)
 
 
-def _command(system: System, location: str) -> list[str]:
-    if not system.packages:
-        return [sys.executable, "-m", "meshc", "run", str(PROGRAM)]
-    command = [_peer_python(), "-m", f"{__package__}.{system.name}_side", location]
+def peer_command(package: str, system: System, location: str) -> list[str]:
+    """Return the command that runs the module of `package` for a system other than Mesh."""
+    command = [_peer_python(), "-m", f"{package}.{system.name}_side", location]
     return [*_ISOLATED, *command] if system.has_server else command
+
+
+def _command(system: System, location: str) -> list[str]:
+    if system.packages:
+        return peer_command(__package__, system, location)
+    return [sys.executable, "-m", "meshc", "run", str(PROGRAM)]
 
 
 def _kill(process: subprocess.Popen[str]) -> None:
@@ -165,13 +182,18 @@ def _kill(process: subprocess.Popen[str]) -> None:
 
 
 @contextmanager
-def running(system: System) -> Iterator[Measure]:
-    """Start a system on an empty store, and kill its processes afterwards. Raises `Failed`."""
+def running(
+    system: System, command: Callable[[System, str], list[str]] = _command
+) -> Iterator[Measure]:
+    """Start a system on an empty store, and kill its processes afterwards. Raises `Failed`.
+
+    `command` takes the system and the location of its store, and returns the program to run.
+    """
     with ExitStack() as stack:
         store = stack.enter_context(_store(system.store))
         errors = stack.enter_context(tempfile.TemporaryFile("w+"))
         process = subprocess.Popen(
-            _command(system, store.location),
+            command(system, store.location),
             cwd=ROOT,
             env=os.environ | {"MESH_STORE": store.location, "MESH_CORES": "1"},
             stdin=subprocess.PIPE,

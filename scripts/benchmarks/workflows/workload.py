@@ -3,6 +3,7 @@
 Each system is a program that reads lines of the form `MODE STEPS CALLERS MILLISECONDS`. Each caller
 then starts a run and awaits it, until the time is over. The program replies with the number of
 runs and the microseconds that they took. MODE is `direct`, or `queue` for one step with a limit.
+With `threads`, each caller has a thread of its own, and may block it.
 """
 
 from __future__ import annotations
@@ -11,7 +12,8 @@ import asyncio
 import sys
 import time
 import uuid
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Coroutine
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 Order = dict[str, Any]
@@ -35,13 +37,14 @@ def _new_order(n: int) -> Order:
     return {"id": str(uuid.uuid4()), "customer": f"customer-{n % 1009}@example.com", "items": items}
 
 
-def _total(order: Order) -> int:
+def total(order: Order) -> int:
+    """Return the price of an order in cents."""
     return sum(item["quantity"] * item["cents"] for item in order["items"])
 
 
 def receipt(order: Order, stage: int) -> Receipt:
     """Return the result of a step."""
-    return {"reference": f"{order['id']}/{stage}", "cents": _total(order)}
+    return {"reference": f"{order['id']}/{stage}", "cents": total(order)}
 
 
 async def when_ready(request: Callable[[], Awaitable[Any]], error: type[Exception]) -> Any:
@@ -60,10 +63,17 @@ async def _repeat(run: Run, mode: str, steps: int, until: float, n: int) -> int:
     runs = 0
     while not runs or time.monotonic() < until:
         order = _new_order(n + 7 * runs)
-        if await run(mode, steps, order) != steps * _total(order):
+        if await run(mode, steps, order) != steps * total(order):
             raise RuntimeError(f"the run {order['id']} has a wrong result")
         runs += 1
     return runs
+
+
+def _in_thread(caller: Coroutine[Any, Any, int]) -> Awaitable[int]:
+    pool = ThreadPoolExecutor(1)
+    future = pool.submit(asyncio.run, caller)
+    pool.shutdown(wait=False)
+    return asyncio.wrap_future(future)
 
 
 async def serve(run: Run) -> None:
@@ -72,7 +82,6 @@ async def serve(run: Run) -> None:
         mode, *numbers = line.split()
         steps, callers, ms = map(int, numbers)
         start = time.monotonic()
-        counts = await asyncio.gather(
-            *(_repeat(run, mode, steps, start + ms / 1000, n * 131) for n in range(callers))
-        )
+        loops = (_repeat(run, mode, steps, start + ms / 1000, n * 131) for n in range(callers))
+        counts = await asyncio.gather(*(map(_in_thread, loops) if mode == "threads" else loops))
         print(sum(counts), round((time.monotonic() - start) * 1e6), flush=True)

@@ -1,0 +1,1 @@
+"""Benchmark of calls from a Python client."""
