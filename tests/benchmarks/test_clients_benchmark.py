@@ -10,7 +10,7 @@ from scripts.benchmarks.workflows.systems import Result, running
 
 
 @pytest.mark.slow
-def test_client_places_orders_from_asyncio_and_from_threads() -> None:
+def test_client_places_orders_from_threads() -> None:
     with running(SYSTEMS["sqlite"], clients.command) as measure:
         assert measure(THREADS._replace(callers=2), 0).commits > 0
 

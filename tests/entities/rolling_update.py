@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import random
 import signal
-import socket
 import threading
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -22,7 +21,7 @@ from time import monotonic
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, describe_all, killing_programs
 from tests.cluster.store_cluster import wait_until
 from tests.support.free_ports import consecutive_ports
-from tests.support.proxy import Proxy
+from tests.support.proxy import Balancer
 from tests.web.http_client import port_of
 
 _PROGRAM = Path(__file__).with_name("counters.mpl")
@@ -30,30 +29,6 @@ _CLIENTS = 16
 
 # The number of requests that the clients must make between two replacements of a server.
 _REQUESTS_PER_STEP = 100
-
-
-class Balancer(Proxy):
-    """A TCP load balancer, which connects to its targets in turn."""
-
-    def __init__(self) -> None:
-        self._targets: list[int] = []
-        self._lock = threading.Lock()
-        super().__init__(0)
-
-    def add(self, port: int) -> None:
-        """Send new connections to `port` too."""
-        with self._lock:
-            self._targets.append(port)
-
-    def remove(self, port: int) -> None:
-        """Send no new connections to `port`. Some may still be in its accept queue."""
-        with self._lock:
-            self._targets.remove(port)
-
-    def _connect(self, server: socket.socket) -> None:
-        with self._lock:
-            self._targets.append(self._targets.pop(0))
-            server.connect(("127.0.0.1", self._targets[-1]))
 
 
 @dataclass

@@ -5,6 +5,7 @@ from __future__ import annotations
 import select
 import socket
 import threading
+from collections import Counter
 from contextlib import suppress
 
 _BUFFER_SIZE = 1 << 16
@@ -18,7 +19,7 @@ class Proxy:
     """
 
     def __init__(self, target: int) -> None:
-        self._target = target
+        self.target = target
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self._listener.getsockname()[1]
         self.dropped_answer = threading.Event()
@@ -66,8 +67,7 @@ class Proxy:
 
     def _serve(self, client: socket.socket) -> None:
         self._connected.wait()
-        with suppress(OSError), client, socket.socket() as server:
-            self._connect(server)
+        with suppress(OSError), client, self._connect() as server:
             self._sockets += (client, server)
             doomed = threading.Event()
             answers = threading.Thread(
@@ -77,8 +77,8 @@ class Proxy:
             self._forward(client, server, doomed, True)
             answers.join()
 
-    def _connect(self, server: socket.socket) -> None:
-        server.connect(("127.0.0.1", self._target))
+    def _connect(self) -> socket.socket:
+        return socket.create_connection(("127.0.0.1", self.target))
 
     def _forward(
         self, source: socket.socket, sink: socket.socket, doomed: threading.Event, is_request: bool
@@ -109,3 +109,42 @@ class Proxy:
                     return b""
                 data += more
         return data
+
+
+class Balancer(Proxy):
+    """A TCP load balancer, which connects to its targets in turn.
+
+    With `skips_refusals`, it tries the next target if one refuses the connection.
+    """
+
+    def __init__(self, *, skips_refusals: bool = False) -> None:
+        self._skips_refusals = skips_refusals
+        self._targets: list[int] = []
+        self._servers: list[tuple[socket.socket, int]] = []
+        self._lock = threading.Lock()
+        super().__init__(0)
+
+    def add(self, port: int) -> None:
+        """Send new connections to `port` too."""
+        with self._lock:
+            self._targets.append(port)
+
+    def remove(self, port: int) -> None:
+        """Send no new connections to `port`. Some may still be in its accept queue."""
+        with self._lock:
+            self._targets.remove(port)
+
+    def connections(self) -> Counter[int]:
+        """Return the number of open connections to each target."""
+        with self._lock:
+            return Counter(port for server, port in self._servers if server.fileno() != -1)
+
+    def _connect(self) -> socket.socket:
+        with self._lock:
+            for _ in range(len(self._targets) if self._skips_refusals else 1):
+                self._targets.append(port := self._targets.pop(0))
+                with suppress(ConnectionRefusedError):
+                    server = socket.create_connection(("127.0.0.1", port))
+                    self._servers.append((server, port))
+                    return server
+        raise ConnectionRefusedError

@@ -1,0 +1,128 @@
+"""Long acceptance run of clients: real web servers and nodes, with the default timings.
+
+Usage: ./scripts/check-clients [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
+
+A violated guarantee fails the run, which then prints the path of a folder with its history and the
+logs of its nodes. A delay above its limit is only marked, because the limits apply to an idle
+machine.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from contextlib import ExitStack
+from functools import partial
+
+from meshrt.entities.definition import CALL_TIMEOUT
+from tests.clients import crowds, web_faults
+from tests.clients.journal_cluster import JournalCluster
+from tests.clients.web_load import WebLoad
+from tests.cluster.acceptance import beside_limit, run_command, running, say
+from tests.support.postgres.server import temporary_server
+
+# A longer call would have failed with the default timeout.
+_TIMEOUT = CALL_TIMEOUT / 1000
+
+# Each fault, with the limit in seconds for the longest call of an undisturbed worker.
+_FAULTS: dict[str, tuple[web_faults.Fault, float]] = {
+    "no-fault": (web_faults.no_fault, 1),
+    "reload-workers": (web_faults.reload_workers, 1),
+    "suspend-workers": (web_faults.suspend_workers, 1),
+    "kill-workers": (web_faults.kill_workers, 1),
+    "lose-replies": (web_faults.lose_replies, 1),
+    "kill-node": (web_faults.kill_node, 2),
+    "suspend-node": (web_faults.suspend_node, _TIMEOUT),
+    "terminate-node": (web_faults.terminate_node, 1),
+    "kill-cluster": (web_faults.kill_cluster, _TIMEOUT),
+    "restart-cluster": (web_faults.restart_cluster, _TIMEOUT),
+}
+
+_CONTROL = "no-deduplication"
+
+
+def _latency(durations: list[float], limit: float | None = None) -> str:
+    count, longest = len(durations), beside_limit(durations[-1], limit)
+    return (
+        f"{count:,} calls, median {1000 * durations[count // 2]:.0f} ms, 99th percentile "
+        f"{1000 * durations[count * 99 // 100]:.0f} ms, longest {longest}"
+    )
+
+
+def _run_web_servers(store: str, names: list[str], scale: float) -> None:
+    with running(JournalCluster, store, temporary_server) as cluster, ExitStack() as resources:
+        cluster.grow(3)
+        cluster.settle()
+        placement = cluster.placement()
+        load = WebLoad(resources, cluster, rate=max(30, 100 * scale))
+        with load.running():
+            web_faults.wait_for_recovery(load)
+        assert cluster.placement() == placement, "the start of the workers has moved a shard"
+        for name in names:
+            if name in _FAULTS:
+                fault, limit = _FAULTS[name]
+                report = web_faults.check(load, fault)
+                notes = [_latency(report.durations, limit), f"{report.repetitions} repeated"]
+                notes += ["no shard moved"] * (fault in web_faults.CLIENT_FAULTS)
+                notes += [f"{report.dropped} HTTP requests dropped"] * (report.dropped > 0)
+                say(f"  {name:20}{'; '.join(notes)}")
+        say(f"  none of {len(cluster.history.calls):,} calls was lost or doubled, or failed")
+        # This spoils the journals, so it comes last.
+        if _CONTROL in names:
+            doubled = web_faults.doubled_without_deduplication(load)
+            say(f"  {_CONTROL:20}the check fails as it must, with {doubled} doubled calls")
+
+
+def _flood(burst: int, limit: int, cluster: JournalCluster, scale: float) -> list[str]:
+    report = crowds.flood(cluster, max(2, round(200 * scale)), max(1, 30 * scale), burst, limit)
+    lines = [f"the client that never reads was disconnected {report.drops} times"]
+    for title, phase in (("without it", report.quiet), ("with it", report.flooded)):
+        lines.append(f"{title}: {_latency(phase.durations)}")
+        lines.append(f"  the node's MB: {' '.join(f'{size:.0f}' for size in phase.memory)}")
+    return [*lines, f"the node's peak: {report.peak:.0f} MB"]
+
+
+def _idle(cluster: JournalCluster, scale: float) -> list[str]:
+    counts = [0, round(200 * scale), round(1000 * scale)]
+    costs = crowds.idle_cost(cluster, counts, 30 * scale)
+    return [
+        f"{count:,} clients: {size:.1f} MB, {cpu:.1f} % of a core"
+        for count, (size, cpu) in zip(counts, costs, strict=True)
+    ]
+
+
+def _storm(cluster: JournalCluster, scale: float) -> list[str]:
+    lines = []
+    for count in (round(200 * scale), round(1000 * scale)):
+        first, again = crowds.storm(cluster, count)
+        lines.append(
+            f"{count:,} clients have a reply {first:.2f} s after their start, and "
+            f"{beside_limit(again, _TIMEOUT)} after a restart of their node"
+        )
+    return lines
+
+
+_CROWDS: dict[str, Callable[[JournalCluster, float], list[str]]] = {
+    "never-reads": partial(_flood, 4, 200),
+    "never-reads-burst": partial(_flood, 2000, 500),
+    "idle": _idle,
+    "storm": _storm,
+}
+
+
+def _run(store: str, names: list[str], scale: float) -> None:
+    if shared := [name for name in names if name not in _CROWDS]:
+        _run_web_servers(store, shared, scale)
+    for name in names:
+        if name in _CROWDS:
+            with running(JournalCluster, store, temporary_server) as cluster:
+                say(f"  {name:20}" + f"\n{'':22}".join(_CROWDS[name](cluster, scale)))
+
+
+def main(arguments: list[str]) -> int:
+    """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
+    return run_command("clients", [*_FAULTS, _CONTROL, *_CROWDS], (), _run, arguments)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
