@@ -75,6 +75,7 @@ class ClientDriver:
         self._failure = f"no node at {target} has answered in time"
         self._pinged_at = self._leave_at = self._close_at = inf
         self._acknowledged_at = 0.0
+        self._is_woken = False
         self._is_closing = self._is_stopped = self._has_connected = self._has_warned = False
 
     # Any thread.
@@ -115,7 +116,9 @@ class ClientDriver:
             self._wake()
 
     def _wake(self) -> None:
-        if self._token is not None:
+        # Each wake-up costs a system call, so the requests of a burst share one.
+        if self._token is not None and not self._is_woken:
+            self._is_woken = True
             with suppress(trio.RunFinishedError):
                 self._token.run_sync_soon(self._take_queued, idempotent=True)
 
@@ -140,6 +143,7 @@ class ClientDriver:
             self.abandon()
 
     def _take_queued(self) -> None:
+        self._is_woken = False
         if self._is_stopped:
             return
         now = _now()
@@ -234,7 +238,8 @@ class ClientDriver:
             if now - self._acknowledged_at >= _MAX_TICK:
                 self._acknowledged_at = now
                 self._open.acknowledge()
-        self._leave_if_done(now)
+        # A KeyboardInterrupt may have ended `_wake` before its wake-up.
+        self._take_queued()
 
     def _check_heartbeat(self, connection: Connection, now: float) -> None:
         if self._pinged_at == inf:
