@@ -62,13 +62,11 @@ class Flood(NamedTuple):
 
     Attributes:
         peak: The most megabytes that the node has ever used.
-        drops: The number of times that the node has disconnected that client.
     """
 
     quiet: Phase
     flooded: Phase
     peak: float
-    drops: int
 
 
 def flood(cluster: JournalCluster, clients: int, seconds: float, burst: int, limit: int) -> Flood:
@@ -104,7 +102,7 @@ def flood(cluster: JournalCluster, clients: int, seconds: float, burst: int, lim
     assert peak < max(quiet.memory) + limit, f"the node grew to {peak:.0f} MB"
     assert cluster.placement() == placement, "a shard has moved, or the members have changed"
     cluster.assert_correct()
-    return Flood(quiet, flooded, peak, len(drops))
+    return Flood(quiet, flooded, peak)
 
 
 def idle_cost(
