@@ -21,12 +21,9 @@ def with_qualnames(code: CodeType, module: TypedModule) -> CodeType:
     functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
     defined_names = set(plan(module).names.values())
     for loop in functions:
-        entries = [f for f in functions if f is not loop and loop.co_name in f.co_names]
-        if (
-            entries
-            and loop.co_name not in defined_names
-            and not loop.co_name.startswith(("<", "__mesh_"))
-        ):
+        if loop.co_name in defined_names or loop.co_name.startswith(("<", "__mesh_")):
+            continue
+        if entries := [f for f in functions if f is not loop and loop.co_name in f.co_names]:
             titles[loop.co_name] = " ".join(
                 f"{titles.get(entry.co_name, entry.co_name)}:{entry.co_firstlineno}"
                 for entry in sorted(entries, key=lambda entry: entry.co_firstlineno)
