@@ -138,9 +138,11 @@ def fetch(key: str) -> Program | None:
 def store(key: str, program: Program) -> None:
     """Cache `program` under `key`. I/O errors are ignored."""
     folder = cache_directory()
+    if folder is None:
+        return
     paths = sorted({*loaded_files(), *program.compiler_files})
-    stamps = None if folder is None else stable_stamps(paths)
-    if folder is not None and stamps is not None:
+    stamps = stable_stamps(paths)
+    if stamps is not None:
         entry = paths, stamps, program.codes, program.uses_processes, program.warnings
         write_entry(folder, key, entry)
         evict(folder, MAX_ENTRIES)
