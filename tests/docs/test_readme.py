@@ -19,6 +19,7 @@ of block has a dedicated test, and `EXECUTED` lists the documents that may conta
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -83,6 +84,7 @@ def test_program_prints_the_documented_output(
         done = forking.run(
             command(path),
             cwd=tmp_path,
+            env=os.environ | forking.NO_CACHE,
             capture_output=True,
             text=True,
             timeout=TIMEOUT,

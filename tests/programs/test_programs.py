@@ -162,6 +162,9 @@ def _run(
     if forked:
         late = _name(program) not in PREEMPTED
         environment = _environment(cache_home)
+        # The cache also changes how a project of several files is compiled.
+        if program.is_file() and (options or program not in RERUN_FROM_CACHE):
+            environment |= forking.NO_CACHE
         return forking.meshc(command, program.parent, environment, stdin, late_preemption=late)
     return _meshc(command, program.parent, cache_home, stdin)
 

@@ -27,12 +27,16 @@ import struct
 import subprocess
 import sys
 from collections.abc import Mapping
+from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).parents[2]
 MESHC = [sys.executable, "-m", "meshc"]
+
+NO_CACHE = {"XDG_CACHE_HOME": os.devnull}
+"""The environment for a program that runs once. Caching it would take an eighth of a short run."""
 
 _FORKABLE_OPTIONS = {
     *("stdin", "stdout", "stderr", "cwd", "env", "start_new_session"),
@@ -42,6 +46,10 @@ _PRELOADED = (
     *("meshc.cli.arguments", "meshc.cli.commands.run", "meshc.cli.compile", "meshc.cli.report"),
     *("meshrt.program", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
     *("meshrt.node.wire.dialling", "meshrt.node.state.cluster", "glob", "resource"),
+    *("meshc.cli.options.run", "meshc.cli.options.test", "meshc.cli.testing.command"),
+    *("meshc.manifest.schema", "meshc.manifest.toml_spans", "meshrt.testing.assertions"),
+    *("meshrt.entities.store.tables", "meshrt.entities.rules.turn"),
+    *("packaging.requirements", "importlib.metadata", "sqlite3", "urllib.request"),
 )
 _INT = struct.Struct("i")
 
@@ -229,36 +237,61 @@ def _preload() -> None:
     gc.freeze()
 
 
+def _fork_on_request() -> list[int]:
+    """Fork for each request, and report the exit status of each fork over its status socket.
+
+    Only a fork returns. The result is its status socket and its three standard streams.
+    """
+    status_sockets: dict[int, int] = {}
+    requests = socket.socket(fileno=os.dup(0))
+    exits, wakeup = socket.socketpair()
+    wakeup.setblocking(False)
+    signal.set_wakeup_fd(wakeup.fileno())
+    signal.signal(signal.SIGCHLD, lambda _number, _frame: None)
+    with requests, exits, wakeup:
+        while True:
+            if exits in select.select([requests, exits], [], [])[0]:
+                exits.recv(4096)
+                _report_exits(status_sockets)
+                continue
+            _, descriptors, _, _ = socket.recv_fds(requests, 1, 4)
+            if not descriptors:
+                os._exit(0)
+            child = os.fork()
+            if not child:
+                break
+            status_sockets[child] = descriptors[0]
+            for descriptor in descriptors[1:]:
+                os.close(descriptor)
+        signal.set_wakeup_fd(-1)
+        signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    for descriptor in status_sockets.values():
+        os.close(descriptor)
+    return descriptors
+
+
+def _report_exits(status_sockets: dict[int, int]) -> None:
+    """Send the status of each fork that has exited, and remove its socket. The keys are pids."""
+    for child, descriptor in list(status_sockets.items()):
+        has_exited, status = os.waitpid(child, os.WNOHANG)
+        if has_exited:
+            # The test may have dropped its `Popen`.
+            with suppress(ConnectionError):
+                os.write(descriptor, _INT.pack(os.waitstatus_to_exitcode(status)))
+            os.close(status_sockets.pop(child))
+
+
 def _serve() -> dict[str, Any]:
     """Fork for each request. In the process that is to run the command, return the request."""
     from meshrt.process.scheduling import preemption, stall_detector
     from tests.support.late_preemption import late_tick_handler
 
     late_tick = late_tick_handler()
-    requests = socket.socket(fileno=os.dup(0))
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    while True:
-        _, descriptors, _, _ = socket.recv_fds(requests, 1, 4)
-        if not descriptors:
-            os._exit(0)
-        if os.fork() == 0:
-            break
-        for descriptor in descriptors:
-            os.close(descriptor)
-    requests.close()
-    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    descriptors = _fork_on_request()
     with socket.socket(fileno=descriptors[0]) as channel:
         with channel.makefile("rb") as lines:
             request = json.loads(lines.readline())
-        if child := os.fork():
-            # This process only waits for the command and reports its status.
-            try:
-                for descriptor in descriptors[1:]:
-                    os.close(descriptor)
-                channel.sendall(_INT.pack(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])))
-            finally:
-                os._exit(0)
         signal.signal(signal.SIGINT, signal.default_int_handler)
         if request["new_session"]:
             os.setsid()
