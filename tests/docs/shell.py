@@ -11,9 +11,13 @@ from collections.abc import Callable
 from pathlib import Path
 
 from tests.docs.code_blocks import TIMEOUT, Block
+from tests.support import forking
 from tests.support.free_ports import consecutive_ports
 
 IGNORED_OUTPUT = re.compile(r" +$|^(mesh node: cannot connect to|Simulating) .*\n", re.MULTILINE)
+
+SIMPLE_COMMAND = re.compile(r"((?:\w+=[\w:./]+ )*)meshc ([-\w ./:@=]+)")
+"""A `meshc` command with environment variables that needs no shell, and so can be forked."""
 
 
 class Shell:
@@ -28,10 +32,14 @@ class Shell:
         self.started: list[subprocess.Popen[str]] = []
 
     def start(self, line: str) -> subprocess.Popen[str]:
-        return subprocess.Popen(
-            ["sh", "-c", line],
+        command, environment = ["sh", "-c", line], self.environment
+        if simple := SIMPLE_COMMAND.fullmatch(line):
+            command = [*forking.MESHC, *simple[2].split()]
+            environment = environment | dict(word.split("=", 1) for word in simple[1].split())
+        return forking.Popen(
+            command,
             cwd=self.directory,
-            env=self.environment,
+            env=environment,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,

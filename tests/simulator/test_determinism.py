@@ -8,7 +8,7 @@ from tests.simulator.running import outcomes
 
 # Another allocator changes the low bits of addresses, which decide the order of a set of objects.
 INTERPRETERS = [
-    {"MESH_SIM_HASH_SEED": "1", "PYTHONMALLOC": "pymalloc"},
+    {"MESH_SIM_HASH_SEED": "1"},
     {"MESH_SIM_HASH_SEED": "2", "PYTHONMALLOC": "malloc"},
 ]
 

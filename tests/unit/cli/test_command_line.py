@@ -13,6 +13,7 @@ import pytest
 
 from meshc import __version__
 from meshc.cli.report import wants_colour
+from tests.support import forking
 from tests.support.environment import only_variables
 from tests.unit.cli.commands import meshc
 
@@ -220,7 +221,7 @@ def test_run_reports_no_error_for_a_broken_pipe(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(
         'fn main() do\n  for n in 0..100000 do\n    println("line ${n}")\n  end\nend\n'
     )
-    running = subprocess.Popen(
+    running = forking.Popen(
         [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl")],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -242,7 +243,7 @@ def test_interrupt_stops_a_program_cleanly(body: str, status: int, tmp_path: Pat
     (tmp_path / "p.mpl").write_text(
         "fn spin(n) = spin(n + 1)\nactor busy() do\n  spin(0)\nend\n" + f"fn main() do\n{body}end\n"
     )
-    running = subprocess.Popen(
+    running = forking.Popen(
         [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl")],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -264,9 +265,7 @@ def test_interrupt_during_compilation_exits_with_status_130(project: Path) -> No
         "workspace.parse_module = interrupted\n"
         f"sys.exit(main(['check', {str(project)!r}]))\n"
     )
-    done = subprocess.run(
-        [sys.executable, "-c", script], capture_output=True, text=True, check=False
-    )
+    done = forking.run([sys.executable, "-c", script], capture_output=True, text=True, check=False)
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 130)
 
 
@@ -279,9 +278,7 @@ def test_internal_compiler_error_is_reported_in_one_line(project: Path) -> None:
         "workspace.parse_module = broken\n"
         f"sys.exit(main(['check', {str(project)!r}]))\n"
     )
-    done = subprocess.run(
-        [sys.executable, "-c", script], capture_output=True, text=True, check=False
-    )
+    done = forking.run([sys.executable, "-c", script], capture_output=True, text=True, check=False)
     assert done.returncode == 1
     assert done.stderr == (
         "error: internal compiler error: KeyError: 'x' (this is a bug in Mesh, please report it; "
@@ -353,7 +350,8 @@ def test_emit_python_prints_the_modules(project: Path) -> None:
 
 @pytest.mark.slow
 def test_emit_python_reports_no_error_for_a_broken_pipe(project: Path) -> None:
-    functions = "".join(f"fn f{n}() = {n}\n" for n in range(5000))
+    # The output must exceed the capacity of a pipe.
+    functions = "".join(f'fn f{n}() = "{"x" * 10_000}"\n' for n in range(50))
     (project / "main.mpl").write_text(functions + HELLO)
     line = f"'{sys.executable}' -m meshc build '{project}' --emit python | head -1"
     done = subprocess.run(["sh", "-c", line], capture_output=True, text=True, check=False)

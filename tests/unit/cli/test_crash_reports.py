@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -120,7 +119,7 @@ def test_meshc_run_shows_message_and_state_by_default(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_built_program_shows_values_only_on_request(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(SOURCE)
-    subprocess.run([*forking.MESHC, "build", ".", "-o", "shop"], cwd=tmp_path, check=True)
+    forking.run([*forking.MESHC, "build", ".", "-o", "shop"], cwd=tmp_path, check=True)
     reports = run(["./shop"], tmp_path)
     assert "private" not in reports
     assert "  message: Tuple\n  state: own = Cart, seen = Map\n" in reports

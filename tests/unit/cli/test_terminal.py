@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
+
 PROGRAM = "fn main() do\n  println(totl)\nend\n"
 HINT = "`meshc explain E0004` for more information."
 
@@ -19,9 +21,9 @@ def on_terminal(path: Path, *options: str, **environment: str) -> str:
     ours, theirs = pty.openpty()
     kept = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
     try:
-        done = subprocess.run(
+        done = forking.run(
             [sys.executable, "-m", "meshc", "check", *options, str(path)],
-            env={**kept, "TERM": "xterm", "PYTHONIOENCODING": "utf-8", **environment},
+            env={**kept, "TERM": "xterm", **environment},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=theirs,
@@ -40,7 +42,7 @@ def on_terminal(path: Path, *options: str, **environment: str) -> str:
             if not part:
                 break
             written += part
-        return written.decode().replace("\r\n", "\n")
+        return written.decode(errors="replace").replace("\r\n", "\n")
     finally:
         os.close(ours)
         if theirs >= 0:
@@ -82,7 +84,7 @@ def test_json_output_on_a_terminal_contains_only_objects(program: Path) -> None:
 
 
 def test_piped_output_has_no_explain_hint_or_colour(program: Path) -> None:
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "check", str(program)],
         capture_output=True,
         text=True,

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from tests.support import forking
 from tests.support.free_ports import free_ports
 from tests.support.terminal import Terminal
 
@@ -43,7 +44,7 @@ def program(tmp_path: Path) -> Path:
 
 
 def run(program: Path, text: str, *options: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "run", *options, program.name],
         cwd=program.parent,
         input=text,
@@ -98,7 +99,7 @@ TICKS_ON_REQUEST = OTHERS.replace("sleep(200)", "sleep(30)").replace(
 
 def test_other_processes_run_while_one_is_stopped_in_pdb(program: Path) -> None:
     program.write_text(TICKS_ON_REQUEST)
-    with subprocess.Popen(
+    with forking.Popen(
         [sys.executable, "-m", "meshc", "run", program.name],
         cwd=program.parent,
         stdin=subprocess.PIPE,

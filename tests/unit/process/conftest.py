@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from tests.support import forking
 from tests.support.late_preemption import late_tick_handler
 from tests.unit.process.prelude import PRELUDE, load
 
@@ -80,6 +81,6 @@ def in_own_process() -> Callable[..., subprocess.Popen[str]]:
         text = f"{PRELUDE}\n{imports}\n{source}\nsys.exit({call})\n"
         options.setdefault("stdout", subprocess.PIPE)
         options.setdefault("stderr", subprocess.PIPE)
-        return subprocess.Popen([sys.executable, "-c", text], text=True, **options)
+        return forking.Popen([sys.executable, "-c", text], text=True, **options)
 
     return start

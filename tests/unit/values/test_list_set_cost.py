@@ -1,11 +1,11 @@
 """`List.set` allocates O(log n) bytes, in any calling context."""
 
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+from tests.support import forking
 from tests.support.project_files import write_files
 from tests.support.tiers import slow
 
@@ -106,7 +106,7 @@ start("mesh.main", uses_processes=True)
 @pytest.mark.parametrize("optimizer", ["on", *slow("off")])
 def test_list_set_is_not_quadratic_in_any_context(tmp_path: Path, optimizer: str) -> None:
     write_files(tmp_path, {"main.mpl": MAIN, "cells.mpl": BUMP, "probe.py": PROBE})
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-c", SCRIPT, optimizer],
         cwd=tmp_path,
         capture_output=True,
