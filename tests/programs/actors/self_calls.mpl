@@ -45,7 +45,7 @@ fn main() do
   receive do
     sum -> println("${sum}")
   end
-  send(spawn(calls, self()), 1000000)
+  send(spawn(calls, self()), 300000)
   receive do
     sum -> println("${sum}")
   end

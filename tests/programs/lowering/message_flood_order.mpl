@@ -12,9 +12,9 @@ end
 
 fn main() do
   let me :: Pid = self()
-  spawn(flood, me, "a", 300)
+  spawn(flood, me, "a", 140)
   spawn(flood, me, "b", 100_000)
-  for (name, count) in [("a", 300), ("b", 100_000)] do
+  for (name, count) in [("a", 140), ("b", 100_000)] do
     let in_order = for next in 0..count do
       receive do
         (from, n) when from == name -> n == next

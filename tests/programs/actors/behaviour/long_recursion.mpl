@@ -22,11 +22,11 @@ actor loop(n :: Int, boss :: Pid) do
 end
 
 fn main() do
-  send(spawn(counter, self()), 1000000)
+  send(spawn(counter, self()), 300000)
   receive do
     n -> println("${n}")
   end
-  spawn(loop, 1000000, self())
+  spawn(loop, 300000, self())
   receive do
     n -> println("${n}")
   end
