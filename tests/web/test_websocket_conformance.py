@@ -21,6 +21,16 @@ from tests.web.http_client import port_of
 PROGRAM = Path(__file__).parent / "programs" / "echo.mpl"
 SUITE_DIR = Path(__file__).parents[2] / ".programs" / "autobahn"
 
+# Only the packages that the fuzzing client imports. The others take long to build and install.
+PACKAGES = (
+    *("autobahntestsuite==25.10.1", "autobahn==0.10.9", "txaio==2.1.0", "Twisted==19.10.0"),
+    *("attrs==21.4.0", "Automat==22.10.0", "constantly==15.1.0", "hyperlink==21.0.0", "idna==2.10"),
+    *("incremental==16.10.1", "zope.interface==4.6.0", "Jinja2==2.11.3", "MarkupSafe==1.1.1"),
+    *("unittest2==1.1.0", "linecache2==1.0.0", "traceback2==1.4.0", "six==1.16.0"),
+    *("pyOpenSSL==19.1.0", "cryptography==3.3.2", "cffi==1.15.1", "enum34==1.1.10"),
+    *("ipaddress==1.0.23", "typing==3.10.0.0"),
+)
+
 # Messages, pings, reserved bits, opcodes, fragments, UTF-8 and closing. Section 9 measures speed.
 CASES = ["1.*", "2.*", "3.*", "4.*", "5.*", "6.*", "7.*", "10.*"]
 
@@ -44,8 +54,8 @@ def suite() -> list[str]:
     with SUITE_DIR.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not complete.exists():
-            command = [python, "-m", "pip", "install", "--upgrade", "--target", str(SUITE_DIR)]
-            done = subprocess.run([*command, "autobahntestsuite==25.10.1"], capture_output=True)
+            command = [python, "-m", "pip", "install", "--upgrade", "--no-deps", "--no-compile"]
+            done = subprocess.run([*command, "--target", SUITE_DIR, *PACKAGES], capture_output=True)
             if done.returncode != 0:
                 pytest.skip("the Autobahn Testsuite cannot be installed")
             # Python 2 needs an `__init__.py` for this namespace package, and `pip --target` does
