@@ -17,12 +17,18 @@ PAGE = ROOT / "docs/reference/environment-variables.md"
 
 NAME = re.compile(r"[A-Z][A-Z0-9_]+")
 MESH_NAME = re.compile(r"MESH_[A-Z_]*[A-Z]")
-ENVIRONMENT = re.compile(r"(os\.)?environ|environment")
 """The expressions that denote the environment."""
 
 # Mesh sets a default for git, which the inherited environment overrides.
 INDIRECT = {"GIT_ALLOW_PROTOCOL"}
 """Variables whose reads `keys_read` cannot find. Any string literal with the name counts."""
+
+
+def is_environment(node: ast.expr) -> bool:
+    match node:
+        case ast.Name("environ" | "environment") | ast.Attribute(ast.Name("os"), "environ"):
+            return True
+    return False
 
 
 def keys_read(node: ast.AST) -> Iterator[ast.expr]:
@@ -34,7 +40,7 @@ def keys_read(node: ast.AST) -> Iterator[ast.expr]:
             ast.Call(ast.Attribute(mapping, "get" | "setdefault" | "pop"), [key, *_])
             | ast.Subscript(mapping, key, ast.Load())
             | ast.Compare(key, [ast.In() | ast.NotIn()], [mapping])
-        ) if ENVIRONMENT.fullmatch(ast.unparse(mapping)):
+        ) if is_environment(mapping):
             yield key
 
 
@@ -88,8 +94,8 @@ def read_by_project() -> set[str]:
     # Tests set many variables for the code under test. Only the suite's own settings count.
     lookup = re.compile(r'environ(?:\.get\(|\[)"(MESH_\w+)"(?!\] =)|"(MESH_\w+)" (?:not )?in os\.')
     for path in (ROOT / "tests").rglob("*.py"):
-        if path != Path(__file__):
-            found |= {match[1] or match[2] for match in lookup.finditer(path.read_text())}
+        if path != Path(__file__) and '"MESH_' in (source := path.read_text()):
+            found |= {match[1] or match[2] for match in lookup.finditer(source)}
     return found
 
 

@@ -6,6 +6,7 @@ import json
 import re
 import subprocess
 import sys
+from functools import cache
 from html import unescape
 from pathlib import Path
 
@@ -69,12 +70,14 @@ def test_every_link_resolves(site: Path) -> None:
     texts = {path: path.read_text(encoding="utf-8") for path in site.rglob("*.html")}
     places = {path: set(re.findall(r'\bid="([^"]+)"', text)) for path, text in texts.items()}
     found = 0
+    # All pages of a folder have the same navigation links.
+    resolve = cache(lambda folder, target: (folder / target).resolve())
     for path, text in texts.items():
         for link in re.findall(r'\b(?:href|src)="([^"]+)"', text):
             target, _, anchor = unescape(link).partition("#")
             if "://" in target:
                 continue
-            file = (path.parent / target).resolve() if target else path
+            file = resolve(path.parent, target) if target else path
             assert file.is_file(), f"{path.name}: {link}"
             assert not anchor or anchor in places[file], f"{path.name}: {link}"
             found += 1

@@ -183,8 +183,11 @@ def damage(me: Process, sql: str) -> Steps:
     ],
 )
 def test_changed_row_is_refused_for_its_key_only(
-    counter: EntityType, change: str, subject: str
+    counter: EntityType, monkeypatch: pytest.MonkeyPatch, change: str, subject: str
 ) -> None:
+    # The second driver would wait for a second before it evicts the stopped one.
+    monkeypatch.setattr("meshrt.entities.rules.settings.Settings.disconnected_lease", 0.0)
+
     def body(me: Process) -> Steps:
         yield from add(me, 1, id="x")
         yield from damage(me, f"UPDATE _mesh_store_{change}")

@@ -37,9 +37,9 @@ def check(source: Source, style: Style) -> bool:
     if text is None:
         return False
     context = f"{source.path} {style}\n{source.text}"
-    assert contents(text) == contents(source.text), context
-    again = Source(source.path, text)
-    assert format_source(again, style) == text, context
+    if text != source.text:
+        assert contents(text) == contents(source.text), context
+        assert format_source(Source(source.path, text), style) == text, context
     if '"' not in text and "# fmt" not in text and "#=" not in text:
         assert not re.search(r"[ \t]\n", text), context
     return True
