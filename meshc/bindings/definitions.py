@@ -38,7 +38,7 @@ from meshc.types.terms.term import STRING, Scheme, TCon, TFun, Type
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 # Only an entity's own handlers can use `timer`.
-_ENTITY_OPTIONS = (("id", "str"), ("timeout", "int"), ("after", "int"))
+_ENTITY_OPTIONS = ("id", "timeout", "after")
 
 
 @dataclass
@@ -301,7 +301,7 @@ class Definitions:
                     first="self",
                     crosses_threads=True,
                     is_service=True,
-                    options=[(timeout, "int")],
+                    options=[(timeout, self._duration_hint())],
                 )
                 arguments = [f"{routine.first}.pid.pid", *routine.options, *routine.arguments()]
                 body = routine.call(type_.result, called, arguments)
@@ -311,6 +311,9 @@ class Definitions:
             lines.append(ast.unparse(routine.definition(method, result, body, self.hidden, doc)))
         base = module.runtime("meshrt.python.client", "Client")
         return self._named_class(f"{public}({base})", lines)
+
+    def _duration_hint(self) -> str:
+        return f"int | {self.module.runtime('datetime', 'timedelta')}"
 
     def entity(self, service: Service) -> ast.stmt:
         """Return a class with a static method for each client function of an entity."""
@@ -324,7 +327,11 @@ class Definitions:
                 continue
             names, options = ["after", "limit"], []
             if client.handler is not None:
-                options = [o for o in _ENTITY_OPTIONS if o[0] in entity_options(client.handler)]
+                options = [
+                    (option, "str" if option == "id" else self._duration_hint())
+                    for option in _ENTITY_OPTIONS
+                    if option in entity_options(client.handler)
+                ]
                 names = [] if info.is_keyless else ["key"]
                 taken = {*names, *(option for option, _ in options)}
                 handler_params = name_parameters(

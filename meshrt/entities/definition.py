@@ -43,6 +43,7 @@ from meshrt.entities.store.interface import (
 )
 from meshrt.node.client.current import Client, current_client, exchange
 from meshrt.node.client.requests import Delivery, Request
+from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.schema.registry import call_schema_text
@@ -246,7 +247,9 @@ class EntityType(Behaviour):
         yield from driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:
-            raise self._call_error(handler, call.status, call.value)
+            is_overdue = time.monotonic() >= call.deadline
+            text = with_timeout(call.status, call.value, seconds) if is_overdue else call.value
+            raise self._call_error(handler, call.status, text)
         return call.value if call.data is None else self._decode_reply(handler, call.data)
 
     def _forward(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import timedelta
 from functools import partial
 from typing import Any, Self, TypeVar
 
@@ -11,9 +12,11 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import to_str
+from meshrt.python.errors import Mismatch
 from meshrt.python.inbound_calls import in_process, in_process_async
 from meshrt.python.name_handle import NameHandle
 from meshrt.python.pid_handle import PidHandle, to_pid
+from meshrt.python.timeouts import to_timeout
 
 R = TypeVar("R")
 
@@ -53,7 +56,11 @@ class Client:
 
 
 def call_service(
-    convert: Callable[[Any], R], client: Any, pid: Pid, timeout: int | None, *arguments: Any
+    convert: Callable[[Any], R],
+    client: Any,
+    pid: Pid,
+    timeout: int | timedelta | None,
+    *arguments: Any,
 ) -> R:
     """Perform a call or a cast with the client function `client`, and wait for it."""
     run = in_cluster if pid.is_routed else in_process
@@ -61,16 +68,20 @@ def call_service(
 
 
 async def call_service_async(
-    convert: Callable[[Any], R], client: Any, pid: Pid, timeout: int | None, *arguments: Any
+    convert: Callable[[Any], R],
+    client: Any,
+    pid: Pid,
+    timeout: int | timedelta | None,
+    *arguments: Any,
 ) -> R:
     """Like `call_service`, but wait in asyncio or Trio."""
     run = in_cluster_async if pid.is_routed else in_process_async
     return await run(convert, *_service_request(client, pid, timeout), *arguments)
 
 
-def _service_request(client: Any, pid: Any, timeout: int | None) -> tuple[Any, ...]:
+def _service_request(client: Any, pid: Any, timeout: int | timedelta | None) -> tuple[Any, ...]:
     """Return a function value and its first arguments, which those of the handler follow."""
-    _check_options(timeout=timeout)
+    timeout = None if timeout is None else to_timeout(timeout)
     # The client function of a cast is usually a method of its handler.
     handler = getattr(client, "handler", None) or client.__self__
     if handler.replies:
@@ -86,21 +97,14 @@ def _service_request(client: Any, pid: Any, timeout: int | None) -> tuple[Any, .
 def entity_request(client: Callable[..., Any], **options: object) -> Suspending:
     """Return the client function of an entity as a function value, with its options applied.
 
-    `id` is a string, and `timeout` and `after` are milliseconds. None selects the default.
-
-    Raises:
-        TypeError: An option has the wrong type.
-        OverflowError: A number does not fit in 64 bits.
+    `id` is a string, and `timeout` and `after` are milliseconds or a `timedelta`. None selects the
+    default. Raises `Mismatch`, which is a TypeError, for any other value.
     """
-    _check_options(**options)
-    return Suspending(partial(client, **options))
-
-
-def _check_options(**options: object) -> None:
     for name, value in options.items():
-        expected = str if name == "id" else int
-        if value is not None and value.__class__ is not expected:
-            actual_type = value.__class__.__name__
-            raise TypeError(f"the option `{name}` must be {expected.__name__}, not {actual_type}")
-        if isinstance(value, int) and value.bit_length() > 63:
-            raise OverflowError(f"the option `{name}` does not fit in 64 bits")
+        if value is None:
+            continue
+        if name != "id":
+            options[name] = to_timeout(value, name)
+        elif value.__class__ is not str:
+            raise Mismatch(f"the option `id` must be str, not {value.__class__.__name__}")
+    return Suspending(partial(client, **options))

@@ -2,21 +2,29 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+from time import monotonic
+
 from meshrt.node.client.background import BackgroundClient
 from meshrt.node.client.current import HOST_CLIENT, TEST_WITHOUT_FIXTURE, Client
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.names import is_loopback
-from meshrt.node.wire.statuses import OK
+from meshrt.node.wire.statuses import OK, with_timeout
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.program import check_host_settings
-from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected
+from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected, unit_advice
 from meshrt.python.exception_mapping import client_error_class
+from meshrt.python.timeouts import to_timeout
 from meshrt.system.connect_policy import CONNECT_POLICY
 
 
 def connect(
-    address: str | None = None, *, cookie: str | None = None, timeout: int = 5000, wait: bool = True
+    address: str | None = None,
+    *,
+    cookie: str | None = None,
+    timeout: int | timedelta = 5000,
+    wait: bool = True,
 ) -> None:
     """Make this program a client of a cluster. It then hosts nothing, and opens no store.
 
@@ -31,7 +39,7 @@ def connect(
         cookie: The cluster's cookie, which gives full control of the cluster. The default is
             `MESH_CLUSTER_COOKIE`, or the contents of `MESH_CLUSTER_COOKIE_FILE`, or else the
             cookie that `meshc run --nodes` has saved for a loopback address.
-        timeout: The milliseconds for which to try to reach a node.
+        timeout: The milliseconds or the `timedelta` for which to try to reach a node.
         wait: Whether to connect now. Otherwise the first call connects.
 
     Raises:
@@ -44,6 +52,8 @@ def connect(
     After the three failures of the connection, the program is still a client, and later calls try
     again.
     """
+    if isinstance(timeout, timedelta):
+        timeout = to_timeout(timeout)
     if timeout.__class__ is not int or timeout <= 0:
         raise ValueError(f"the timeout must be whole milliseconds, such as 5000, not {timeout!r}")
     check_host_settings()
@@ -83,13 +93,16 @@ def _names_local_nodes(address: str | None, cookie: str | None) -> bool:
 
 def wait_for_node(client: Client, timeout: int) -> None:
     """Wait up to `timeout` milliseconds for a node's answer. Raises a `ClientError` without one."""
+    deadline = monotonic() + timeout / 1000
     future = client.submit(Request("hello", (), timeout / 1000, Delivery.REPEATABLE))
     try:
         status, text = future.result()
     finally:
         future.cancel()
     if status != OK:
-        raise (client_error_class(status) or ClusterUnreachable)(text)
+        if (cls := client_error_class(status)) is None and monotonic() >= deadline:
+            text = with_timeout(status, text, timeout / 1000) + unit_advice(timeout)
+        raise (cls or ClusterUnreachable)(text)
 
 
 def disconnect() -> None:

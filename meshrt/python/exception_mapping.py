@@ -19,6 +19,7 @@ from meshrt.python.errors import (
     NotConnected,
     WorkflowError,
     WrappedException,
+    unit_advice,
 )
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Err, Panic
@@ -122,6 +123,10 @@ def _call_error(failure: CallPanic, message: str) -> Exception:
     from meshrt.node.wire.statuses import REUSED_REQUEST_ID, REUSED_RUN_ID, UNAVAILABLE
 
     kind = failure.error.mesh_name
+    # The reason is only a text if it comes from another node.
+    ms = message.partition("timed out after ")[2].partition(" ms")[0]
+    if kind not in ("Panicked", "Crashed") and ms.isdecimal() and len(ms) < 20:
+        message += unit_advice(int(ms))
     if kind in ("Overloaded", "NoProcess") or failure.status == UNAVAILABLE:
         return CallUnavailable(message, kind)
     if kind == "Refused" and message.endswith((REUSED_REQUEST_ID, REUSED_RUN_ID)):

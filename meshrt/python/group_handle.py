@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from dataclasses import dataclass, field
+from datetime import timedelta
 from typing import Any, Generic, TypeVar
 
 from meshrt.node.client.current import current_client
@@ -12,8 +13,9 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_timeout, to_typed_name
+from meshrt.python.convert import to_typed_name
 from meshrt.python.thread_copy import copy_for_thread
+from meshrt.python.timeouts import to_timeout
 from meshrt.values.structs.typed_names import Group
 
 T = TypeVar("T")
@@ -27,7 +29,7 @@ class GroupHandle(Generic[T]):
     to_mesh: Callable[[T], Any] = field(compare=False)
     to_python: Callable[[Any], T] = field(compare=False)
 
-    def publish(self, message: T, *, timeout: int = 5000) -> None:
+    def publish(self, message: T, *, timeout: int | timedelta = 5000) -> None:
         """Send a message to the members of the group on all nodes, and to all subscribers.
 
         A client waits up to `timeout` milliseconds until a node has published it.
@@ -38,11 +40,11 @@ class GroupHandle(Generic[T]):
         """
         in_cluster(*self._publication(message, timeout))
 
-    async def apublish(self, message: T, *, timeout: int = 5000) -> None:
+    async def apublish(self, message: T, *, timeout: int | timedelta = 5000) -> None:
         """Like `publish`, but wait in asyncio or Trio."""
         await in_cluster_async(*self._publication(message, timeout))
 
-    def _publication(self, message: T, timeout: int) -> tuple[Any, ...]:
+    def _publication(self, message: T, timeout: int | timedelta) -> tuple[Any, ...]:
         arguments = self.group, copy_for_thread(self.to_mesh(message)), to_timeout(timeout) / 1000
         return lambda _result: None, Suspending(_publish), *arguments
 

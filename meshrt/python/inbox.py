@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Generator
 from concurrent.futures import Future, wait
 from contextlib import suppress
+from datetime import timedelta
 from queue import Empty
 from typing import Any
 
@@ -39,14 +40,15 @@ class Inbox:
         self.pid: PidHandle = in_process(PidHandle, spawn, self._post.collect)
         weakref.finalize(self, _end, self.pid.pid).atexit = False
 
-    def get(self, timeout: float | None = None) -> Any:
+    def get(self, timeout: float | timedelta | None = None) -> Any:
         """Return the next message as a Python value. An interrupted call consumes no message.
 
         Raises `queue.Empty` if no message arrives within `timeout` seconds."""
         reject_scheduler_thread()
+        seconds = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         message = self._post.take()
         try:
-            if wait([message], timeout).done:
+            if wait([message], seconds).done:
                 return message.result()
             raise Empty
         except BaseException:

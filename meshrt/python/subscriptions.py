@@ -8,6 +8,7 @@ import weakref
 from collections.abc import Generator
 from concurrent.futures import wait
 from contextlib import suppress
+from datetime import timedelta
 from math import inf
 from time import monotonic
 from typing import Any, Final, Generic, Self, TypeVar
@@ -26,13 +27,14 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_timeout, wrong
+from meshrt.python.convert import wrong
 from meshrt.python.embedding import reject_scheduler_thread
-from meshrt.python.errors import MessagesMissed, NotConnected
+from meshrt.python.errors import MessagesMissed, NotConnected, unit_advice
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.python.group_handle import GroupHandle
 from meshrt.python.inbound_calls import await_future
 from meshrt.python.thread_copy import copy_for_thread
+from meshrt.python.timeouts import to_timeout
 from meshrt.values.panic import Panic
 
 T = TypeVar("T")
@@ -43,7 +45,7 @@ _CLOSED: Final = object()
 
 
 def subscribe(
-    group: GroupHandle[T], *, timeout: int = 5000, capacity: int = CAPACITY
+    group: GroupHandle[T], *, timeout: int | timedelta = 5000, capacity: int = CAPACITY
 ) -> Subscription[T]:
     """Join a group. The subscription gets every message that is published after this returns.
 
@@ -62,7 +64,7 @@ def subscribe(
 
 
 async def asubscribe(
-    group: GroupHandle[T], *, timeout: int = 5000, capacity: int = CAPACITY
+    group: GroupHandle[T], *, timeout: int | timedelta = 5000, capacity: int = CAPACITY
 ) -> Subscription[T]:
     """Like `subscribe`, but wait in asyncio or Trio."""
     subscription = Subscription(group, capacity)
@@ -139,7 +141,8 @@ class Subscription(Generic[T]):
         end = monotonic() + timeout
         while (message := self._read()) is _EMPTY:
             if (left := end - monotonic()) <= 0:
-                raise TimeoutError(f"no message of {self._group} within {timeout * 1000:g} ms")
+                ms = round(timeout * 1000)
+                raise TimeoutError(f"no message of {self._group} within {ms} ms{unit_advice(ms)}")
             readable = self._buffer().readable()
             try:
                 wait([readable], min(left, threading.TIMEOUT_MAX))
@@ -154,7 +157,7 @@ class Subscription(Generic[T]):
             await await_future(self._buffer().readable())
         return message
 
-    def get(self, timeout: int | None = None) -> T:
+    def get(self, timeout: int | timedelta | None = None) -> T:
         """Return the next message, and wait for it up to `timeout` milliseconds or without limit.
 
         Raises:

@@ -23,6 +23,7 @@ from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Turn
 from meshrt.entities.store.interface import Message, StoreError, encode_key
 from meshrt.entities.store.tables import SqlStore
+from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
@@ -100,7 +101,9 @@ def request(
     yield from driver.call(me, call)
     if call.status != protocol.OK:
         assert call.status is not None
-        raise call_failure(address[0], handler, call.status, call.value)
+        is_overdue = call.default_timeout and monotonic() >= call.deadline
+        text = with_timeout(call.status, call.value, seconds) if is_overdue else call.value
+        raise call_failure(address[0], handler, call.status, text)
     return call.value if call.data is None else decode_term(call.data)
 
 

@@ -11,15 +11,16 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import timedelta
 from enum import StrEnum
 from typing import Any, Final, Generic, Never, NoReturn, Self, TypeVar
 
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.node.wire.statuses import TIMED_OUT
+from meshrt.node.wire.statuses import cause_of_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
-from meshrt.python.convert import to_int, to_str, to_timeout, to_typed_name, wrong
+from meshrt.python.convert import to_int, to_str, to_typed_name, wrong
 from meshrt.python.errors import (
     RunBlocked,
     RunCancelled,
@@ -28,6 +29,7 @@ from meshrt.python.errors import (
     WorkflowError,
 )
 from meshrt.python.thread_copy import copy_for_thread
+from meshrt.python.timeouts import to_timeout
 from meshrt.values import Ok, Variant, workflow_error, workflow_state
 from meshrt.values.structs import workflows as values
 from meshrt.workflows import api
@@ -114,11 +116,18 @@ class _Handle(Generic[T_co]):
     def __repr__(self) -> str:
         return str(self.run)
 
-    def _result(self, timeout: int) -> _Request:
+    def _result(self, timeout: int | timedelta) -> _Request:
+        ms = to_timeout(timeout)
+
         def convert(outcome: Any) -> T_co:
+            if outcome.__class__ is not Ok and outcome._0 is workflow_error.Timeout:
+                raise _no_result("", ms)
             return self._convert(unwrap_outcome(outcome))
 
-        return convert, Suspending(api.await_run), self.run, to_timeout(timeout), _raise_timeout
+        def on_timeout(failure: EntityCallFailed) -> NoReturn:
+            raise _no_result(cause_of_timeout(failure.text), ms)
+
+        return convert, Suspending(api.await_run), self.run, ms, on_timeout
 
     def _status(self) -> _Request:
         def convert(outcome: Any) -> RunStatus:
@@ -142,11 +151,11 @@ class RunHandle(_Handle[T_co]):
 
     __slots__ = ()
 
-    def result(self, timeout: int) -> T_co:
+    def result(self, timeout: int | timedelta) -> T_co:
         """Wait up to `timeout` milliseconds for the run, and return its result.
 
         Raises:
-            Mismatch: The timeout is not an integer.
+            Mismatch: The timeout is neither an integer nor a `timedelta`.
             MeshError: The workflow returned `Err`.
             RunTimeout, RunNotFound, RunCancelled, RunBlocked: The run has no result.
         """
@@ -178,7 +187,7 @@ class AsyncRunHandle(_Handle[T_co]):
 
     __slots__ = ()
 
-    async def result(self, timeout: int) -> T_co:
+    async def result(self, timeout: int | timedelta) -> T_co:
         """Return the result of the run, like `RunHandle.result`."""
         result: T_co = await in_cluster_async(*self._result(timeout))
         return result
@@ -198,7 +207,13 @@ class AsyncRunHandle(_Handle[T_co]):
 
 
 def _raise_timeout(failure: EntityCallFailed) -> NoReturn:
-    raise RunTimeout("" if failure.text == TIMED_OUT else failure.text)
+    raise RunTimeout(failure.text)
+
+
+def _no_result(reason: str, ms: int) -> RunTimeout:
+    error = RunTimeout(reason)
+    error.timeout = ms
+    return error
 
 
 def _change(me: Process, request: Callable[..., api.Later], *arguments: Any) -> api.Later:

@@ -78,9 +78,11 @@ def test_name_survives_a_restart_of_its_service(vault: Any) -> None:
 def test_casts_wait_for_room_in_the_mailbox_and_then_fail(vault: Any) -> None:
     service = vault.Vault(vault.Vault.named("vault").branch("jammed"))
     service.jam(2)
-    with pytest.raises(MeshCallError, match=r"Vault\.add timed out after 20 ms"):
+    with pytest.raises(MeshCallError, match=r"Vault\.add timed out after 20 ms\. Timeouts are in"):
         service.add(1, timeout=20)
     service.put(2)
+    with pytest.raises(MeshCallError, match=r"timed out after 20 ms: the mailbox of .* is full"):
+        service.put(3, timeout=20)
     assert kind_of_failure(service.put, 3, timeout=20) == "Overloaded"
 
 

@@ -6,6 +6,7 @@ import asyncio
 import multiprocessing
 import os
 from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -52,7 +53,7 @@ def test_client_calls_entities_without_a_scheduler_or_a_store(bank: Any, node: B
 
 def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:
     run = bank.grant.start("grant-1", "bob", 7)
-    with pytest.raises(RunTimeout, match=r"^Timeout$"):
+    with pytest.raises(RunTimeout, match=r"^the run has no result after 0 ms$"):
         run.result(0)
     run.signal(bank.approval(), True)
     assert (run.result(60_000), run.status().state) == (7, "Completed")
@@ -117,6 +118,22 @@ def test_timeout_says_whether_the_call_can_have_taken_effect(bank: Any, proxy: P
     with pytest.raises(MeshCallError) as unsent:
         bank.Account.deposit("hal", 1, timeout=1)
     assert (sent.value.kind, unsent.value.kind) == ("Unknown", "Unavailable")
+    for failure in (sent, unsent):
+        failure.match(r"timed out after 1 ms.*\. Timeouts are in milliseconds, so 1 s is 1000$")
+    with pytest.raises(ClusterUnreachable, match=r"^timed out after 5 ms: .* so 5 s is 5000$"):
+        connect(f"127.0.0.1:{proxy.port}", cookie=COOKIE, timeout=timedelta(milliseconds=5))
+
+
+def test_timeouts_and_delays_are_milliseconds_or_timedeltas(bank: Any) -> None:
+    minute = timedelta(minutes=1)
+    bank.Account.credit("tim", 5, after=60 * minute, timeout=minute)
+    assert bank.Account.deposit("tim", 1, timeout=minute) == 1
+    assert bank.vault.Vault.named("vault").share(1, timeout=minute) == 100
+    with pytest.raises(RunTimeout, match=r"no result after 2 ms\. Timeouts are in") as raised:
+        bank.grant.start("tim", "tim", 1).result(timedelta(microseconds=1500))
+    assert (raised.value.reason, raised.value.timeout) == ("", 2)
+    with pytest.raises(TypeError, match="`after` in whole milliseconds"):
+        bank.Account.credit("tim", 5, after=0.5)
 
 
 def test_reused_id_has_its_own_exception(bank: Any) -> None:

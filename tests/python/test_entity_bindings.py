@@ -73,8 +73,8 @@ def run_caller(tmp_path: Path, source: str) -> subprocess.CompletedProcess[str]:
 @pytest.mark.slow
 def test_python_calls_entities_with_options(tmp_path: Path) -> None:
     done = run_caller(tmp_path, CALLER)
-    expected = "6 6\n5 ['ann'] []\nthe option `timeout` must be int, not str\n"
-    assert (done.stdout, done.stderr) == (expected, "")
+    expected = "6 6\n5 ['ann'] []\nexpected `timeout` in whole milliseconds"
+    assert done.stdout.startswith(expected) and not done.stderr
 
 
 FAILING_CALLER = """\
@@ -103,6 +103,6 @@ def test_stubs_declare_keys_and_options(tmp_path: Path) -> None:
     done = forking.meshc(["stubs", "bank", "-o", "out"], tmp_path, dict(os.environ))
     assert done.returncode == 0, done.stderr
     stub = (tmp_path / "out/bank/__init__.pyi").read_text()
-    options = "*, id: str | None=None, timeout: int | None=None"
+    options = "*, id: str | None=None, timeout: int | timedelta | None=None"
     assert f"def add(key: str, id_: int, key_: int, {options}) -> int" in stub
-    assert f"def add(n: int, {options}, after: int | None=None) -> None" in stub
+    assert f"def add(n: int, {options}, after: int | timedelta | None=None) -> None" in stub

@@ -10,7 +10,7 @@ import pytest
 
 import meshc.importer
 from meshrt.entities import runtime
-from meshrt.python import NotConnected
+from meshrt.python import MeshCallError, NotConnected
 from meshrt.python.inbound_calls import in_process
 from tests.support.python_host import python_host
 
@@ -58,4 +58,6 @@ def test_host_without_a_store_raises_not_connected(
     assert not (tmp_path / ".mesh").exists()
 
     monkeypatch.setenv("MESH_STORE", "sqlite:store.db")
+    with pytest.raises(MeshCallError, match="timed out after 0 ms"):
+        bank.Total.add(0, timeout=0)
     assert bank.Total.add(2) == 2

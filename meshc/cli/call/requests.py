@@ -18,7 +18,7 @@ from meshrt.node.client.pids import RoutedPid
 from meshrt.process import Suspending
 from meshrt.python.client import call_service, entity_request
 from meshrt.python.cluster_calls import in_cluster
-from meshrt.python.errors import CallInDoubt, ClientError, MeshPanic
+from meshrt.python.errors import CallInDoubt, ClientError, MeshPanic, unit_advice
 from meshrt.values import Ok, workflow_error
 from meshrt.workflows import api
 
@@ -88,5 +88,6 @@ def _await_result(run: Any, ms: int) -> Any:
             case workflow_error.NotFound:
                 reason = "has been deleted"
             case _:
-                reason = f"has not finished within {ms} ms. Repeat the command to wait again"
+                reason = f"has not finished within {ms} ms{unit_advice(ms)}"
+                reason += ". Repeat the command to wait again"
     raise RequestFailed(Status.NO_RESULT, f"the run `{run.id}` {reason}")

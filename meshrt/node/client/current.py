@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Generator
 from contextlib import suppress
+from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
 import trio
 
 from meshrt.node.client.trace_context import current_context
+from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
@@ -111,13 +113,17 @@ def exchange(me: Process | None, client: Client, request: Request) -> Generator[
     Without a process, this yields the future, and must be resumed when that is done.
     """
     request.trace = current_context(me)
+    started_at = monotonic()
     future = client.submit(request)
     try:
         if me is None:
             yield future
         else:
             yield from wait_for(me, future)
-        return future.result()
+        outcome = future.result()
+        if monotonic() - started_at < request.timeout:
+            return outcome
+        return outcome._replace(value=with_timeout(*outcome, request.timeout))
     finally:
         future.cancel()
 

@@ -72,8 +72,8 @@ def subscribe(
     me: Process | None, client: Client, group: Group, buffer: EventBuffer, timeout: float
 ) -> Steps:
     """Start a subscription, and wait up to `timeout` seconds until it has joined the group."""
-    end = monotonic() + timeout
     start_subscription(client, group, buffer)
+    end = monotonic() + timeout
     try:
         while not buffer.has_joined:
             # The gateway serves requests in order, so this reply follows the first event.

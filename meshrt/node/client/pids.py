@@ -22,7 +22,7 @@ from meshrt.node.wire import statuses
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.node.wire.peer_log import printable
 from meshrt.node.wire.terms import TermCodec, UnknownType
-from meshrt.process.behaviours.call_failure import CallFailed
+from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_reason
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
@@ -102,14 +102,20 @@ class RoutedPid(Pid):
         As on a node, it is dropped if the process has exited. A missing name is a failure.
         """
         seconds, client = max(ms, 0) / 1000, current_client()
-        if client is None:
-            name = self._local_name()
-            yield from service_requests.deliver(me or current(), name, handler, arguments, seconds)
-            return
-        fields = self._fields(handler, arguments)
         try:
-            yield from ask(me, client, "service.cast", fields, seconds, Delivery.AT_MOST_ONCE)
+            if client is None:
+                me, name = me or current(), self._local_name()
+                yield from service_requests.deliver(me, name, handler, arguments, seconds)
+            else:
+                fields = self._fields(handler, arguments)
+                yield from ask(me, client, "service.cast", fields, seconds, Delivery.AT_MOST_ONCE)
         except CallFailed as failure:
+            # A node knows only the time that was left for it.
+            if failure.text == OVERLOADED:
+                text = f"timed out after {ms} ms: the mailbox of {self} is full"
+                raise CallFailed(f"{OVERLOADED}: {text}") from None
+            if failure.kind == "timeout" and failure.status != statuses.UNAVAILABLE:
+                raise CallFailed(f"timeout: a message to {self} timed out after {ms} ms") from None
             if failure.text != NOPROC.text:
                 raise
 
@@ -196,7 +202,7 @@ def failure_of(outcome: Outcome) -> Panic:
         failure = CallFailed(f"overloaded: {text}")
     else:
         failure = CallFailed(
-            f"{'timeout' if text == statuses.TIMED_OUT else 'noconnection'}: {text}"
+            f"{'timeout' if text.startswith(statuses.TIMED_OUT) else 'noconnection'}: {text}"
         )
     failure.status = status
     return failure

@@ -26,7 +26,7 @@ UNAUTHENTICATED: Final = 8
 """The request was not sent, because the nodes reject the client's cookie or certificate."""
 
 TIMED_OUT: Final = "it timed out"
-"""The text of a failure that has no other cause than the request's timeout."""
+"""The start of the text of a failure that has no other cause than the request's timeout."""
 
 MATCH_BUILDS: Final = (
     "Build the client from the project and the version that the nodes run. If the client is newer, "
@@ -38,3 +38,20 @@ MATCH_BUILDS: Final = (
 # own would be unknown to the older nodes of a rolling upgrade.
 REUSED_REQUEST_ID: Final = "the id was used with another handler or other arguments"
 REUSED_RUN_ID: Final = "was started with other arguments"
+
+
+def with_timeout(status: int, text: str, seconds: float) -> str:
+    """Return the text for a request that has ended with `status` at its timeout of `seconds`."""
+    if status not in (UNAVAILABLE, UNKNOWN) or "timed out after " in str(text):
+        return text
+    ms, text = round(max(seconds, 0) * 1000), str(text)
+    if text.startswith(TIMED_OUT):
+        return f"{TIMED_OUT} after {ms} ms{text.removeprefix(TIMED_OUT)}"
+    return f"timed out after {ms} ms: {text}"
+
+
+def cause_of_timeout(text: str) -> str:
+    """Return the cause in a result of `with_timeout`, or "" if there is only the timeout."""
+    if text.startswith("timed out after "):
+        return text.partition(": ")[2]
+    return "" if text.startswith(TIMED_OUT) and text.endswith((" ms", TIMED_OUT)) else text
