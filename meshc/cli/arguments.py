@@ -54,7 +54,7 @@ def execute(arguments: list[str]) -> int:
         if unknown:
             advice = "Pass arguments to the program after `--`: meshc run PATH -- ARGS..."
             mistake = f"unrecognized arguments: {' '.join(unknown)}"
-            parser.error(mistake, advice if name == "run" else "")
+            parser.error(mistake, _completion(parser, unknown) or (advice if name == "run" else ""))
         options.program_arguments = program_arguments
         # The loader checks the settings of `run`, and reports them in the program's log format.
         if name != "run" and not _check_settings(json=getattr(options, "json", False)):
@@ -66,6 +66,15 @@ def execute(arguments: list[str]) -> int:
             parser.error(str(misuse))
     except SystemExit as leaving:
         return leaving.code if isinstance(leaving.code, int) else USAGE_ERROR
+
+
+def _completion(parser: Parser, unknown: list[str]) -> str:
+    """Return a suggestion if an unknown argument is the start of an option, or else ""."""
+    starts = tuple(text.partition("=")[0] for text in unknown if text.startswith("--"))
+    for option in parser._option_string_actions:
+        if option.startswith(starts):
+            return f"Did you mean `{option}`?"
+    return ""
 
 
 def _check_settings(*, json: bool) -> bool:

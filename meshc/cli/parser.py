@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Callable
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from meshrt.system.terminal import safe_line
 
@@ -13,6 +13,10 @@ USAGE_ERROR = 2
 
 class Parser(argparse.ArgumentParser):
     """An argument parser that prints `error: …`, like the commands do, followed by the usage."""
+
+    def __init__(self, **settings: Any) -> None:
+        # An abbreviation could drop the unit of an option, as `--timeout` for `--timeout-ms`.
+        super().__init__(allow_abbrev=False, **settings)
 
     def error(self, message: str, advice: str = "") -> NoReturn:
         lines = "".join(f"{safe_line(line)}\n" for line in (message, advice) if line)

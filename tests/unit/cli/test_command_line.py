@@ -58,6 +58,8 @@ def test_every_command_has_help(command: str) -> None:
         (["nope"], "'nope'"),
         (["help", "nope"], "'nope'"),
         (["run"], "PATH"),
+        (["call", "Tally.add", "--timeout", "5"], "Did you mean `--timeout-ms`?"),
+        (["workflows", "list", "--js"], "unrecognized arguments: --js"),
         (["run", "--what", "x"], "--what"),
         (["run", "x", "y"], "y"),
         (["check"], "PATH"),
