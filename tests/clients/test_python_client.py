@@ -14,7 +14,9 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.node.client import target
 from meshrt.node.wire.cookies import local_cookie_path
+from meshrt.node.wire.dialling import DialFailed
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     AuthenticationFailed,
@@ -166,6 +168,22 @@ def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> Non
         disconnect()
 
 
+def test_address_that_has_worked_gets_no_advice_about_ports(
+    node: BankNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def refuse(*_arguments: object, **_options: object) -> None:
+        raise DialFailed("Connection refused")
+
+    async def dial_twice() -> None:
+        dialler = target.Dialler(target.parse_target(node.address, COOKIE))
+        (await dialler.dial()).abort("done")
+        monkeypatch.setattr(target, "dial", refuse)
+        await dialler.dial()
+
+    with pytest.raises(target.ConnectFailed, match=r"any more: Connection refused$"):
+        trio.run(dial_twice)
+
+
 def test_client_finds_the_cookie_of_a_local_cluster_that_starts_later(
     package: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -177,6 +195,9 @@ def test_client_finds_the_cookie_of_a_local_cluster_that_starts_later(
         path.parent.mkdir()
         path.touch(0o600)
         path.write_text(COOKIE)
+        with pytest.raises(ClusterUnreachable, match=f"running at .*these ports: {node.port}\\."):
+            connect("127.0.0.1:1", timeout=100)
+        connect(node.address, wait=False)
         assert package.Account.host("ivy") == node.name
         with pytest.raises(NotConnected, match="no cookie"):
             connect(f"bank.invalid:{node.port}")

@@ -17,7 +17,13 @@ from meshrt.node.wire import names
 from meshrt.node.wire.ca_certificates import BadCertificate, configured_authority
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import CLIENT, SERVES_CLIENTS, TOOL
-from meshrt.node.wire.cookies import NoCookie, configured_cookie, launcher_cookie_file, read_cookie
+from meshrt.node.wire.cookies import (
+    NoCookie,
+    configured_cookie,
+    launcher_cookie_file,
+    launcher_ports,
+    read_cookie,
+)
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.peer_log import Reporter, printable
@@ -108,10 +114,12 @@ def _cookie(target: Target, address: names.NodeName) -> str:
     advice = f"the cluster's cookie, or set {CLUSTER_COOKIE} or {CLUSTER_COOKIE_FILE}"
     if not names.is_loopback(address.host):
         raise NoCookie(f"the client has no cookie. Pass {advice}")
+    ports = ", ".join([str(port) for port in launcher_ports() if port != address.port][:16])
+    remedy = f"Local nodes have these ports: {ports}" if ports else "Start one"
     raise ConnectFailed(
         UNAVAILABLE,
-        f"the client has no cookie, and no local cluster has saved one for {address}. Start one "
-        f"with `meshc run --nodes N`. For any other cluster, pass {advice}",
+        f"no node of `meshc run --nodes` is running at {address}. {remedy}. For a node that was "
+        f"started in another way, pass {advice}",
     )
 
 
@@ -149,6 +157,8 @@ class Dialler:
     def __init__(self, target: Target) -> None:
         self._target = target
         self._untried: list[names.NodeName] = []
+        # The entries of the target at which a node has answered.
+        self._proven: set[str] = set()
 
     @property
     def has_untried(self) -> bool:
@@ -167,11 +177,12 @@ class Dialler:
         except InvalidTarget as error:
             raise ConnectFailed(UNAUTHENTICATED, str(error)) from None
         except DialFailed as failure:
-            raise _explain(failure, address) from None
+            raise _explain(failure, address, has_worked=address.text in self._proven) from None
         if not connection.peer.flags & SERVES_CLIENTS:
             connection.abort("the node does not serve clients")
             text = f"the node at {address} is too old to serve clients. Upgrade Mesh on the nodes"
             raise ConnectFailed(INCOMPATIBLE, text)
+        self._proven.add(address.text)
         return connection
 
 
@@ -192,7 +203,7 @@ async def _look_up(host: str, port: int) -> list[str]:
     return sorted(hosts) if len(hosts) > 1 else []
 
 
-def _explain(failure: DialFailed, address: names.NodeName) -> ConnectFailed:
+def _explain(failure: DialFailed, address: names.NodeName, *, has_worked: bool) -> ConnectFailed:
     reason = printable(failure.reason)
     if failure.is_cookie_rejected:
         return ConnectFailed(
@@ -211,6 +222,8 @@ def _explain(failure: DialFailed, address: names.NodeName) -> ConnectFailed:
         return ConnectFailed(INCOMPATIBLE, text)
     if failure.rejection is not None:
         return ConnectFailed(UNAVAILABLE, f"the node at {address} {reason}")
+    if has_worked:
+        return ConnectFailed(UNAVAILABLE, f"cannot reach the node at {address} any more: {reason}")
     return ConnectFailed(
         UNAVAILABLE,
         f"cannot reach a node at {address}: {reason}. Check that a node is running, and that the "

@@ -107,6 +107,15 @@ def local_cookie_path(port: int) -> str:
     return os.path.join(directory, f"mesh-nodes-{os.geteuid()}", f"{port}.cookie")
 
 
+def launcher_ports() -> list[int]:
+    """Return the ports for which a launcher of this user has saved a cookie, in ascending order."""
+    try:
+        files = os.listdir(os.path.dirname(local_cookie_path(0)))
+    except OSError:
+        return []
+    return sorted(int(stem) for file in files if (stem := file.removesuffix(".cookie")).isdecimal())
+
+
 def launcher_cookie_file(node: NodeName) -> str:
     """Return the cookie file of `node` if `meshc run --nodes` has started it here, or else ""."""
     path = local_cookie_path(node.port)
