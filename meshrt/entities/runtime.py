@@ -5,7 +5,8 @@ neither starts it after a second, so that its timers fire. No stored message run
 top-level `let`s are initialized. `Node.stop` stops the runtime, and a later call starts a new one.
 A program that is configured as a node joins the store only while its node runs. A Python host
 has a runtime only if `MESH_STORE` is set, and a client never has one. A Mesh program that may
-still become a client starts it only with a call, and only if `MESH_STORE` is set.
+still become a client starts it only with a call, and only if `MESH_STORE` is set. With
+`MESH_CONNECT`, only a node uses the default store.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.schema import registry
 from meshrt.system.run_mode import RUN_MODE
-from meshrt.system.settings import STORE, InvalidSetting
+from meshrt.system.settings import CONNECT, STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import NoStorePanic, Panic, StartupFailure
 from meshrt.values.preemption_marks import preemptible_passthrough
@@ -54,6 +55,12 @@ _START_DELAY: Final = 1.0
 
 # The seconds for which a reader of the metrics waits for new counts of the stored rows.
 _CENSUS_TIMEOUT: Final = 2.0
+
+_CONNECT_IGNORED: Final = (
+    f"{CONNECT} is set, but this program is neither a client nor a node, so it opens no default "
+    "store. To use that cluster, call `Node.start_client_from_env()` at the start of `main`. To "
+    f"host the entities and workflows in this program, unset {CONNECT} or set {STORE}"
+)
 
 
 class Sandbox:
@@ -90,11 +97,18 @@ def running_driver() -> Driver | None:
 
 def has_store() -> bool:
     """Return false for a client, and for a program that may be one and has not chosen a store."""
-    if is_client():
+    if is_client() or _ignores_connect():
         return False
     is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
     must_choose = is_python_host or may_become_client()
     return not must_choose or entity_hooks.is_testing or STORE.is_set()
+
+
+def _ignores_connect() -> bool:
+    """Return whether a Mesh program would use the default store instead of `MESH_CONNECT`."""
+    if not RUN_MODE.is_standalone or RUN_MODE.is_supervised or entity_hooks.is_testing:
+        return False
+    return not (entity_hooks.is_node_or_host() or STORE.is_set()) and CONNECT.is_set()
 
 
 def require_store() -> None:
@@ -110,6 +124,8 @@ def require_store() -> None:
             "`Node.start_client` or `Node.start_client_from_env` first. To host the entities and "
             f"workflows in this program, call `Node.start_from_env` or set {STORE}"
         )
+    if _ignores_connect():
+        raise NoStorePanic(_CONNECT_IGNORED)
     if not has_store():
         raise NoStorePanic(
             "this Python program has neither connected to a cluster nor chosen a store. To use a "
@@ -232,6 +248,9 @@ def _start_later() -> None:
         node = entity_hooks.node.value
         if EVALUATING_LETS or (node is not None and node.is_starting):
             _start_later()
+        elif _ignores_connect() and not (may_become_client() or is_client()):
+            # Otherwise the timers and schedules would silently never run.
+            log.write("warning", f"entities: {_CONNECT_IGNORED}", logger="mesh.entities")
         else:
             start_hosting()
 

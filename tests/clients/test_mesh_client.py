@@ -79,6 +79,26 @@ def test_call_before_the_start_fails_and_ctrl_c_is_clean(node: BankNode, tmp_pat
 
 
 @pytest.mark.slow
+def test_only_a_node_uses_the_default_store_with_mesh_connect(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    main = f"""
+      show(Job.await(Job.async(fn -> Account.balance("early") end)))
+      Timer.sleep(20)
+      show(File.exists(".mesh"))
+      Node.start("late@127.0.0.1:0", "{COOKIE}")
+      show(Account.deposit("local", 1))
+      Node.stop()
+    """
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("MESH_STORE", raising=False)
+    status, lines, errors = _start(tmp_path, main, SERVER_KEY="k", MESH_CONNECT="bank").end()
+    assert "call `Node.start_client_from_env()`" in lines[0]
+    assert (status, lines[1:]) == (0, ["false", "1"])
+    assert "entities: MESH_CONNECT is set" in errors
+
+
+@pytest.mark.slow
 def test_standalone_server_hosts_and_cannot_become_a_client(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -1,7 +1,8 @@
-"""A Python host has no default store."""
+"""A Python host has no default store, and neither has a program with `MESH_CONNECT`."""
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -12,6 +13,8 @@ import meshc.importer
 from meshrt.entities import runtime
 from meshrt.python import MeshCallError, NotConnected
 from meshrt.python.inbound_calls import in_process
+from meshrt.system.run_mode import RUN_MODE
+from tests.support import forking
 from tests.support.python_host import python_host
 
 SOURCE = """\
@@ -61,3 +64,16 @@ def test_host_without_a_store_raises_not_connected(
     with pytest.raises(MeshCallError, match="timed out after 0 ms"):
         bank.Total.add(0, timeout=0)
     assert bank.Total.add(2) == 2
+
+
+def test_mesh_connect_rules_out_the_default_store(
+    bank: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_CONNECT", "bank.invalid")
+    with monkeypatch.context() as patch, pytest.raises(NotConnected, match="start_client_from_env"):
+        patch.setattr(RUN_MODE, "is_standalone", True)
+        bank.add_one()
+    for command in (["workflows", "list"], ["store", "import", "bank.mpl"]):
+        done = forking.meshc(command, tmp_path, dict(os.environ))
+        assert done.returncode == 1 and "MESH_CONNECT is set, but" in done.stderr
+    assert not (tmp_path / ".mesh").exists()

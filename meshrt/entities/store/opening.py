@@ -22,7 +22,7 @@ from meshrt.entities.store.sqlite_database import MEMORY
 from meshrt.entities.store.tables import SqlStore
 from meshrt.loader import package_name
 from meshrt.system.ownership import is_planted
-from meshrt.system.settings import DISCOVERY_SEED, STORE
+from meshrt.system.settings import CONNECT, DISCOVERY_SEED, STORE
 
 _SQLITE: Final = "sqlite:"
 
@@ -121,6 +121,7 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
     `setting` is a valid value of `MESH_STORE`, or None for the default. A store with an old schema
     is not migrated, and can only be read.
     """
+    _reject_default_for_client(setting)
     if not read_only:
         # Opening another database for writing would change its journal mode.
         await (await existing_store(setting, read_only=True)).aclose()
@@ -139,6 +140,7 @@ async def existing_store(setting: str | None, *, read_only: bool) -> SqlStore:
 
 def command_store(setting: str | None, *, read_only: bool) -> SqlStore:
     """Return the store for `existing_store`, without opening it. Raises `StoreFailure`."""
+    _reject_default_for_client(setting)
     store: PostgresStore | SqliteStore
     if (url := postgres_url(setting)) is not None:
         store = PostgresStore(url, read_only=read_only)
@@ -151,6 +153,15 @@ def command_store(setting: str | None, *, read_only: bool) -> SqlStore:
     store.may_create = store.may_migrate = False
     store.timeout = _COMMAND_TIMEOUT
     return store
+
+
+def _reject_default_for_client(setting: str | None) -> None:
+    if setting is None and CONNECT.is_set():
+        raise StoreFailure(
+            f"{CONNECT} is set, but this command opens a store and does not connect to a node. Set "
+            f"{STORE} to the store of the cluster, which is sqlite:{STORE.default_path} in the "
+            f"working directory of local nodes, or unset {CONNECT}"
+        )
 
 
 def migration_needed(store: SqlStore) -> StoreFailure:
