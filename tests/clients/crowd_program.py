@@ -48,7 +48,7 @@ _FLOOD_PAUSE: Final = 0.2
 
 # Clients on separate machines have separate CPUs. Here, a thousand handshakes at once would take
 # so long that all of them time out, even with an idle node.
-_MAX_DIALS: Final = 3 * MAX_PENDING_HANDSHAKES
+_MAX_DIALS: Final = MAX_PENDING_HANDSHAKES * 3 // 2
 
 _client: ContextVar[Client] = ContextVar("client")
 _dials: Final = trio.Semaphore(_MAX_DIALS)

@@ -10,6 +10,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
 from tests.clients.journal_cluster import CALL_TIMEOUT, JournalCluster
 from tests.cluster.store_cluster import Node, wait_until
 from tests.support.cpu_time import cpu_seconds
@@ -113,7 +114,8 @@ def idle_cost(
     with ExitStack() as resources:
         crowd = Crowd(resources, cluster, cluster.ports[node])
         for count in counts:
-            crowd.send("grow", count)()
+            for step in [*range(0, count, MAX_PENDING_HANDSHAKES), count]:
+                crowd.send("grow", step)()
             # The clients acknowledge their replies within this time.
             time.sleep(2)
             before = cpu_seconds(node.process.pid)
