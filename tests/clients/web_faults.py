@@ -196,7 +196,6 @@ def check(load: WebLoad, fault: Fault) -> Report:
 
 def doubled_without_deduplication(load: WebLoad) -> int:
     """Assert that the check fails if entities run repetitions. Return the doubled calls' count."""
-    load.cluster.grow(3)
     for node in load.cluster.nodes:
         node.set_flag("no-deduplication")
     with load.running():
