@@ -17,7 +17,7 @@ from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
-from meshrt.entities.rules.replies import MAX_RETAINED_BYTES, Replies
+from meshrt.entities.rules.replies import DROPPED, MAX_CALLERS, MAX_RETAINED_BYTES, Replies
 from meshrt.entities.rules.request_digest import mismatch, request_digest
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
@@ -183,6 +183,10 @@ class Activation:
             turn.fail("", REDIRECTED)
             return True
         reply = self.replies.find(request)
+        if reply == DROPPED:
+            # The caller of a repetition is in doubt, and so reports `UNKNOWN`.
+            turn.fail("it has taken effect, but the entity had no room for its reply", REFUSED)
+            return True
         if reply is None and request.id is not None:
             assert self.ids is not None
             if self.ids[request.id].is_corrupt:
@@ -212,7 +216,7 @@ class Activation:
             )
         return handler if request.delay is None else _IDENTITY
 
-    def apply(self, turn: Turn) -> None:
+    def apply(self, turn: Turn, membership: Membership) -> None:
         """Continue from the result of a turn that has run without a panic."""
         request = turn.request
         if not turn.changes_row:
@@ -225,6 +229,9 @@ class Activation:
             self.ids[request.id].outcome = (request_digest(request), turn.data)
             turn.keeps_reply = True
         elif turn.is_remote_write:
+            if request.client and not self.replies.admits(request.client, membership):
+                turn.fail(f"it keeps the replies of {MAX_CALLERS} recent clients", OVERLOADED)
+                return
             self.replies.add(request, turn.data)
             turn.keeps_reply = True
         self.state = turn.after

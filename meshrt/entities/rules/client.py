@@ -194,13 +194,15 @@ class Client:
             return
         call.attempt += 1
         call.sent_at = now
+        timeout = call.deadline - now
         if (origin := call.origin) is None:
             floor = 0 if call.is_long_poll else next(iter(self._by_address[call.address]))
             client = 0, 0, False
         else:
-            floor = origin.floor
+            # The kept reply of another attempt must not expire while this one is in a queue.
+            floor, timeout = origin.floor, min(timeout, RETRY_WINDOW)
             client = origin.client, origin.number, origin.doubt_since is not None
-        rest = call.number, call.attempt, floor, claim.epoch, call.deadline - now
+        rest = call.number, call.attempt, floor, claim.epoch, timeout
         flags = call.is_read_only, call.is_retained
         request = tuple.__new__(
             Request, (*call.fields, self._membership.me.id, *rest, *flags, *client)

@@ -123,7 +123,8 @@ class Host:
         if node is None:
             for instrument in INSTRUMENTS:
                 request = instrument.local_request_sent(request, call)
-            turn = Turn(self.types[request.type], request, call.deadline, None, call.arguments)
+            deadline = now + request.timeout
+            turn = Turn(self.types[request.type], request, deadline, None, call.arguments)
             self.owner.admit(turn, now)
         else:
             for instrument in INSTRUMENTS:

@@ -205,7 +205,7 @@ class Owner:
             return
         entity.running = None
         if turn.status == OK:
-            entity.apply(turn)
+            entity.apply(turn, self.membership)
         size = len(turn.data) + (entity.size if turn.changes_row and not entity.finished else 0)
         size += turn.write_bytes
         turn.size += size

@@ -11,6 +11,7 @@ last reply. The age starts again in each life of the cluster, which can only pro
 
 from __future__ import annotations
 
+from operator import itemgetter
 from typing import Any, Final
 
 import msgpack
@@ -26,6 +27,12 @@ _pack: Final = msgpack.Packer().pack
 MAX_RETAINED_BYTES: Final = 16 << 20
 """The bytes of kept replies at which an entity is overloaded for the caller that awaits them."""
 
+MAX_CALLERS: Final = 50_000
+"""The number of entries at which an entity is overloaded for the writes of further clients."""
+
+DROPPED: Final = b""
+"""The substitute for a client's reply that had no room. A serialized reply is never empty."""
+
 # The age of a client's entry that `encode` has not seen yet.
 _NEW: Final = 2**62
 
@@ -36,13 +43,14 @@ class Replies:
     Raises `UnreadableState` if `data` is corrupt.
     """
 
-    __slots__ = ("_callers", "_size")
+    __slots__ = ("_callers", "_pruned_at", "_size")
 
     def __init__(self, data: bytes = b"") -> None:
         # Maps a member's id to a list of its floor and its replies by number. The key of a client
         # is its negated id, and its list also has the age in seconds of its last reply.
         self._callers: dict[int, list[Any]] = _decode(data) if data else {}
         self._size = len(data)
+        self._pruned_at = -1
 
     def is_obsolete(self, request: Request) -> bool:
         """Raise the caller's floor, and return whether `request` is below it."""
@@ -53,7 +61,7 @@ class Replies:
         return bool((request.client_number or request.number) < floor)
 
     def find(self, request: Request) -> bytes | None:
-        """Return the reply if an earlier attempt of `request` has taken effect."""
+        """Return the reply or `DROPPED` if an earlier attempt of `request` has taken effect."""
         caller = self._callers.get(-request.client or request.member)
         return None if caller is None else caller[1].get(request.client_number or request.number)
 
@@ -64,6 +72,15 @@ class Replies:
             return False
         floor, replies, *_ = self._callers[key]
         return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_RETAINED_BYTES
+
+    def admits(self, client: int, membership: Membership) -> bool:
+        """Return whether a client has an entry, or there is room for one."""
+        if len(self._callers) < MAX_CALLERS or -client in self._callers:
+            return True
+        # Entries expire with a write, but all writers may be waiting for room.
+        if self._pruned_at != int(membership.age):
+            self._prune(membership)
+        return len(self._callers) < MAX_CALLERS
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""
@@ -82,6 +99,24 @@ class Replies:
         """Drop the replies below the floors and those of former callers, and serialize the rest."""
         if not self._callers:
             return b""
+        self._prune(membership)
+        data: bytes = _pack(self._callers)
+        if len(data) > 2 * MAX_RETAINED_BYTES:
+            self._drop_oldest_replies()
+            data = _pack(self._callers)
+        self._size = len(data)
+        return data
+
+    def _drop_oldest_replies(self) -> None:
+        """Limit the replies of all clients together, because a killed one acknowledges nothing."""
+        clients = [caller for key, caller in self._callers.items() if key < 0]
+        size = 0
+        for _, replies, _ in sorted(clients, key=itemgetter(2))[::-1]:
+            if size >= MAX_RETAINED_BYTES:
+                replies.update(dict.fromkeys(replies, DROPPED))
+            size += sum(map(len, replies.values()))
+
+    def _prune(self, membership: Membership) -> None:
         age, callers = int(membership.age), {}
         lifetime = REPLY_LIFETIME + membership.settings.lease
         for key, (floor, replies, *rest) in self._callers.items():
@@ -92,10 +127,7 @@ class Replies:
             elif key not in membership.members:
                 continue
             callers[key] = [floor, {n: reply for n, reply in replies.items() if n >= floor}, *rest]
-        self._callers = callers
-        data: bytes = _pack(callers)
-        self._size = len(data)
-        return data
+        self._callers, self._pruned_at = callers, age
 
 
 def _decode(data: bytes) -> dict[int, list[Any]]:

@@ -115,6 +115,47 @@ def test_entry_of_a_client_lasts_from_its_last_reply(cluster: Cluster, node: Nod
     assert ask(node, "add", 2, origin=first(2)) == (OK, 2)
 
 
+@pytest.mark.parametrize("gateway", [0, 1])
+def test_attempt_cannot_wait_in_a_queue_until_its_entry_has_expired(
+    pair: tuple[Node, Node], gateway: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    owner, waits = pair[0].host.owner, []
+    enqueue = owner.enqueue
+
+    def record(turn: Any, now: float) -> None:
+        waits.append(turn.deadline - now)
+        enqueue(turn, now)
+
+    monkeypatch.setattr(owner, "enqueue", record)
+    assert ask(pair[gateway], "add", 1, origin=first(), timeout=10**6) == (OK, 1)
+    assert max(waits) == pytest.approx(RETRY_WINDOW)
+
+
+def test_killed_clients_lose_their_replies_but_not_their_identity(
+    cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(replies, "MAX_RETAINED_BYTES", 2500)
+    for client in range(CLIENT, CLIENT + 20):
+        ask(node, "fill", origin=first(client=client))
+        node.host.membership.age += 1
+    assert len(rows(cluster)[0].replies) <= 5000
+    assert ask(node, "fill", origin=repeated(node))[0] == UNKNOWN
+    assert ask(node, "fill", origin=first(client=CLIENT + 19)) == (OK, bytes(1000))
+    assert ask(node, "get") == (OK, (0,) * 20)
+
+
+def test_entity_with_too_many_clients_refuses_the_writes_of_new_ones(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(replies, "MAX_CALLERS", 2)
+    statuses = [ask(node, "add", 0, origin=first(client=client))[0] for client in (1, 2, 3)]
+    assert statuses == [OK, OK, OVERLOADED]
+    assert ask(node, "get", origin=first(client=3)) == (OK, (0, 0))
+    assert ask(node, "add", 0, origin=first(2, client=1)) == (OK, 3)
+    node.host.membership.age += 2 * REPLY_LIFETIME
+    assert ask(node, "add", 0, origin=first(2, client=3)) == (OK, 4)
+
+
 def test_floors_of_silent_clients_are_forgotten() -> None:
     floors = ClientFloors()
     floors.raise_to(1, 5, 0)
