@@ -234,9 +234,7 @@ class EntityType(Behaviour):
                 address=fields[:2],
                 schema=schema,
             )
-            return self._decode_reply(
-                handler, (yield from self._forward(me, cluster, handler, request))
-            )
+            return (yield from self._forward(me, cluster, handler, request))
         if driver is None:
             return (yield from RECORDED_CALLERS[me](me, fields))
         call = Call(fields, arguments, time.monotonic() + seconds, me)
@@ -259,7 +257,7 @@ class EntityType(Behaviour):
         status, reply = yield from exchange(me, cluster, request)
         if status != protocol.OK:
             raise self._call_error(handler, status, reply)
-        return reply
+        return self._decode_reply(handler, reply)
 
     def _decode_reply(self, handler: str, data: bytes) -> Any:
         try:

@@ -8,18 +8,20 @@ from __future__ import annotations
 
 import time
 from collections.abc import Generator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.client import Call, ClientOrigin
-from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.placement import shard_name
+from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.runtime import TYPES, current_driver
 from meshrt.entities.store.interface import Store, StoreUnavailable
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
+from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 
 if TYPE_CHECKING:
@@ -30,19 +32,27 @@ __mesh_preload__ = ("meshrt.entities.client_check", "meshrt.schema.comparison")
 
 Steps = Generator[Any, Any, Any]
 
+# The characters of a handler and its signature. A full batch of requests must fit into a message.
+_MAX_SIGNATURE: Final = 16_384
+
+# The start of the names of the runtime's entity types, whose handlers trust their arguments.
+_INTERNAL_PREFIX: Final = "@"
+
 
 @operation("entity.call")
 def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     """Take the `Call.fields`, and return the serialized reply."""
     match request.args:
-        case (str(type_), bytes(key), str(), str(), bytes(), bytes() | None, int() | None):
+        case (str(type_), bytes(), str(name), str(types), bytes(), bytes() | None, int() | None):
             pass
         case _:
             raise malformed(request)
     if request.args[6].__class__ is bool or protocol.is_too_large(protocol.Request(*request.args)):
         raise malformed(request)
+    if type_.startswith(_INTERNAL_PREFIX) or len(name) + len(types) > _MAX_SIGNATURE:
+        raise malformed(request)
     deadline = time.monotonic() + timeout_of(request)
-    driver = yield from checked_driver(me, request, type_, key, deadline)
+    driver = yield from checked_driver(me, request, type_, deadline)
     call = Call(request.args, None, deadline, me)
     call.set_origin(origin_of(request, driver))
     yield from driver.call(me, call)
@@ -54,18 +64,19 @@ def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps
 
 @operation("entity.keys")
 def _keys(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
-    """Take the arguments of `stored_keys`, and return the keys."""
+    """Take the arguments of `stored_keys`, and return the serialized list of keys."""
     match request.args:
-        case (str(type_), bytes(after), int(limit)) if limit >= 0:
+        case (str(type_), bytes(after), int(limit)) if limit >= 0 and limit.__class__ is int:
             deadline = time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
-    driver = yield from checked_driver(me, request, type_, after, deadline)
+    driver = yield from checked_driver(me, request, type_, deadline)
     try:
         seconds = deadline - time.monotonic()
-        return tuple((yield from stored_keys(me, driver, type_, after, limit, seconds)))
+        keys = yield from stored_keys(me, driver, type_, after, limit, seconds)
     except StoreUnavailable as error:
         raise RequestFailed(protocol.UNAVAILABLE, str(error)) from None
+    return encode_term(List.adopt([*keys]))
 
 
 def stored_keys(
@@ -80,31 +91,37 @@ def stored_keys(
 
 
 def checked_driver(
-    me: Process, request: ClientRequest, type_: str, key: bytes, deadline: float
+    me: Process, request: ClientRequest, type_: str, deadline: float
 ) -> Generator[Any, Any, Driver]:
     """Return the driver. Raises `RequestFailed` if the cluster's builds cannot serve `request`."""
     # Only a node with clients needs the check.
     from meshrt.entities.client_check import check_call
 
-    driver = driver_for(type_, key)
-    yield from check_call(me, driver, type_, request, deadline)
-    return driver
-
-
-def driver_for(type_: str, key: bytes) -> Driver:
-    """Return the driver. Raises `RequestFailed` if no node hosts the entity type."""
     try:
         driver = current_driver()
     except Panic as failure:
         raise RequestFailed(protocol.REFUSED, failure.message) from None
+    if type_ not in TYPES:
+        yield from _check_type(me, driver, type_, deadline)
+    yield from check_call(me, driver, type_, request, deadline)
+    return driver
+
+
+def _check_type(me: Process, driver: Driver, type_: str, deadline: float) -> Steps:
+    """Raise `RequestFailed` unless another node hosts an entity type, or has hosted it.
+
+    An invented name would stay in the caches of the placement and in the labels of metrics.
+    """
     membership = driver.host.membership
-    # A node that has not read the store yet cannot know the types of the others.
-    if type_ in TYPES or not membership.members or shard_of(type_, key) in membership.claims:
-        return driver
-    if any(type_ in member.types for member in membership.members.values()):
-        return driver
-    text = f"no node of the cluster has this entity type or workflow. {MATCH_BUILDS}"
-    raise RequestFailed(INCOMPATIBLE, text)
+    if not membership.members:
+        seconds = max(deadline - time.monotonic(), 0)
+        if not (yield from me.trio(driver.until, lambda: membership.members, seconds)):
+            text = driver.writer.error or "the store did not answer in time"
+            raise RequestFailed(protocol.UNAVAILABLE, text)
+    is_hosted = any(type_ in member.types for member in membership.members.values())
+    if not (is_hosted or shard_name(type_, 0) in membership.claims):
+        text = f"no node of the cluster has this entity type or workflow. {MATCH_BUILDS}"
+        raise RequestFailed(INCOMPATIBLE, text)
 
 
 def origin_of(request: ClientRequest, driver: Driver) -> ClientOrigin:

@@ -66,6 +66,9 @@ for which an entity keeps a client's replies.
 READ_TIMEOUT: Final = 10.0
 """The seconds after which a client is disconnected if its connection stays full and idle."""
 
+# The acknowledgements of a client that count between two checks. Each one goes to all members.
+_MAX_ACKNOWLEDGEMENTS: Final = 5
+
 # The seconds for which a stopping node waits for its clients to move, and between two checks.
 _DRAIN_TIMEOUT: Final = 5.0
 _CHECK_INTERVAL: Final = 1.0
@@ -94,7 +97,7 @@ class _Client:
         self.connected_at = trio.current_time()
         self.open: dict[int, tuple[Process, ClientRequest]] = {}
         self.schemas = [""]
-        self.request_count = self.request_bytes = self.schema_bytes = 0
+        self.request_count = self.request_bytes = self.schema_bytes = self.acknowledgements = 0
         self.is_dismissed = False
 
 
@@ -206,7 +209,7 @@ class ClientServer:
     def check(self, now: float) -> None:
         """Enforce the limits, and ask the clients to move if other nodes can serve them better."""
         for client in self._clients.values():
-            connection = client.connection
+            connection, client.acknowledgements = client.connection, 0
             if now - connection.last_received >= SILENCE_TIMEOUT:
                 self._drop(client, f"it has sent nothing for {SILENCE_TIMEOUT:g} s")
             elif connection.full and now - connection.last_sent >= READ_TIMEOUT:
@@ -260,7 +263,9 @@ class ClientServer:
                 if (process := self._close(client, message.request)) is not None:
                     process.interrupt(KILLED)
             elif message.__class__ is ClientAcknowledgement:
-                entity_hooks.client_acknowledged(message.client, message.floor)
+                client.acknowledgements += 1
+                if client.acknowledgements <= _MAX_ACKNOWLEDGEMENTS:
+                    entity_hooks.client_acknowledged(message.client, message.floor)
             elif message.__class__ is Ping:
                 self.send(connection, Pong(message.token))
             else:
@@ -348,7 +353,22 @@ class ClientServer:
 
 
 def _size_of(request: ClientRequest) -> int:
-    return sum([len(argument) for argument in request.args if argument.__class__ is bytes])
+    """Return the bytes and characters that an open request can hold on to."""
+    size = _length_of(request.args)
+    for node in request.lost_nodes:
+        size += len(node.name)
+    return size
+
+
+def _length_of(terms: tuple[Any, ...]) -> int:
+    # An operation rejects any other collection at once.
+    length = 0
+    for term in terms:
+        if term.__class__ is bytes or term.__class__ is str:
+            length += len(term)
+        elif term.__class__ is tuple:
+            length += _length_of(term)
+    return length
 
 
 def _unknown_operation(

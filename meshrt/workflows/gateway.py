@@ -5,10 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Generator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.gateway import checked_driver, driver_for, origin_of
+from meshrt.entities.gateway import checked_driver, origin_of
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
 from meshrt.entities.store.interface import encode_key
@@ -27,8 +27,6 @@ if TYPE_CHECKING:
     from meshrt.node.wire.messages import ClientRequest
 
 Steps = Generator[Any, Any, Any]
-
-_CHANGES: Final = ("start", "signal", "cancel")
 
 
 # The client.
@@ -84,17 +82,25 @@ def read_run(
 @operation("workflow.change")
 def _change(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
-        case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_) if (
-            handler in _CHANGES and type_.startswith(TYPE_PREFIX)
-        ):
+        case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_):
             address, deadline = (type_, run_id), time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
+    _check_fields(request, address, data, id_)
     try:
         arguments = decode_term(data)
     except UnreadableState:
         raise malformed(request) from None
-    driver = yield from checked_driver(me, request, type_, encode_key(run_id), deadline)
+    # A record stores these values unchecked. Only a run or an operator may use the other forms.
+    match handler, arguments:
+        case (
+            ("start", tuple((str(), str(), bytes(), tuple(()))))
+            | ("signal", tuple((str(), bytes())))
+            | ("cancel", tuple((False, "")))
+        ):
+            driver = yield from checked_driver(me, request, type_, deadline)
+        case _:
+            raise malformed(request)
     seconds, origin = deadline - time.monotonic(), origin_of(request, driver)
     send = partial(client.request, me, driver, address, handler, arguments, seconds, id_, origin)
     try:
@@ -106,20 +112,31 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
 @operation("workflow.read")
 def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
-        case (str(type_), str(run_id), int() | None as ms) if type_.startswith(TYPE_PREFIX):
-            driver, address = driver_for(type_, encode_key(run_id)), (type_, run_id)
+        case (str(type_), str(run_id), int() | None as ms):
+            address, deadline = (type_, run_id), time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
-    seconds = timeout_of(request)
+    _check_fields(request, address)
+    driver = yield from checked_driver(me, request, type_, deadline)
+    seconds = deadline - time.monotonic()
     try:
         if ms is None:
             record = yield from client.read_record(me, driver, address, "status", seconds)
         else:
             # A repetition has only the rest of the time.
-            ms = int(min(ms, seconds * 1000))
+            ms = round(min(ms, seconds * 1000))
             record = yield from client.await_record(me, driver, address, ms)
     except TimeoutError:
         raise RequestFailed(protocol.UNAVAILABLE, TIMED_OUT) from None
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
     return None if record is None else encode_term(record.to_state())
+
+
+def _check_fields(
+    request: ClientRequest, address: Address, data: bytes = b"", id: bytes | None = None
+) -> None:
+    """Raise `RequestFailed` unless `address` is that of a run, and nothing exceeds its limit."""
+    fields = protocol.Request(address[0], encode_key(address[1]), "", "", data, id)
+    if not address[0].startswith(TYPE_PREFIX) or protocol.is_too_large(fields):
+        raise malformed(request)

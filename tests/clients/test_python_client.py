@@ -14,9 +14,13 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.entities.rules.serialization import encode_term
 from meshrt.node.client import target
+from meshrt.node.client.current import HOST_CLIENT
+from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.wire.cookies import local_cookie_path
 from meshrt.node.wire.dialling import DialFailed
+from meshrt.node.wire.terms import MAX_ARRAY
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     AuthenticationFailed,
@@ -32,6 +36,7 @@ from meshrt.python import (
     connect,
     disconnect,
     stop,
+    subscribe,
 )
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
@@ -51,6 +56,41 @@ def test_client_calls_entities_without_a_scheduler_or_a_store(bank: Any, node: B
     assert "ann" in bank.Account.keys(None, 5000)
     assert (bank.Account.host("ann"), bank.Account.peers("ann")) == (node.name, [])
     assert scheduler.token is None and not Path(".mesh").exists()
+
+
+@pytest.mark.slow
+def test_client_gets_more_keys_than_a_tuple_can_have(bank: Any) -> None:
+    async def open_accounts() -> None:
+        deposit = import_module("bank.aio").Account.deposit
+        await asyncio.gather(*(deposit(f"~{n}", 1, timeout=60_000) for n in range(MAX_ARRAY + 1)))
+
+    asyncio.run(open_accounts())
+    assert len(bank.Account.keys("~", 5000)) == MAX_ARRAY + 1
+
+
+def test_gateway_refuses_internal_types_and_oversized_or_misshapen_requests(bank: Any) -> None:
+    run, no_arguments = "@workflow Main.refund", encode_term(())
+    start = "(Int)", "Int", encode_term((1,))
+    for operation, *arguments in (
+        ("entity.call", run, b"srun", "expire", "", encode_term((("uid",),)), None, None),
+        ("entity.call", "Main.Account", b"sann", "x" * 10**5, "", no_arguments, None, None),
+        ("entity.keys", "Main.Account", b"", True),
+        ("workflow.change", run, "r" * 1000, "cancel", encode_term((False, "")), None),
+        ("workflow.change", run, "run", "cancel", encode_term((False, "")), bytes(1000)),
+        ("workflow.change", run, "run", "start", encode_term((*start, 7)), None),
+        ("workflow.change", run, "run", "signal", encode_term((7, no_arguments)), None),
+        ("workflow.read", run, "r" * 1000, None),
+    ):
+        request = Request(operation, tuple(arguments), 60, Delivery.EXACTLY_ONCE)
+        assert "cannot read the request" in HOST_CLIENT[None].submit(request).result().value
+
+
+def test_request_that_cannot_be_serialized_fails_alone(bank: Any) -> None:
+    with subscribe(bank.vault.notes("valid")) as notes:
+        with pytest.raises(MeshPanic, match="not valid Unicode"):
+            bank.vault.notes("\udc80").publish("lost")
+        bank.vault.notes("valid").publish("delivered")
+        assert notes.get(60_000) == "delivered"
 
 
 def test_client_starts_signals_awaits_and_cancels_runs(bank: Any) -> None:

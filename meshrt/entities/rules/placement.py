@@ -30,7 +30,12 @@ reads all claims whenever one changes.
 def shards_of(type_name: str) -> tuple[str, ...]:
     """Return the names of the claims of an entity type."""
     count = SHARDS // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDS
-    return tuple(f"shard:{type_name}:{number}" for number in range(count))
+    return tuple(shard_name(type_name, number) for number in range(count))
+
+
+def shard_name(type_name: str, number: int) -> str:
+    """Return the name of a claim. Unlike `shards_of`, this caches nothing for an unknown type."""
+    return f"shard:{type_name}:{number}"
 
 
 def shard_of(type_name: str, key: bytes) -> str:

@@ -24,6 +24,7 @@ from meshrt.node.wire.messages import (
     TooLarge,
 )
 from meshrt.node.wire.statuses import OK, REDIRECTED, REFUSED, TIMED_OUT, UNAVAILABLE, UNKNOWN
+from meshrt.node.wire.terms import Unsendable
 
 # The seconds for which a request outlasts its timeout once it is sent. The node's reply says
 # whether the request can have taken effect, which the client cannot know.
@@ -184,7 +185,7 @@ class OpenRequests:
         )
         try:
             self._send(message)
-        except TooLarge as error:
+        except (TooLarge, Unsendable) as error:
             self.fail(request, REFUSED, str(error))
         else:
             request.is_in_flight, request.sent_at = True, now
@@ -193,7 +194,7 @@ class OpenRequests:
     # The connection.
 
     def on_connected(self, send: Callable[[Message], None], now: Time) -> None:
-        """Send all requests in their order. `send` may raise `TooLarge`."""
+        """Send all requests in their order. `send` may raise `TooLarge` or `Unsendable`."""
         self._send, self.is_leaving, self._schemas = send, False, {"": 0}
         for request in list(self.requests.values()):
             if now.monotonic < request.deadline:

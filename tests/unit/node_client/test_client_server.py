@@ -12,10 +12,19 @@ import trio
 from trio.testing import wait_all_tasks_blocked
 
 from meshrt.entities import gateway, runtime  # noqa: F401 - `gateway` registers its operations
+from meshrt.entities.rules.placement import shards_of
 from meshrt.node import client_server
 from meshrt.node.client_operations import OPERATIONS
 from meshrt.node.client_server import MAX_TOTAL_UNREAD, MAX_UNREAD, ClientServer
-from meshrt.node.wire.messages import ClientCancel, ClientRequest, Goodbye, Message, Send
+from meshrt.node.wire.messages import (
+    ClientAcknowledgement,
+    ClientCancel,
+    ClientRequest,
+    Goodbye,
+    Incarnation,
+    Message,
+    Send,
+)
 from meshrt.node.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process
@@ -84,6 +93,43 @@ async def test_open_requests_are_limited(server: ClientServer, patch: pytest.Mon
     many.abort("reset")
     await wait_all_tasks_blocked()
     assert len(PROCESSES) == 1 and len(server.statuses()) == 1
+
+
+@with_server
+async def test_texts_count_towards_the_size_of_requests(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    patch.setattr(client_server, "MAX_REQUEST_BYTES", 10)
+    for large in (
+        request(1, "wait", ("x" * 10,)),
+        replace(request(1, "wait"), lost_nodes=(Incarnation("x" * 10, 1),)),
+    ):
+        assert await statuses(await connect(server), large, request(2)) == [OVERLOADED]
+
+
+@with_server
+async def test_flood_of_acknowledgements_is_not_passed_on(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    floors: dict[int, int] = {}
+    patch.setattr(entity_hooks, "client_acknowledged", floors.__setitem__)
+    client = await connect(server)
+    await statuses(client, *(ClientAcknowledgement(id_, 1) for id_ in range(1, 100)))
+    server.check(trio.current_time())
+    await statuses(client, ClientAcknowledgement(1, 2))
+    assert len(floors) < 10 and floors[1] == 2
+
+
+@with_server
+async def test_unknown_entity_type_leaves_nothing_in_memory(
+    server: ClientServer, _: pytest.MonkeyPatch
+) -> None:
+    client, cached = await connect(server), shards_of.cache_info().currsize
+    call = request(1, "entity.call", "Main.Gone", b"", "get", "", b"\x90", None, None)
+    client.receive(replace(call, timeout_ms=10_000))
+    while not client.sent:
+        await trio.lowlevel.checkpoint()
+    assert (client.sent[0].status, shards_of.cache_info().currsize) == (INCOMPATIBLE, cached)
 
 
 @with_server
