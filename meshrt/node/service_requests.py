@@ -21,6 +21,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import NOPROC
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.structs.typed_names import global_name
@@ -50,6 +51,10 @@ NAME_GRACE: Final = 2.0
 _FIRST_PAUSE: Final = 2
 _MAX_PAUSE: Final = 100
 
+# The remote services whose last call was given up, oldest first, and the limit of their number.
+_unanswered: Final[dict[Pid, None]] = per_run({})
+_MAX_UNANSWERED: Final = 1000
+
 
 def call(
     me: Process, target: Pid | str, handler: HandlerName, arguments: tuple[Any, ...], timeout: float
@@ -60,7 +65,7 @@ def call(
     def attempt(pid: Pid) -> _Attempt:
         if isinstance(pid, Process):
             return _call_local(me, pid, handler, arguments, end)
-        return pid.call(me, handler, arguments, _ms_until(end))
+        return _call_remote(me, pid, handler, arguments, end)
 
     try:
         return (yield from _repeat(me, target, handler[0], attempt, end, waits_for_room=False))
@@ -93,13 +98,15 @@ def deliver(
 
 
 def serve_delivery(process: Process | None, connection: Connection, request: Request) -> None:
-    """Perform a peer's request for `DELIVERY`, and reply."""
+    """Perform a peer's request for `DELIVERY`, and reply. An empty one only checks for room."""
     context = request.context if request.__class__ is TracedRequest else ""
     match request.args:
         case ((str(), str(), str()) as handler, tuple(arguments)):
             reason = _enqueue(process or NULL_PID, handler, arguments, context)
         case (None, (message,)):
             reason = _enqueue(process or NULL_PID, None, (message,), context)
+        case ():
+            reason = OVERLOADED if process and process.unread >= MAX_BACKLOG else None
         case _:
             reason = "refused: malformed delivery"
     connection.send(CallReply(request.request, reason is None, None, text_to_wire(reason or "")), 0)
@@ -219,6 +226,27 @@ def _call_local(
     finally:
         if timer is not None:
             scheduler.timers.cancel(timer)
+
+
+def _call_remote(
+    me: Process, pid: Pid, handler: HandlerName, arguments: tuple[Any, ...], end: float
+) -> _Attempt:
+    # The other node does not limit calls. Only a service that may hang costs a further round trip.
+    if pid in _unanswered and handler != STOP:
+        _, reason = yield from pid.call(me, DELIVERY, (), _ms_until(end))
+        if reason is not None:
+            return None, reason
+    is_answered = False
+    try:
+        reply, reason = yield from pid.call(me, handler, arguments, _ms_until(end))
+        is_answered = reason is None or not reason.startswith("timeout")
+        return reply, reason
+    finally:
+        _unanswered.pop(pid, None)
+        if not is_answered:
+            _unanswered[pid] = None
+            if len(_unanswered) > _MAX_UNANSWERED:
+                del _unanswered[next(iter(_unanswered))]
 
 
 def _context_of(me: Process) -> str:

@@ -735,7 +735,9 @@ scheduler.add_wait_check(_has_timed_calls)
 
 def record_timeout(handler: tuple[str, str, str], ms: int) -> str:
     """Count a call that timed out and return its error. `handler` is a `Handler.full_name`."""
-    CALL_TIMEOUTS[_source_names.get(handler, handler)[0]] += 1
+    # A gateway calls whichever handler a client names, and the labels must stay few.
+    fallback = STOP if handler == STOP else ("(unknown)",)
+    CALL_TIMEOUTS[_source_names.get(handler, fallback)[0]] += 1
     return timeout_reason(handler, ms)
 
 
