@@ -52,6 +52,7 @@ from meshrt.node.wire.connection import SERVES_CLIENTS, TRACING
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import PREFIX, Reporter
+from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
@@ -406,6 +407,7 @@ class Node:
         else:
             self.nursery.start_soon(connection.run, self)
             entity_hooks.connections_changed()
+            report_gap(f"the node {connection.peer.name} was not connected until now")
         scheduler.wake()
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
@@ -440,6 +442,7 @@ class Node:
         self.cluster.connection_lost(connection, reason, self.now)
         self.flush()
         entity_hooks.connections_changed()
+        report_gap(f"the node {connection.peer.name} has disconnected")
         if not self._connections:
             self._all_closed.set()
         scheduler.wake()

@@ -6,12 +6,13 @@ from datetime import timedelta
 from time import monotonic
 
 from meshrt.node.client.background import BackgroundClient
-from meshrt.node.client.current import HOST_CLIENT, TEST_WITHOUT_FIXTURE, Client
+from meshrt.node.client.current import HOST_CLIENT, TEST_WITHOUT_FIXTURE, Client, is_client
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.names import is_loopback
 from meshrt.node.wire.statuses import OK, with_timeout
 from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.groups import MEMBERS
 from meshrt.program import check_host_settings
 from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected, unit_advice
 from meshrt.python.exception_mapping import client_error_class
@@ -47,7 +48,7 @@ def connect(
         ClusterUnreachable: No node has answered in time.
         AuthenticationFailed: The nodes reject the cookie or the certificate.
         IncompatibleBuild: The nodes have an incompatible version of Mesh.
-        ClientError: This program is a node, or hosts entities.
+        ClientError: This program is a node, hosts entities, or has local members of a group.
 
     After the three failures of the connection, the program is still a client, and later calls try
     again.
@@ -69,6 +70,11 @@ def connect(
         # The program must still be a client, or else it would host the store in `MESH_STORE`.
         HOST_CLIENT[None] = TEST_WITHOUT_FIXTURE
         return
+    if not is_client() and _has_local_members():
+        raise ClientError(
+            "this program has members of a group, which would get no messages from the cluster. "
+            "Call `connect` before the first `subscribe` or `Group.join`"
+        )
     try:
         target = parse_target(address, cookie)
     except InvalidTarget as error:
@@ -112,3 +118,12 @@ def disconnect() -> None:
     """
     if CONNECT_POLICY.mode != "ignore" and (client := HOST_CLIENT.pop(None, None)) is not None:
         client.close()
+
+
+def _has_local_members() -> bool:
+    if not MEMBERS:
+        return False
+    # Most clients use no group, and need not import this.
+    from meshrt.node.client.groups import unsubscribed_members
+
+    return bool(unsubscribed_members())

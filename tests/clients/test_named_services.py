@@ -18,7 +18,15 @@ from meshrt.node.client.pids import encode
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.wire.statuses import INCOMPATIBLE
 from meshrt.process.core.scheduler import scheduler
-from meshrt.python import IncompatibleBuild, MeshCallError, MeshPanic, connect, stop, subscribe
+from meshrt.python import (
+    IncompatibleBuild,
+    MeshCallError,
+    MeshPanic,
+    MessagesMissed,
+    connect,
+    stop,
+    subscribe,
+)
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.cluster.mesh_programs import Program
 from tests.support.proxy import Proxy
@@ -174,6 +182,9 @@ def test_service_on_another_node_than_the_gateway(
         with pytest.raises(MeshCallError, match="timed out after 200 ms"):
             service.add(1, timeout=200)
         assert kind_of_failure(service.put, 2, timeout=500) == "Overloaded"
+        with subscribe(vault.notes("far")) as notes, pytest.raises(MessagesMissed, match="far@"):
+            far.kill()
+            notes.get(10_000)
     finally:
         gateway.kill()
         far.kill()
@@ -183,18 +194,17 @@ _MESH_CLIENT = """
 from Vault import Vault, main_vault, notes
 
 actor subscriber() do
-  Group.join(notes("program"), self())
-  Group.publish(notes("program"), "hello")
   receive do
     note -> println(note)
   end
 end
 
 fn main() do
+  Group.join(notes("program"), spawn(subscriber))
   Node.start_client_from_env().unwrap()
   let vault = Name.whereis(main_vault()).unwrap()
   Vault.put(vault, 1)
-  spawn(subscriber)
+  Group.publish(notes("program"), "hello")
 end
 """
 

@@ -19,6 +19,7 @@ from meshrt.process.behaviours import group_relay
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     CallUnavailable,
+    ClientError,
     Inbox,
     MeshPanic,
     MessagesMissed,
@@ -30,6 +31,7 @@ from meshrt.python import (
     stop,
     subscribe,
 )
+from meshrt.python.inbound_calls import in_process
 from tests.clients.bank_nodes import COOKIE, BankNode
 from tests.support.proxy import Proxy
 
@@ -163,6 +165,11 @@ def test_subscription_works_in_a_program_that_is_not_a_client(
         assert [subscription.get(PATIENCE) for _ in range(2)] == ["from Mesh", "from Python"]
         vault.Vault.start().flood("local", 10, 1)
         with pytest.raises(MessagesMissed, match="too slow"):
+            subscription.get(PATIENCE)
+        with pytest.raises(ClientError, match="before the first `subscribe`"):
+            connect("127.0.0.1:1", cookie=COOKIE, wait=False)
+        in_process(lambda _: None, group_relay.report_gap, "a node has connected")
+        with pytest.raises(MessagesMissed, match="a node has connected"):
             subscription.get(PATIENCE)
         subscribe(group).close()
         await_members(vault, group, 1)

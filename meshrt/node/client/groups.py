@@ -124,7 +124,31 @@ def join(client: Client, group: Group, member: Process) -> None:
     Suspending(subscribe)(client, group, buffer, _TIMEOUT)
     if not member.alive or key in _feeders.get(member, ()):
         buffer.close()
-        return
+    else:
+        _start_feeder(group, buffer, member)
+
+
+def unsubscribed_members() -> list[tuple[Group, Process]]:
+    """Return the members that get only local messages, except WebSocket rooms. Thread-safe."""
+    return [
+        (Group(*key), member)
+        for key, members in groups.MEMBERS.copy().items()
+        if isinstance(key, tuple)
+        for member in members.copy()
+        if isinstance(member, Process) and key not in _feeders.get(member, ())
+    ]
+
+
+def adopt_members(client: Client) -> None:
+    """Subscribe for the processes that have joined a group before the client has started."""
+    for group, member in unsubscribed_members():
+        buffer = EventBuffer()
+        start_subscription(client, group, buffer)
+        _start_feeder(group, buffer, member)
+
+
+def _start_feeder(group: Group, buffer: EventBuffer, member: Process) -> None:
+    key = group.text, group.type
     if member not in _feeders:
         _feeders[member] = {}
         member.at_exit(_stop_feeders)
@@ -167,8 +191,8 @@ def _feed(me: Process, group: Group, buffer: EventBuffer, member: Process) -> St
         else:
             yield me.yield_turn()
     key, failure = (group.text, group.type), buffer.failure
-    _feeders.get(member, {}).pop(key, None)
     groups.leave(key, member)
+    _feeders.get(member, {}).pop(key, None)
     reason = failure.text if isinstance(failure, CallFailed) else "the client was closed"
     _warn(f"{member} is no longer a member of {group}: {reason}")
 

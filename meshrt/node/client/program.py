@@ -16,6 +16,7 @@ from meshrt.node.wire.statuses import OK, REFUSED
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.groups import MEMBERS
 from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.values import Err, Ok
 
@@ -97,8 +98,17 @@ def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any
         return Err(client.error)
     client.is_started, status = True, None
     try:
-        hello = Request("hello", (), _CONNECT_TIMEOUT, Delivery.REPEATABLE)
-        status, text = yield from exchange(me, client, hello)
+        status, text = yield from _greet(me, client)
+        if status == OK and MEMBERS:
+            from meshrt.node.client.groups import adopt_members
+
+            adopt_members(client)
+            # The gateway serves requests in order, so this reply follows the joins.
+            yield from _greet(me, client)
     finally:
         client.is_started = status == OK
     return Ok(()) if status == OK else Err(text)
+
+
+def _greet(me: Process, client: _ProgramClient) -> Generator[Any, Any, Outcome]:
+    return exchange(me, client, Request("hello", (), _CONNECT_TIMEOUT, Delivery.REPEATABLE))

@@ -8,6 +8,7 @@ from typing import Any, Final
 from meshrt.process import groups
 from meshrt.process.behaviours.bounded_mailbox import set_limit
 from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
 
 MAX_PENDING: Final = 100_000
 """The number of messages by which a relay may fall behind the publishers."""
@@ -16,6 +17,15 @@ TOO_SLOW: Final = "the subscriber was too slow"
 
 # The milliseconds between two checks for room.
 _PAUSE: Final = 50
+
+# The function `notify` of each relay.
+_relays: Final[dict[Process, Callable[[str], None]]] = per_run({})
+
+
+def report_gap(reason: str) -> None:
+    """Tell all subscribers that they may have missed messages."""
+    for notify in list(_relays.values()):
+        notify(reason)
 
 
 def relay(
@@ -32,6 +42,8 @@ def relay(
     """
     set_limit(me, MAX_PENDING)
     groups.join(key, me)
+    _relays[me] = notify
+    me.at_exit(_forget)
     notify(None)
     while True:
         message = yield from me.receive()
@@ -45,3 +57,7 @@ def relay(
             yield from me.sleep(_PAUSE)
         groups.join(key, me)
         notify(TOO_SLOW)
+
+
+def _forget(process: Process) -> None:
+    del _relays[process]
