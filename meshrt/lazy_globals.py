@@ -29,6 +29,9 @@ _POLL_MS: Final = 2
 # The process or the thread identifier that is evaluating each `let`.
 _evaluators: Final[dict[LazyLet, Process | int]] = {}
 
+# The `let` for whose evaluator each process or thread is waiting.
+_awaited: Final[dict[Process | int, LazyLet]] = {}
+
 
 class LazyGlobal:
     """The values of one definition. Concurrent readers may each call `initializer`.
@@ -96,15 +99,30 @@ class LazyLet(LazyGlobal):
         if self.needs_process and isinstance(caller, int) and LazyLet.run_in_process:
             result: tuple[Any, ...] = LazyLet.run_in_process(self.evaluate)
             return result
-        if _evaluators.get(self) == caller:
-            raise Panic(f"`{self.pattern}` is not initialized yet: it depends on itself")
+        self._reject_cycle(caller)
         try:
             while self.values is None and _evaluators.setdefault(self, caller) != caller:
-                self._wait(caller)
+                _awaited[caller] = self
+                try:
+                    self._reject_cycle(caller)
+                    self._wait(caller)
+                finally:
+                    _awaited.pop(caller, None)
             return self._initialize() if self.values is None else self.values
         finally:
             if _evaluators.get(self) == caller:
                 del _evaluators[self]
+
+    def _reject_cycle(self, caller: Process | int) -> None:
+        """Panic if `caller` is the evaluator, or if the evaluator is waiting for `caller`."""
+        let: LazyLet | None = self
+        # Other readers may be in a cycle of their own.
+        for _ in range(len(_evaluators)):
+            if let is None or (evaluator := _evaluators.get(let)) is None:
+                return
+            if evaluator == caller:
+                raise Panic(f"`{self.pattern}` is not initialized yet: it depends on itself")
+            let = _awaited.get(evaluator)
 
     @preemptible_in_callback
     def _initialize(self) -> tuple[Any, ...]:
@@ -188,3 +206,4 @@ def evaluate_all() -> None:
 # The threads and processes that were evaluating a `let` do not exist in a forked child.
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_evaluators.clear)
+    os.register_at_fork(after_in_child=_awaited.clear)

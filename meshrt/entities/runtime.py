@@ -158,6 +158,9 @@ def current_driver() -> Driver:
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, _revision)
     driver.on_refused.append(_on_refused)
     driver.host.on_fenced.append(_disconnect_clients)
+    if _has_pending_lets() and not EVALUATING_LETS:
+        # Stored messages and runs wait for this process. The caller cannot, if a `let` awaits it.
+        spawn(_host_after_lets)
     _announce_start()
     return driver
 
@@ -212,10 +215,14 @@ def start_hosting() -> None:
     """Start to host the entity types, if there are any, after all top-level `let`s."""
     may_start = not (entity_hooks.is_testing or scheduler.stopping or _refusal.value)
     if running_driver() or (may_start and _will_host() and not may_become_client()):
-        if any(definition.values is None for definition in LAZY_GLOBALS):
+        if _has_pending_lets():
             spawn(_host_after_lets)
         else:
             _host()
+
+
+def _has_pending_lets() -> bool:
+    return any(definition.values is None for definition in LAZY_GLOBALS)
 
 
 def _will_host() -> bool:

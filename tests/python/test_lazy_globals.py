@@ -13,11 +13,13 @@ from typing import Any
 import pytest
 
 import meshc.importer
+from meshrt import lazy_globals
 from meshrt.entities import runtime
 from meshrt.lazy_globals import LazyLet
 from meshrt.process import scheduler
 from meshrt.python import MeshPanic, stop
 from meshrt.python.inbound_calls import in_process
+from meshrt.values.panic import Panic
 from tests.support.python_host import python_host
 
 PROGRAM = Path(__file__).parent / "lazy.mpl"
@@ -163,3 +165,49 @@ def test_start_of_a_node_evaluates_all_lets(
     provide_server_dependencies(monkeypatch)
     lazy.start_node()
     assert probe.names == ALL_LETS
+
+
+def test_direct_start_of_the_entity_runtime_evaluates_all_lets(
+    lazy: Any, probe: Probe, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    provide_server_dependencies(monkeypatch)
+    evaluated = threading.Event()
+
+    def on_start() -> None:
+        if probe.names == ALL_LETS:
+            evaluated.set()
+
+    def start() -> None:
+        monkeypatch.setenv("MESH_STORE", f"sqlite:{tmp_path}/store.db")
+        runtime.current_driver()
+
+    monkeypatch.setattr(runtime, "ON_START", [on_start])
+    monkeypatch.setattr(runtime, "_START_DELAY", 3600)
+    in_process(lambda _: None, start)
+    assert evaluated.wait(20)
+
+
+def test_cycle_of_lets_panics_although_two_threads_enter_it(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(lazy_globals, "LAZY_GLOBALS", [])
+    entered, messages = [threading.Event(), threading.Event()], []
+
+    def initialize(index: int) -> tuple[Any, ...]:
+        entered[index].set()
+        entered[1 - index].wait()
+        return lets[1 - index].evaluate()
+
+    def read(let: LazyLet) -> None:
+        try:
+            let.evaluate()
+        except Panic as failure:
+            messages.append(failure.message)
+
+    lets = [LazyLet(lambda: initialize(0), "a"), LazyLet(lambda: initialize(1), "b")]
+    threads = [threading.Thread(target=read, args=(let,), daemon=True) for let in lets]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(10)
+    assert ["depends on itself" in message for message in messages] == [True, True]
