@@ -8,6 +8,7 @@ compiled code. Trio is imported when a program runs, not when this package is im
     behaviours         services, supervisors and jobs
     groups             the members of process groups on this node
     lifecycle          start-up, signal handling, shutdown and the exit status of a program
+    shutdown_deadline  exits a program whose shutdown is stuck
     cluster_functions  the registry of `@cluster` functions and clustered routes
 """
 

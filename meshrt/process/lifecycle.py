@@ -47,6 +47,7 @@ from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
 from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
+from meshrt.process.shutdown_deadline import ShutdownDeadline
 from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
@@ -83,6 +84,7 @@ class _Program:
         self.interrupted = False
         self.requested = False
         self.signalled = 0
+        self.deadline = ShutdownDeadline()
 
     async def root(self) -> None:
         """Run the program. This is Trio's root task."""
@@ -105,6 +107,7 @@ class _Program:
                     scheduler.main = self.process = spawn(self.main)
                     entity_hooks.program_started()
                     await self.finished.wait()
+                    around.start_soon(self.deadline.postpone_while_running)
                     if self.requested:
                         # `exit` does not wait for requests in flight.
                         await _stop_in_order()
@@ -188,6 +191,8 @@ class _Program:
         # The streams of a Python host outlive the run.
         if RUN_MODE.is_standalone:
             discard_when_stalled()
+        if _needs_deadline():
+            self.deadline.start(self.signalled)
         preemption.abort_main_if_blocked()
         self.token.run_sync_soon(self.stop, 128 + number)
 
@@ -212,6 +217,11 @@ class _Program:
         while not self.signalled and 0 < async_stdio.backlog() < backlog:
             backlog = async_stdio.backlog()
             await _call_all([async_stdio.wait_drained], _FLUSH_SECONDS)
+
+
+def _needs_deadline() -> bool:
+    """Return whether the OS process belongs to the program, and no launcher would kill it."""
+    return RUN_MODE.is_standalone and not RUN_MODE.is_supervised
 
 
 def _count_crash(failure: BaseException) -> None:
@@ -304,10 +314,14 @@ def run(
     except BaseException as failure:
         status = _status_of(failure)
     finally:
+        program.deadline.cancel()
         thread_offload.remove()
         is_server = not async_stdio.has_backpressure()
         async_stdio.remove()
         _reset()
+    # A service manager cannot restart a failed server until it has exited.
+    if _needs_deadline() and (program.signalled or (is_server and status)):
+        program.deadline.start_at_exit(status)
     return status if _flush_output() or is_server else status or _CLOSED_OUTPUT
 
 

@@ -187,6 +187,7 @@ def _patch_lifecycle(module: Any) -> None:
     plain_status_of = patches.replace(module, "_status_of", status_of)
     patches.replace(module, "_signals", signals)
     patches.replace(module, "discard_when_stalled", lambda: None)
+    patches.replace(module, "_needs_deadline", lambda: False)
     # The recursion limit and the garbage collector belong to the whole simulation.
     patches.replace(module, "_interpreter_settings", nullcontext)
 
