@@ -124,7 +124,7 @@ class Run:
             state = file.read().rpartition(b") ")[2][:1]
         if state == b"t":
             return Activity.EXCUSED
-        return Activity.BUSY if state in (b"R", b"D") else Activity.WAITING
+        return Activity.PAUSED if state == b"T" else Activity.RUNNING
 
     def send_signal(self, number: int) -> None:
         """Send a signal, and resume the OS process, because a paused one cannot handle it."""

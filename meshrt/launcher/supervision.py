@@ -13,7 +13,7 @@ from meshrt import log
 from meshrt.launcher.node import FORBIDS_RESTART, Node
 from meshrt.launcher.restarts import DRAINED, must_give_up
 from meshrt.launcher.run import KILL_SECONDS
-from meshrt.launcher.watchdog import check_interval
+from meshrt.launcher.watchdog import START_FACTOR, check_interval
 from meshrt.sockets.rotation import remove_node, shared_times
 from meshrt.sockets.sharing import SharedPorts
 from meshrt.system.settings import SHUTDOWN_TIMEOUT_MS, WATCHDOG_MS
@@ -68,8 +68,13 @@ class Supervision:
             limit = WATCHDOG_MS.seconds()
             self._check_due = now + check_interval(limit)
             for node in self.nodes:
-                if node.is_stuck(now):
+                if node.run and node.is_stuck(now):
                     problem = f"has sent no heartbeat for {limit:g} s ({WATCHDOG_MS})"
+                    if node.run.watchdog.is_starting:
+                        problem = (
+                            "has sent no heartbeat during start-up, which may block for "
+                            f"{START_FACTOR * limit:g} s ({START_FACTOR} times {WATCHDOG_MS})"
+                        )
                     _terminate(node, problem, "was stuck", now)
         for node in self.nodes:
             if node.run and now >= node.run.kill_due and not node.run.kill(now):

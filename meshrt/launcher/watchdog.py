@@ -11,8 +11,8 @@ from enum import Enum, auto
 INTERVAL = 1.0
 """The longest time between two heartbeats of a healthy node, and between two checks, in seconds."""
 
-BUSY_START_FACTOR = 10
-"""The multiple of the limit for which a starting node may compute or read from a disk."""
+START_FACTOR = 10
+"""The multiple of the limit for which a starting node may be silent."""
 
 
 def check_interval(limit: float) -> float:
@@ -43,10 +43,10 @@ class AwakeClock:
 class Activity(Enum):
     """The state of a silent node, as far as the launcher can observe it."""
 
-    WAITING = auto()
-    """The node is blocked or paused, or its state is unknown."""
-    BUSY = auto()
-    """The node computes, or waits for a CPU or a disk."""
+    RUNNING = auto()
+    """The node computes or is blocked in a call, or its state is unknown."""
+    PAUSED = auto()
+    """A signal such as SIGSTOP has paused the node."""
     EXCUSED = auto()
     """The node waits for a debugger, or for the reader of the launcher's output."""
 
@@ -64,7 +64,7 @@ class Watchdog:
         self.heartbeat_at = self._checked_at = now
         self._silence = 0.0
         # A `main` that never returns must not have the allowance of a start forever.
-        self._starting_until = now + BUSY_START_FACTOR * limit
+        self._starting_until = now + START_FACTOR * limit
 
     def record_heartbeat(self, now: float) -> None:
         """Restart the timeout."""
@@ -73,6 +73,11 @@ class Watchdog:
     def finish_start(self) -> None:
         """Apply the normal limit from now on, because the node has finished its start-up."""
         self._starting_until = 0.0
+
+    @property
+    def is_starting(self) -> bool:
+        """Whether the current silence began while the node had the allowance of a start."""
+        return self.heartbeat_at < self._starting_until
 
     def is_late(self, now: float) -> bool:
         """Return whether the node has missed several heartbeats."""
@@ -83,9 +88,9 @@ class Watchdog:
         # Even under a short limit, the first check after a suspension must not suffice.
         elapsed = min(now - max(self._checked_at, self.heartbeat_at), self.limit / 2)
         self._checked_at = now
-        if activity is Activity.BUSY and now <= self._starting_until:
-            # Importing a large Python package blocks the scheduler's thread.
-            self._silence += elapsed / BUSY_START_FACTOR
+        if activity is Activity.RUNNING and now <= self._starting_until:
+            # A large Python import or a download blocks the scheduler's thread.
+            self._silence += elapsed / START_FACTOR
         elif activity is not Activity.EXCUSED:
             self._silence += elapsed
         return 0 < self.limit <= self._silence

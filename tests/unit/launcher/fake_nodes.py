@@ -28,7 +28,7 @@ class FakeNodes:
         self.nodes = [Node(Plan(f"node{n}", "", "", 0, ""), self.output, files) for n in (1, 2)]
         self.supervision = supervision.Supervision(self.nodes)
         self.now = 0.0
-        self.activity = Activity.WAITING
+        self.activity = Activity.PAUSED
         self.signals: list[tuple[int, int]] = []
         self.log: list[str] = []
         self.start(0)

@@ -30,7 +30,7 @@ def fake() -> Iterator[FakeNodes]:
 
 def test_silent_node_is_replaced_and_its_stack_is_logged(fake: FakeNodes) -> None:
     fake.wait(20, 0, 1)
-    fake.activity = Activity.BUSY
+    fake.activity = Activity.RUNNING
     fake.wait(29, 0)
     assert not fake.signals
     fake.wait(1, 0)
@@ -52,8 +52,8 @@ def test_node_that_survives_sigkill_is_replaced(fake: FakeNodes) -> None:
     assert fake.nodes[1].due == 32.1
 
 
-@pytest.mark.parametrize(("activity", "limit"), [(Activity.WAITING, 30), (Activity.BUSY, 300)])
-def test_start_may_take_longer_while_the_node_computes(
+@pytest.mark.parametrize(("activity", "limit"), [(Activity.PAUSED, 30), (Activity.RUNNING, 300)])
+def test_start_may_take_longer_unless_the_node_is_paused(
     fake: FakeNodes, activity: Activity, limit: int
 ) -> None:
     fake.activity = activity
@@ -61,10 +61,11 @@ def test_start_may_take_longer_while_the_node_computes(
     assert not fake.signals
     fake.wait(2, 0)
     assert fake.signals[0] == (1, DUMP_SIGNAL)
+    assert "during start-up, which may block for 300 s (10 times MESH_WATCHDOG_MS)" in fake.log[0]
 
 
 def test_start_is_over_once_a_port_is_open_or_its_time_has_passed(fake: FakeNodes) -> None:
-    fake.activity = Activity.BUSY
+    fake.activity = Activity.RUNNING
     with patch.object(fake.supervision.ports, "serve"):
         fake.supervision.serve_port(fake.nodes[1])
     for _ in range(300):
@@ -111,7 +112,7 @@ def test_remote_debugger_and_finished_program_disable_the_watchdog(
 
 
 def test_state_of_the_os_process_reveals_a_debugger() -> None:
-    states = {"t": Activity.EXCUSED, "T": Activity.WAITING, "R": Activity.BUSY}
+    states = {"t": Activity.EXCUSED, "T": Activity.PAUSED, "S": Activity.RUNNING}
     with closing(Run(30, 0)) as run:
         for state, activity in states.items():
             with patch("builtins.open", mock_open(read_data=f"7 (a) S) {state} 1".encode())):
@@ -123,7 +124,7 @@ def test_suspension_of_the_launcher_does_not_count(limit: int) -> None:
     clock = AwakeClock(500)
     clock.advance(4100)
     assert clock.now == 2
-    assert not Watchdog(limit, 0).check(clock.now, Activity.WAITING)
+    assert not Watchdog(limit, 0).check(clock.now, Activity.PAUSED)
 
 
 def test_failing_node_is_retried_until_no_other_is_expected_to_recover(fake: FakeNodes) -> None:
