@@ -50,10 +50,28 @@ def test_nodes_divide_the_cores_and_have_their_own_admin_ports() -> None:
     with only_variables(MESH_CORES="7", MESH_ADMIN="[::1]:9464"):
         assert node_count("auto") == 7
         set_node_variables(2, 3)
+        assert os.environ.pop("MESH_CLUSTER_DRAIN_MS")
         assert os.environ == {"MESH_NODE_INDEX": "3", "MESH_CORES": "2", "MESH_ADMIN": "[::1]:9467"}
     with only_variables(MESH_CORES="7", MESH_ADMIN="0"):
         set_node_variables(1, 8)
+        assert os.environ.pop("MESH_CLUSTER_DRAIN_MS")
         assert os.environ == {"MESH_NODE_INDEX": "2", "MESH_CORES": "1", "MESH_ADMIN": "0"}
+
+
+@pytest.mark.parametrize(
+    ("variables", "drain"),
+    [
+        ({}, "20000"),
+        ({"MESH_SHUTDOWN_TIMEOUT_MS": "90000"}, "30000"),
+        ({"MESH_CLUSTER_DRAIN_MS": "60000"}, "60000"),
+    ],
+)
+def test_default_wait_for_steps_is_over_before_the_launcher_kills_the_node(
+    variables: dict[str, str], drain: str
+) -> None:
+    with only_variables(**variables):
+        set_node_variables(0, 1)
+        assert os.environ["MESH_CLUSTER_DRAIN_MS"] == drain
 
 
 def plans_with(environment: dict[str, str], host_name: str, nodes: int) -> list[Plan]:
