@@ -218,7 +218,10 @@ class LogLevels(Setting):
 class StoreUrl(Setting):
     """`sqlite:PATH` or a PostgreSQL URL. No error quotes it, because it may have a password."""
 
-    default_path = os.path.join(".mesh", "store.db")
+    @property
+    def default_path(self) -> str:
+        """The path of the SQLite file that is the store if the variable is unset."""
+        return os.path.join(STORE_DIR.get() or ".mesh", "store.db")
 
     def get(self) -> str | None:
         """Return the value verbatim, or None if the store is at `default_path`."""
@@ -286,6 +289,7 @@ NET_DISJOINT = Switch("MESH_NET_DISJOINT")
 
 # Entities and clustered work.
 STORE = StoreUrl("MESH_STORE")
+STORE_DIR = Verbatim("MESH_STORE_DIR")
 LEASE_MS = Milliseconds("MESH_LEASE_MS", default=5000, minimum=100)
 ENTITIES_MAX = Integer("MESH_ENTITIES_MAX", default=100_000, minimum=1)
 ENTITIES_MAX_MB = Integer("MESH_ENTITIES_MAX_MB", default=128, minimum=1)

@@ -112,6 +112,18 @@ def test_seed_on_another_machine_needs_an_explicit_store(monkeypatch: pytest.Mon
         assert os.path.exists("store.db")
 
 
+def test_default_store_keeps_its_checks_in_another_directory(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    os.mkdir("volume")
+    monkeypatch.setenv("MESH_STORE_DIR", "volume")
+    with joined(configured_store()):
+        assert os.listdir() == ["volume"]
+        assert os.path.exists("volume/store.db")
+    monkeypatch.setenv("MESH_DISCOVERY_SEED", "192.0.2.1")
+    assert "Set MESH_STORE to the same postgres:// URL" in failure(configured_store())
+
+
 @pytest.mark.parametrize("link", [".mesh", ".mesh/store.db"])
 def test_default_path_is_not_followed_through_a_link(link: str) -> None:
     os.mkdir("outside")

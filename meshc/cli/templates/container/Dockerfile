@@ -37,8 +37,9 @@ RUN apt-get update && apt-get install -y --no-install-recommends tini \
     && mkdir /data && chown 65534:65534 /data
 COPY --from=build /opt/mesh /opt/mesh
 COPY --from=build /srv /srv
-# Several containers need a PostgreSQL URL in MESH_STORE instead.
-ENV PATH=/opt/mesh/bin:$PATH HOST=0.0.0.0 DATA_DIR=/data MESH_STORE=sqlite:/data/store.db
+# Several containers need a PostgreSQL URL in MESH_STORE. Nodes that discover other containers
+# refuse the default store in MESH_STORE_DIR, because each container would have its own.
+ENV PATH=/opt/mesh/bin:$PATH HOST=0.0.0.0 DATA_DIR=/data MESH_STORE_DIR=/data
 VOLUME /data
 WORKDIR /srv/app
 # The user `nobody`. Kubernetes needs a number to verify `runAsNonRoot`.
