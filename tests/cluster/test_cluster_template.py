@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
+from meshrt.system.settings import CLUSTER_DRAIN_MS
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.retried_requests import request
 from tests.support.free_ports import reserved_ports
@@ -51,10 +52,17 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     ports = {port["name"]: port["containerPort"] for port in container["ports"]}
     assert values["MESH_DISCOVERY_SEED"] == headless["metadata"]["name"]
     assert len(headless["metadata"]["name"]) <= 63
-    for probe in "livenessProbe", "readinessProbe":
+    for probe in "startupProbe", "livenessProbe", "readinessProbe":
         assert values["MESH_ADMIN"] == f"0.0.0.0:{ports[container[probe]['httpGet']['port']]}"
     exposed = ports[service["spec"]["ports"][0]["targetPort"]]
-    assert f"EXPOSE {exposed}\n" in (project / "Dockerfile").read_text()
+    dockerfile = (project / "Dockerfile").read_text()
+    assert f"EXPOSE {exposed}\n" in dockerfile
+    # An explicit SQLite store would skip the check for nodes in other containers.
+    assert "MESH_STORE=" not in dockerfile
+    # After the wait for steps, a node needs up to 10 seconds for its last commits.
+    delay = int(container["lifecycle"]["preStop"]["exec"]["command"][1])
+    grace = deployment["spec"]["template"]["spec"]["terminationGracePeriodSeconds"]
+    assert grace > delay + CLUSTER_DRAIN_MS.seconds() + 10
 
 
 @pytest.mark.slow

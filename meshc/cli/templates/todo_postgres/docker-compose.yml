@@ -31,7 +31,7 @@ services:
     ports: ["8080"]
     restart: on-failure
     # The default of 10 seconds would cut the graceful shutdown short.
-    stop_grace_period: 30s
+    stop_grace_period: 50s
     depends_on:
       migrate: {condition: service_completed_successfully}
 volumes: {data: {}}

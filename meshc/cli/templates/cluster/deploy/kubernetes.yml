@@ -13,8 +13,8 @@ spec:
     metadata:
       labels: {app: "PROJECT_NAME"}
     spec:
-      # 5 seconds for the preStop hook, 25 for the graceful shutdown, and a margin.
-      terminationGracePeriodSeconds: 35
+      # 5 seconds for the preStop hook, and 50 for a shutdown that waits for a long workflow step.
+      terminationGracePeriodSeconds: 55
       automountServiceAccountToken: false
       # Otherwise, a Service named mesh-cluster would set MESH_CLUSTER_PORT to a URL.
       enableServiceLinks: false
@@ -45,6 +45,12 @@ spec:
             - name: MESH_STORE
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: store}}
           # If you set MESH_NODES, these probes cover all nodes of the pod.
+          # Imports and top-level lets may block for 5 minutes before the liveness probe applies.
+          startupProbe:
+            httpGet: {path: /healthz, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 150
           livenessProbe:
             httpGet: {path: /healthz, port: admin}
             timeoutSeconds: 5
