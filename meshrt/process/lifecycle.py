@@ -112,7 +112,7 @@ class _Program:
                         # `exit` does not wait for requests in flight.
                         await _stop_in_order()
                         _interrupt_all(PROGRAM_END)
-                    await _call_all(scheduler.last_hooks, _FINISHING_SECONDS)
+                    await _finish_requests()
                     await _stop_in_order()
                     await self.end_processes()
                     await self.flush()
@@ -235,6 +235,14 @@ def _interrupt_all(reason: Reason) -> None:
     scheduler.exiting = True
     for process in list(PROCESSES.values()):
         process.interrupt(reason)
+
+
+async def _finish_requests() -> None:
+    """Run the `before_shutdown` hooks, including those that requests in flight register."""
+    deadline, count = trio.current_time() + _FINISHING_SECONDS, 0
+    while hooks := scheduler.last_hooks[count:]:
+        count += len(hooks)
+        await _call_all(hooks, max(0, deadline - trio.current_time()))
 
 
 async def _stop_in_order() -> None:

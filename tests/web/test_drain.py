@@ -1,4 +1,4 @@
-"""After SIGTERM, an HTTP server answers every client that has already connected."""
+"""After SIGTERM, a server answers every client that has already connected."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.cluster.store_cluster import wait_until
 from tests.support.certificates import TestAuthority
 from tests.web.http_client import Client, request
+from tests.web.websocket_client import handshake
 
 LARGE = 8 << 20
 
@@ -119,3 +120,35 @@ def test_connected_clients_are_answered_and_told_to_close(tmp_path: Path) -> Non
         assert_last_response(handshaking)
         clients.close()
         assert program.end()[0] == 128 + signal.SIGTERM
+
+
+WEBSOCKETS = """
+fn on_close(_connection) do
+  Timer.sleep(20)
+  println("closed")
+end
+
+fn main() = Ws.serve(fn _ -> 1 end, fn _, _ -> () end, on_close, 0)
+"""
+
+
+def test_websocket_clients_in_the_accept_queue_are_told_to_go_away(tmp_path: Path) -> None:
+    (tmp_path / "server.mpl").write_text(WEBSOCKETS)
+    with killing_programs(), ExitStack() as stack:
+        program = Program(tmp_path / "server.mpl", MESH_HTTP_DRAIN_MS="8000")
+        port = int(program.error(r"server .*:(\d+)$")[1])
+        program.process.send_signal(signal.SIGSTOP)
+        # The server accepts at most 64 connections for each event.
+        *queued, silent = (stack.enter_context(Client(port)) for _ in range(200))
+        for client in queued:
+            client.send(handshake())
+        program.process.send_signal(signal.SIGTERM)
+        program.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: is_refused(port), "the port has closed")
+        for client in (*queued, silent):
+            if client is silent:
+                client.send(handshake())
+            assert client.read_head()[0] == 101
+            assert client.read_exactly(4) == b"\x88\x02\x03\xe9"
+        assert program.end()[0] == 128 + signal.SIGTERM
+    assert program.output == ["closed"] * 200

@@ -102,13 +102,17 @@ def report_rejection(reason: str) -> None:
 
 
 class Server:
-    """The state that the connections of a server share."""
+    """The state that the connections of a server share.
 
-    __slots__ = ("callbacks", "parser", "reactor")
+    `opening` holds the accepted connections whose processes have not started yet.
+    """
+
+    __slots__ = ("callbacks", "opening", "parser", "reactor")
 
     def __init__(self, reactor: Reactor, callbacks: Callbacks) -> None:
         self.reactor = reactor
         self.callbacks = callbacks
+        self.opening: dict[WebSocketConnection, None] = {}
         self.parser = RequestParser(lambda _method, _path: NOWHERE)
 
 
@@ -258,6 +262,7 @@ class WebSocketConnection(Connection):
 
     def _refuse(self, reason: str, response: bytes) -> None:
         report_rejection(reason)
+        self.server.opening.pop(self, None)
         self.send(response)
         self.finish()
 
@@ -283,6 +288,7 @@ class WebSocketConnection(Connection):
 
     def on_closed(self) -> None:
         """Report the closed socket to the process, and wake the blocked senders."""
+        self.server.opening.pop(self, None)
         self.inbox.append(LOST)
         self._wake()
         self.backlog.clear()
@@ -410,6 +416,7 @@ def run_connection(
     """Run the process of a connection: call `on_connect`, the message loop and `on_close`."""
     callbacks = connection.server.callbacks
     number = connection.number
+    connection.server.opening.pop(connection, None)
     shutdown.begin(connection)
     try:
         try:

@@ -42,6 +42,9 @@ def begin(connection: ActiveConnection) -> None:
     _connections[connection] = None
     if _all_closed.value is not None:
         # The shutdown began during this connection's handshake.
+        if _all_closed.value.is_set():
+            _all_closed.value = trio.Event()
+            scheduler.before_shutdown(_all_closed.value.wait)
         connection.depart()
 
 
@@ -67,5 +70,6 @@ async def _finish() -> None:
     _all_closed.value = trio.Event()
     for connection in list(_connections):
         connection.depart()
-    if _connections:
-        await _all_closed.value.wait()
+    if not _connections:
+        _all_closed.value.set()
+    await _all_closed.value.wait()
