@@ -43,6 +43,12 @@ def declare_client() -> None:
     RUN_MODE.can_start_client = True
 
 
+def declare_server() -> None:
+    """Record that a loaded module starts an HTTP server, a WebSocket server or a node."""
+    RUN_MODE.can_serve = True
+    RUN_MODE.report_can_serve()
+
+
 class ProgramFinder:
     """A finder and loader for the code objects of one program.
 
@@ -120,7 +126,7 @@ def install(codes: Mapping[str, CodeType]) -> ProgramFinder:
         roots |= finder.roots
     for name in [name for name in sys.modules if name.partition(".")[0] in roots]:
         del sys.modules[name]
-    RUN_MODE.can_start_client = False
+    RUN_MODE.can_serve = RUN_MODE.can_start_client = False
     LAZY_GLOBALS.clear()
     finder = ProgramFinder(codes)
     sys.meta_path.insert(0, finder)

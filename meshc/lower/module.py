@@ -64,6 +64,19 @@ from meshc.types.untyped_values import has_untyped_values
 
 __all__ = ["lower"]
 
+# The library functions that the runtime must know about before `main` calls them.
+_ROLES = {
+    "declare_client": ("Node.start_client", "Node.start_client_from_env"),
+    "declare_server": (
+        "HTTP.serve",
+        "HTTP.serve_tls",
+        "Node.start",
+        "Node.start_from_env",
+        "Ws.serve",
+        "Ws.serve_tls",
+    ),
+}
+
 
 def lower(
     typed: TypedModule,
@@ -131,7 +144,7 @@ def lower(
     body += impls(module)
     body += top_level_lets(module)
     if effects.uses_processes:
-        body += _registration(module) + _cluster_declarations(module) + _client_declaration(module)
+        body += _registration(module) + _cluster_declarations(module) + _role_declarations(module)
     if typed.name == "Main":
         body += _start(module)
     body = _without_unused(module, body)
@@ -373,16 +386,20 @@ def _cluster_declarations(module: ModuleContext) -> list[ast.stmt]:
     ]
 
 
-def _client_declaration(module: ModuleContext) -> list[ast.stmt]:
-    """Return code that tells the runtime that the module can start a client, if it can."""
+def _role_declarations(module: ModuleContext) -> list[ast.stmt]:
+    """Return code that tells the runtime whether the module can start a client or a server."""
     typed, py = module.typed, module.python
-    if not any(
-        isinstance(ref, LibraryRef) and ref.function.name.startswith("Node.start_client")
+    # The name of an overload has a suffix, as in `HTTP.serve/3`.
+    names = {
+        ref.function.name.partition("/")[0]
         for ref in typed.refs.values()
-    ):
-        return []
-    declare = module.runtime("meshrt.loader", "declare_client")
-    return [py.expression(py.call(declare, []))]
+        if isinstance(ref, LibraryRef)
+    }
+    return [
+        py.expression(py.call(module.runtime("meshrt.loader", declaration), []))
+        for declaration, functions in _ROLES.items()
+        if not names.isdisjoint(functions)
+    ]
 
 
 def _start(module: ModuleContext) -> list[ast.stmt]:

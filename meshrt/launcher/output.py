@@ -10,7 +10,7 @@ from contextlib import suppress
 from meshrt.system.output_buffer import StandardBuffers
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import is_json
-from meshrt.system.stdio import DROPPED_BYTES
+from meshrt.system.stdio import DROPPED_BYTES, STARTUP_BYTES
 
 # A longer line is split, so that output without newlines cannot exhaust the launcher's memory.
 _MAX_LINE = 1 << 24
@@ -36,6 +36,8 @@ class Output:
 
     def __init__(self) -> None:
         self._serving_flag = mmap.mmap(-1, 1)
+        self._can_serve_flag = mmap.mmap(-1, 1)
+        self._output_bytes = 0
         self._buffers = StandardBuffers(self._count_dropped, lambda: self._is_serving)
         # The counter of the pipe that was forwarded last.
         self._dropped = memoryview(bytearray(8)).cast("q")
@@ -53,10 +55,20 @@ class Output:
         """Allow the launcher to drop output. A forked node calls this."""
         self._serving_flag[0] = 1
 
+    def report_can_serve(self) -> None:
+        """Let the first `STARTUP_BYTES` of standard output fail. A forked node calls this."""
+        self._can_serve_flag[0] = 1
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether standard output has failed, and the nodes are not servers."""
+        return not self._is_serving and self._buffers.of(1).failure is not None
+
     @property
     def fatal_error(self) -> OSError | None:
-        """The failure of standard output, unless the nodes are servers."""
-        return None if self._is_serving else self._buffers.of(1).failure
+        """The failure of standard output, unless the nodes are servers or may be about to be."""
+        is_early = self._can_serve_flag[0] and self._output_bytes <= STARTUP_BYTES
+        return self._buffers.of(1).failure if self.has_failed and not is_early else None
 
     def accepts(self, target: int) -> bool:
         """Return whether the launcher may read more output for the descriptor `target`."""
@@ -70,6 +82,8 @@ class Output:
         """Write or buffer `data` for the descriptor `target`. `dropped[0]` counts lost bytes."""
         if dropped is not None:
             self._dropped = dropped
+        if target == 1:
+            self._output_bytes += len(data)
         self._buffers.of(target).write(data, may_drop=self._is_serving)
 
     def flush(self) -> None:
@@ -110,6 +124,7 @@ class Pipe:
         self._dropped[0] = 0
         DROPPED_BYTES.append(self._dropped)
         RUN_MODE.report_serving = self._output.report_serving
+        RUN_MODE.report_can_serve = self._output.report_can_serve
 
     def forward(self, *, is_last: bool = False) -> None:
         """Queue the complete lines in the pipe. With `is_last`, also queue an incomplete one."""

@@ -130,7 +130,7 @@ class _Launcher:
                 self._is_stopping = True
                 discard_when_stalled()
         ERROR.write = write_now
-        return supervision.status or 0
+        return supervision.status or int(self._output.has_failed)
 
     def _fork(self, node: Node) -> bool:
         """Start a run of `node`, and return whether this OS process is the new node."""

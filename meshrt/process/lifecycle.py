@@ -53,6 +53,7 @@ from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stalled_output import discard_when_stalled
+from meshrt.system.stdio import exit_on_write_error
 
 # The recursion limit for processes, in calls.
 _DEPTH: Final = 150_000
@@ -214,7 +215,9 @@ class _Program:
         backlog = async_stdio.backlog()
         await _call_all([async_stdio.wait_drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
         # Only a signal makes the exit urgent. Otherwise a slow reader gets all the output.
-        while not self.signalled and 0 < async_stdio.backlog() < backlog:
+        while not self.signalled and (
+            0 < async_stdio.backlog() < backlog or async_stdio.has_startup_backlog()
+        ):
             backlog = async_stdio.backlog()
             await _call_all([async_stdio.wait_drained], _FLUSH_SECONDS)
 
@@ -325,8 +328,11 @@ def run(
         program.deadline.cancel()
         thread_offload.remove()
         is_server = not async_stdio.has_backpressure()
+        write_error = async_stdio.startup_failure()
         async_stdio.remove()
         _reset()
+    if write_error and not status:
+        exit_on_write_error(write_error)
     # A service manager cannot restart a failed server until it has exited.
     if _needs_deadline() and (program.signalled or (is_server and status)):
         program.deadline.start_at_exit(status)

@@ -14,10 +14,12 @@ class RunMode:
         is_standalone: Whether the OS process is a Mesh program, and not a Python host.
         is_hosted: Whether a Python program has imported a Mesh package.
         can_start_client: Whether the loaded program has code that starts a client.
+        can_serve: Whether the loaded program has code that starts a server or a node.
         is_supervised: Whether the OS process is a node of the launcher, which handles a second
             signal.
         forbid_restart: A function that tells the launcher, if there is one, that a restart of this
             node would fail in the same way.
+        report_can_serve: A function that tells the launcher, if there is one, about `can_serve`.
         report_serving: A function that tells the launcher, if there is one, that this program is a
             server, whose output may be dropped.
         start_heartbeats: A function that starts the reports to the launcher, if there is one. It
@@ -27,12 +29,14 @@ class RunMode:
     """
 
     __slots__ = (
+        "can_serve",
         "can_start_client",
         "disable_watchdog",
         "forbid_restart",
         "is_hosted",
         "is_standalone",
         "is_supervised",
+        "report_can_serve",
         "report_serving",
         "start_heartbeats",
     )
@@ -40,9 +44,9 @@ class RunMode:
     def __init__(self) -> None:
         self.is_standalone = False
         self.is_hosted = False
-        self.can_start_client = False
+        self.can_serve = self.can_start_client = False
         self.is_supervised = False
-        self.forbid_restart = self.report_serving = _do_nothing
+        self.forbid_restart = self.report_can_serve = self.report_serving = _do_nothing
         self.start_heartbeats = self.disable_watchdog = _do_nothing
 
 

@@ -121,6 +121,13 @@ def _write_bytes(binary: Any, data: bytes) -> None:
             select.select([], [binary.fileno()], [])
 
 
+STARTUP_BYTES = 16_384
+"""The size of the first output of a program that can become a server. It may be lost or queued.
+
+Such a program often prints before it listens. It may also be running as a command, which must
+still stop when its reader does.
+"""
+
 OUTPUT = StdStream()
 ERROR = StdStream()
 

@@ -30,6 +30,8 @@ end
 
 NODE = """
 fn main() do
+  println("starting")
+  Timer.sleep(20)
   Node.start("quiet@127.0.0.1:0", "a cookie for tests")
   println("lost")
   IO.eprintln("still running")
@@ -84,6 +86,24 @@ def test_server_responds_and_counts_the_dropped_bytes(
         wait_until(lambda: sample in client.request("/metrics").body, "the bytes are counted")
 
 
-def test_node_keeps_running(tmp_path: Path) -> None:
-    with without_reader(tmp_path, NODE) as process:
+@pytest.mark.parametrize(
+    "options",
+    [(), pytest.param(("--nodes", "1"), marks=pytest.mark.slow)],
+    ids=["alone", "launcher"],
+)
+def test_node_keeps_running_even_if_it_prints_before_it_starts(
+    tmp_path: Path, options: tuple[str, ...]
+) -> None:
+    with without_reader(tmp_path, NODE, *options) as process:
         log_line(process, "still running")
+
+
+def test_http_server_may_print_before_it_listens(tmp_path: Path) -> None:
+    source = """
+fn main() do
+  println("starting")
+  HTTP.serve(HTTP.router(), 0, "127.0.0.1")
+end
+"""
+    with without_reader(tmp_path, source) as process:
+        log_line(process, "listening on")

@@ -13,7 +13,8 @@ writable. Later writes join the same queue, so output is never interleaved or re
 * At shutdown, queued output is written until the flush timeout expires. After SIGINT or SIGTERM,
   `meshrt.system.stalled_output` also limits the writes that block.
 
-A server must not wait for its reader, so `server_output` diverts its writes.
+A server must not wait for its reader, so `server_output` diverts its writes. Before that, the first
+`STARTUP_BYTES` of a program that can become a server neither wait nor fail.
 
 Code in this module is not preemptible.
 """
@@ -35,8 +36,9 @@ from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.nonblocking_write import Sink
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stalled_output import DISCARDED
-from meshrt.system.stdio import ERROR, OUTPUT, exit_on_write_error, write_now
+from meshrt.system.stdio import ERROR, OUTPUT, STARTUP_BYTES, exit_on_write_error, write_now
 
 if TYPE_CHECKING:
     from meshrt.system.stdio import StdStream
@@ -198,7 +200,12 @@ class WriteQueue:
 
 
 class AsyncStream:
-    """A non-blocking writer for a standard stream. `fail` receives errors of queued writes."""
+    """A non-blocking writer for a standard stream. `fail` receives errors of queued writes.
+
+    Attributes:
+        startup_failure: The error of a write within `STARTUP_BYTES`, if one has failed.
+        has_startup_backlog: Whether such a write has left a backlog.
+    """
 
     def __init__(self, standard: StdStream, fail: Callable[[OSError], object]) -> None:
         self._standard = standard
@@ -209,6 +216,9 @@ class AsyncStream:
         self._queue: WriteQueue | None = None
         self._queues: list[WriteQueue] = []
         self.diversion: Diversion | None = None
+        self.startup_failure: OSError | None = None
+        self.has_startup_backlog = False
+        self._startup_bytes = STARTUP_BYTES if RUN_MODE.can_serve and RUN_MODE.is_standalone else 0
         standard.write = self.write
 
     def write(self, stream: Any, text: str, report: bool) -> None:
@@ -219,6 +229,8 @@ class AsyncStream:
         """
         if self.diversion is not None:
             self._write_diverted(self.diversion, stream, text)
+            return
+        if self._startup_bytes > 0 and not report and self._write_at_startup(stream, text):
             return
         if stream is not self._stream:
             self._switch_stream(stream)
@@ -252,6 +264,18 @@ class AsyncStream:
         self._standard.write = write_now
         for queue in self._queues:
             queue.sink.close()
+
+    def _write_at_startup(self, stream: Any, text: str) -> bool:
+        """Write without waiting or failing. Return False if `text` exceeds the allowance."""
+        self._startup_bytes -= len(text)
+        if self._startup_bytes < 0:
+            return False
+        try:
+            self.write(stream, text, True)
+        except OSError as failure:
+            self.startup_failure = failure
+        self.has_startup_backlog = self.backlog > 0
+        return True
 
     def _write_diverted(self, diversion: Diversion, stream: Any, text: str) -> None:
         data = text.encode("utf-8", "backslashreplace")
@@ -311,6 +335,16 @@ def divert(diversion: Diversion) -> None:
 def backlog() -> int:
     """Return the number of queued bytes. Diverted output does not count."""
     return sum(async_stream.backlog for async_stream in _streams)
+
+
+def has_startup_backlog() -> bool:
+    """Return whether output is queued that a program without a server would have waited for."""
+    return any(stream.has_startup_backlog and stream.backlog for stream in _streams)
+
+
+def startup_failure() -> OSError | None:
+    """Return the error that standard output has deferred, unless the program is a server now."""
+    return _streams[0].startup_failure if has_backpressure() else None
 
 
 def remove() -> None:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 from collections.abc import Callable
 from typing import Any
+
+import pytest
 
 # The server waits for a line of input, prints 3 MB in several ways, and runs `LAST`.
 SERVER = """
@@ -82,3 +85,50 @@ def test_server_exits_normally_with_closed_stdout_and_unread_stderr(
         finally:
             child.kill()
         assert "standard output cannot be written: Broken pipe" in child.stderr.readline()
+
+
+# The program could become a server, but never does.
+COMMAND = """
+import os
+from meshrt.loader import declare_server, start_logging
+from meshrt.process import lifecycle
+from meshrt.std.prelude import println
+
+declare_server()
+start_logging()
+lifecycle._FLUSH_SECONDS = 0.001
+
+def main(me):
+    println("first")
+    os.write(2, b"continued\\n")
+    while ENDLESS:
+        println("more")
+    yield from me.sleep(1)
+"""
+
+
+@pytest.mark.parametrize("is_endless", [pytest.param(False, marks=pytest.mark.slow), True])
+def test_command_of_a_server_program_still_fails_on_a_closed_output(
+    in_own_process: Callable[..., Any], is_endless: bool
+) -> None:
+    reader, writer = os.pipe()
+    os.close(reader)
+    with in_own_process(COMMAND.replace("ENDLESS", str(is_endless)), stdout=writer) as child:
+        os.close(writer)
+        assert (child.stderr.read(), child.wait()) == ("continued\n", 1)
+
+
+def test_first_lines_do_not_wait_for_a_full_pipe_and_are_not_lost(
+    in_own_process: Callable[..., Any],
+) -> None:
+    reader, writer = os.pipe()
+    os.set_blocking(writer, False)
+    size = os.write(writer, bytes(1 << 20))
+    os.set_blocking(writer, True)
+    source = COMMAND.replace("ENDLESS", "False")
+    with in_own_process(source, stdout=writer) as child, open(reader, "rb") as output:
+        os.close(writer)
+        assert child.stderr.readline() == "continued\n"
+        with pytest.raises(subprocess.TimeoutExpired):
+            child.wait(0.15)
+        assert (output.read()[size:], child.wait()) == (b"first\n", 0)

@@ -15,6 +15,7 @@ from meshrt.launcher.output import Output
 from meshrt.system import output_buffer
 from meshrt.system.nonblocking_write import Sink
 from meshrt.system.output_buffer import CAPACITY, OutputBuffer
+from meshrt.system.stdio import STARTUP_BYTES
 
 LINE = b"x" * 9999 + b"\n"
 LINES = 3 * CAPACITY // len(LINE)
@@ -133,6 +134,16 @@ def test_closed_output_stops_a_launcher_without_servers(capfd: pytest.CaptureFix
         output.add(1, LINE)
         assert isinstance(output.fatal_error, BrokenPipeError)
     assert capfd.readouterr().err == ""
+
+
+def test_launcher_tolerates_a_closed_output_for_the_first_lines_of_a_server() -> None:
+    with launcher_output(1) as (output, reader):
+        reader.close()
+        output.report_can_serve()
+        output.add(1, b"starting\n")
+        assert output.fatal_error is None and output.has_failed
+        output.add(1, bytes(STARTUP_BYTES))
+        assert isinstance(output.fatal_error, BrokenPipeError)
 
 
 def test_streams_that_share_a_pipe_do_not_mix_their_lines() -> None:
