@@ -1,7 +1,8 @@
 """The implementation of the `Workflow` module, whose docstrings describe these functions.
 
 A request to a run takes one of three paths. A body records it as an operation, an entity's handler
-stores it with its turn, and any other process sends it and waits for the commit.
+stores it with its turn, and any other process sends it and waits for the commit. Only the
+last path has a timeout, which is the argument `seconds`.
 """
 
 from __future__ import annotations
@@ -45,18 +46,28 @@ def handle(id: str, workflow: Workflow) -> Run:
     return Run(workflow.name, id, workflow.result_type)
 
 
-def start(me: Process, id: str, workflow: Workflow, *arguments: Any) -> Later:
+def start(
+    me: Process, id: str, workflow: Workflow, *arguments: Any, seconds: float = client.TIMEOUT
+) -> Later:
     """Implement `Workflow.start`."""
     run = handle(id, workflow)
     address, data = _address(run), serialize(arguments, "the arguments", MAX_VALUE)
     if (execution := EXECUTIONS.get(me)) is not None:
         yield from execution.start(me, workflow, id, data)
     else:
-        yield from _send(me, address, "start", (workflow.parameters, run.type, data, ()))
+        yield from _send(me, address, "start", (workflow.parameters, run.type, data, ()), seconds)
     return run
 
 
-def signal(me: Process, run: Run, signal: Signal, value: Any, id: str | None = None) -> Later:
+def signal(
+    me: Process,
+    run: Run,
+    signal: Signal,
+    value: Any,
+    id: str | None = None,
+    *,
+    seconds: float = client.TIMEOUT,
+) -> Later:
     """Implement `Workflow.signal`."""
     _check_name(signal.text, "name of the signal")
     name, data = signal_name(signal.text, signal.type), serialize(value, "the signal", MAX_VALUE)
@@ -65,35 +76,42 @@ def signal(me: Process, run: Run, signal: Signal, value: Any, id: str | None = N
         return execution.signal(me, _address(run), name, data, request_id)
     if id is not None and me in RUNNING:
         raise Panic("a signal from an entity takes effect exactly once, so remove its `id:`")
-    return _send(me, _address(run), "signal", (name, data), request_id)
+    return _send(me, _address(run), "signal", (name, data), seconds, request_id)
 
 
-def cancel(me: Process, run: Run) -> Later:
+def cancel(me: Process, run: Run, *, seconds: float = client.TIMEOUT) -> Later:
     """Implement `Workflow.cancel`."""
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.cancel(me, _address(run))
-    return _send(me, _address(run), "cancel", (False, ""))
+    return _send(me, _address(run), "cancel", (False, ""), seconds)
 
 
 def _send(
-    me: Process, address: Address, handler: str, arguments: tuple[Any, ...], id: bytes | None = None
+    me: Process,
+    address: Address,
+    handler: str,
+    arguments: tuple[Any, ...],
+    seconds: float,
+    id: bytes | None = None,
 ) -> Generator[Any, Any, None]:
     if (cluster := current_client()) is not None:
-        yield from gateway.change_run(me, cluster, address, handler, arguments, id)
+        yield from gateway.change_run(me, cluster, address, handler, arguments, id, seconds)
         return
     if (turn := RUNNING.get(me)) is not None:
         client.cast(turn, address, handler, arguments)
         return
     driver = current_driver()
-    send = partial(client.request, me, driver, address, handler, arguments, id=id)
-    yield from client.to_existing(me, driver, address, send)
+    send = partial(client.request, me, driver, address, handler, arguments, seconds, id)
+    yield from client.to_existing(me, driver, address, send, seconds)
 
 
 def _timed_out(_failure: EntityCallFailed) -> Any:
     return outcomes.TIMED_OUT
 
 
-def status(me: Process, run: Run, on_timeout: OnTimeout = _timed_out) -> Later:
+def status(
+    me: Process, run: Run, on_timeout: OnTimeout = _timed_out, *, seconds: float = client.TIMEOUT
+) -> Later:
     """Implement `Workflow.status`."""
     address = _address(run)
     if (execution := EXECUTIONS.get(me)) is not None:
@@ -101,9 +119,9 @@ def status(me: Process, run: Run, on_timeout: OnTimeout = _timed_out) -> Later:
     _reject_uncommitted(me, address)
     try:
         if (cluster := current_client()) is not None:
-            record = yield from gateway.read_run(me, cluster, address, None)
+            record = yield from gateway.read_run(me, cluster, address, None, seconds)
         else:
-            record = yield from client.read_record(me, current_driver(), address, "status")
+            record = yield from client.read_record(me, current_driver(), address, "status", seconds)
     except EntityCallFailed as failure:
         if failure.is_permanent:
             raise

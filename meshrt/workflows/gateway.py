@@ -39,6 +39,7 @@ def change_run(
     handler: str,
     arguments: tuple[Any, ...],
     id: bytes | None,
+    seconds: float = client.TIMEOUT,
 ) -> Generator[Any, Any, None]:
     """Start, signal or cancel a run through a node. Raises `EntityCallFailed`."""
     fields = (*address, handler, encode_term(arguments), id)
@@ -50,7 +51,7 @@ def change_run(
     request = Request(
         "workflow.change",
         fields,
-        client.TIMEOUT,
+        seconds,
         Delivery.EXACTLY_ONCE,
         address=address,
         schema=schema,
@@ -61,14 +62,14 @@ def change_run(
 
 
 def read_run(
-    me: Process, cluster: Client, address: Address, ms: int | None
+    me: Process, cluster: Client, address: Address, ms: int | None, seconds: float = client.TIMEOUT
 ) -> Generator[Any, Any, Record | None]:
     """Return the record of a run through a node, or None if it does not exist.
 
-    Unless `ms` is None, wait for that many milliseconds until the run is settled. Raises
-    `EntityCallFailed`, whose status is `UNAVAILABLE` after a timeout.
+    Unless `ms` is None, wait for that many milliseconds until the run is settled. Otherwise
+    the timeout is `seconds`. Raises `EntityCallFailed`, with `UNAVAILABLE` after a timeout.
     """
-    timeout = client.TIMEOUT if ms is None else max(ms / 1000, client.ROUND_TRIP)
+    timeout = seconds if ms is None else max(ms / 1000, client.ROUND_TRIP)
     request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
     status, reply = yield from exchange(me, cluster, request)
     if status != protocol.OK:

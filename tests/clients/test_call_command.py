@@ -17,6 +17,7 @@ from meshc.cli.commands import call as command
 from meshc.cli.json_results import json_of
 from meshc.cli.json_values import value_of
 from meshc.types.terms.print import show_stored
+from meshrt.workflows import gateway
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.python_host import python_host
@@ -141,7 +142,8 @@ def test_timeouts_leave_the_outcome_open(bank: Call, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(command, "connect", lambda *a, **k: connect(*a, **k | {"timeout": 60_000}))
     status, _, errors = bank("Account.slow_deposit", "slow", "1", "600000", "--timeout-ms", "100")
     assert status == 4 and "may or may not" in errors
-    status, _, errors = bank("grant", "waiting", "cy", "7", "--wait", "--timeout-ms", "1")
+    assert bank("grant", "waiting", "cy", "7")[0] == 0
+    status, _, errors = bank("grant.result", "waiting", "--timeout-ms", "1")
     assert status == 5 and "has not finished" in errors
 
 
@@ -149,6 +151,37 @@ def test_workflow_is_started_and_awaited(bank: Call) -> None:
     assert bank("grant", "g1", "di", "7") == (0, '{"id":"g1","workflow":"Main.grant"}', "")
     assert bank("refund", "r1", "7", "--wait") == (0, "7", "")
     assert bank("refund", "r2", "0", "--wait") == (3, '"nothing to refund"', "")
+
+
+def test_run_is_signalled_inspected_and_cancelled(bank: Call) -> None:
+    for run in ("approved", "cancelled"):
+        assert bank("grant", run, "eve", "7")[0] == 0
+    assert bank("grant.signal", "approved", "approval", "true", "--id", "a") == (0, "null", "")
+    assert bank("grant.result", "approved") == (0, "7", "")
+    assert json.loads(bank("grant.status", "approved")[1])["state"]["tag"] == "Completed"
+    assert bank("grant.cancel", "cancelled") == (0, "null", "")
+    for arguments, expected, text in [
+        ("grant.result cancelled", 5, "was cancelled"),
+        ("grant.status absent", 1, "does not exist"),
+        ("grant.signal approved approval 1", 2, "(`value`) does not have the type Bool"),
+        ("grant.signal approved aproval true", 2, "Its signals are: approval"),
+        ("approval approved true", 2, "`meshc call WORKFLOW.signal RUN_ID approval VALUE`"),
+    ]:
+        status, output, errors = bank(*arguments.split())
+        assert (status, output) == (expected, "") and text in errors
+
+
+def test_timeout_applies_to_requests_to_runs(bank: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+    timeouts, exchange = [], gateway.exchange
+
+    def record(me: Any, cluster: Any, request: Any) -> Any:
+        timeouts.append(request.timeout)
+        return exchange(me, cluster, request)
+
+    monkeypatch.setattr(gateway, "exchange", record)
+    for arguments in ("grant t fay 7", "grant.signal t approval false", "grant.status t"):
+        assert bank(*arguments.split(), "--timeout-ms", "70000")[0] == 0
+    assert timeouts == [70] * 3
 
 
 def test_named_service_takes_calls_and_casts(bank: Call) -> None:

@@ -2,43 +2,62 @@
 
 from __future__ import annotations
 
+import argparse
 import sys
-from collections.abc import Sequence
 from typing import Any, Final
 
-from meshc.cli.call.targets import Target
+from meshc.cli.call.targets import Kind, Target
 from meshc.cli.json_values import Declarations, UnknownType, value_of
 from meshc.cli.parser import UsageError
+from meshc.cli.signal_types import SignalTypes
 from meshc.types.terms.print import show, show_stored
-from meshc.types.terms.term import Type
 from meshrt.json.decode import JsonMismatch
 from meshrt.json.encode import json_string
 from meshrt.json.strict_parser import JsonSyntaxError
+from meshrt.values.structs.workflows import Signal
 
 _STANDARD_INPUT: Final = "-"
 
 
-def argument_values(target: Target, texts: Sequence[str], types: Declarations) -> list[Any]:
-    """Return a value for each parameter. The project must be loaded. Raises `UsageError`."""
-    if len(texts) != (count := len(target.parameters)):
+def argument_values(
+    target: Target, options: argparse.Namespace, types: Declarations, signals: SignalTypes
+) -> list[Any]:
+    """Return a value for each parameter. The project must be loaded. Raises `UsageError`.
+
+    The name of a signal becomes a `Signal`.
+    """
+    texts: list[str] = options.arguments
+    parameters = [(name, show_stored(type_), show(type_)) for name, type_ in target.parameters]
+    signal = None
+    if target.kind is Kind.RUN_SIGNAL and len(texts) > 1:
+        try:
+            signal = Signal(texts[1], signals.select(texts[1], options.type))
+        except ValueError as error:
+            raise UsageError(str(error)) from None
+        parameters[2] = "value", signal.type, signal.type
+        if signal.type == "()" and len(texts) == 2:
+            texts = [*texts, "null"]
+    if len(texts) != (count := len(parameters)):
         raise UsageError(
             f"`{target.name}` takes {count} argument{'s' * (count != 1)}, not {len(texts)}: "
             f"{target.name}{target.signature}"
         )
     if texts.count(_STANDARD_INPUT) > 1:
         raise UsageError("only one argument can be `-`, which reads standard input")
-    return [
-        _value(f"argument {number} (`{name}`)", text, type_, types)
-        for number, (text, (name, type_)) in enumerate(
-            zip(texts, target.parameters, strict=True), 1
+    values = [
+        _value(f"argument {number} (`{name}`)", text, stored, title, types)
+        for number, (text, (name, stored, title)) in enumerate(
+            zip(texts, parameters, strict=True), 1
         )
     ]
+    if signal is not None:
+        values[1] = signal
+    return values
 
 
-def _value(subject: str, text: str, type_: Type, types: Declarations) -> Any:
+def _value(subject: str, text: str, stored: str, title: str, types: Declarations) -> Any:
     if text == _STANDARD_INPUT:
         text = _read_input(subject)
-    stored = show_stored(type_)
     takes_word = stored == "String" or (stored == "Option<String>" and text != "null")
     if takes_word and not text.startswith('"'):
         # An unset shell variable must not select the entity with the empty key.
@@ -48,9 +67,9 @@ def _value(subject: str, text: str, type_: Type, types: Declarations) -> Any:
     try:
         return value_of(text, stored, types)
     except JsonSyntaxError as error:
-        raise UsageError(f"{subject} is not JSON for the type {show(type_)}: {error}") from None
+        raise UsageError(f"{subject} is not JSON for the type {title}: {error}") from None
     except JsonMismatch as mismatch:
-        problem = f"does not have the type {show(type_)}: {mismatch.text()}"
+        problem = f"does not have the type {title}: {mismatch.text()}"
         raise UsageError(f"{subject} {problem}") from None
     except UnknownType as error:
         raise UsageError(f"{subject} needs a value of {error}, which has no JSON form") from None

@@ -6,11 +6,13 @@ The requests take the same path as those of a Python client, so the program must
 from __future__ import annotations
 
 import argparse
+from collections.abc import Callable
 from enum import IntEnum
+from functools import partial
 from importlib import import_module
-from typing import Any
+from typing import Any, NoReturn
 
-from meshc.cli.call.targets import Kind, Target
+from meshc.cli.call.targets import READING, Kind, Target
 from meshc.lower.pyast.global_names import plan
 from meshc.modules.naming import python_name
 from meshc.types.terms.term import TCon, Type
@@ -45,10 +47,13 @@ def perform(target: Target, values: list[Any], options: argparse.Namespace) -> t
     """Send the request, and return its result and the type of that. Raises `RequestFailed`."""
     module = import_module(python_name(target.module.name))
     function = getattr(module, plan(target.module).names[target.definition])
+    if target.kind is Kind.RUN_RESULT:
+        return _await_result(api.handle(values[0], function), options.timeout_ms), target.result
     try:
         result = _send(target, function, values, options)
     except (MeshPanic, ClientError) as error:
-        status = Status.UNKNOWN if isinstance(error, CallInDoubt) else Status.NO_EFFECT
+        is_in_doubt = isinstance(error, CallInDoubt) and target.kind not in READING
+        status = Status.UNKNOWN if is_in_doubt else Status.NO_EFFECT
         raise RequestFailed(status, str(error)) from None
     if target.kind is not Kind.WORKFLOW:
         return result, target.result
@@ -58,8 +63,22 @@ def perform(target: Target, values: list[Any], options: argparse.Namespace) -> t
 
 
 def _send(target: Target, function: Any, values: list[Any], options: argparse.Namespace) -> Any:
-    if target.kind is Kind.WORKFLOW:
-        return in_cluster(_unchanged, Suspending(api.start), values[0], function, *values[1:])
+    def request_run(operation: Callable[..., Any], *arguments: Any) -> Any:
+        timed = partial(operation, seconds=options.timeout_ms / 1000)
+        return in_cluster(_unchanged, Suspending(timed), *arguments)
+
+    match target.kind:
+        case Kind.WORKFLOW:
+            return request_run(api.start, values[0], function, *values[1:])
+        case Kind.RUN_SIGNAL:
+            return request_run(api.signal, api.handle(values[0], function), *values[1:], options.id)
+        case Kind.RUN_CANCEL:
+            return request_run(api.cancel, api.handle(values[0], function))
+        case Kind.RUN_STATUS:
+            outcome = request_run(api.status, api.handle(values[0], function), _raise)
+            if not isinstance(outcome, Ok):
+                raise RequestFailed(Status.NO_EFFECT, f"the run `{values[0]}` does not exist")
+            return outcome._0
     if target.kind in (Kind.SERVICE_CALL, Kind.SERVICE_CAST):
         pid = RoutedPid(options.name)
         return call_service(_unchanged, function, pid, options.timeout_ms, *values)
@@ -72,11 +91,15 @@ def _unchanged(value: Any) -> Any:
     return value
 
 
+def _raise(failure: Exception) -> NoReturn:
+    raise failure
+
+
 def _await_result(run: Any, ms: int) -> Any:
     try:
         outcome = in_cluster(_unchanged, Suspending(api.await_run), run, ms)
     except (MeshPanic, ClientError) as error:
-        reason = f"has been started, but its result is unavailable: {error}"
+        reason = f"may have a result, but it is unavailable: {error}"
     else:
         if isinstance(outcome, Ok):
             return outcome._0
@@ -86,7 +109,7 @@ def _await_result(run: Any, ms: int) -> Any:
             case workflow_error.Cancelled:
                 reason = "was cancelled"
             case workflow_error.NotFound:
-                reason = "has been deleted"
+                reason = "does not exist"
             case _:
                 reason = f"has not finished within {ms} ms{unit_advice(ms)}"
                 reason += ". Repeat the command to wait again"

@@ -1,11 +1,11 @@
-"""The targets of `meshc call`: the handlers of entities and services, and workflows."""
+"""The targets of `meshc call`: the handlers of entities and services, workflows and their runs."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from enum import Enum
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from meshc.bindings.function_builder import name_parameters
 from meshc.cli.parser import UsageError
@@ -13,7 +13,7 @@ from meshc.diagnostics.suggest import suggest
 from meshc.lower.pyast.global_names import Key
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, Scheme, TFun, Type, prune
+from meshc.types.terms.term import STRING, UNIT, Scheme, TCon, TFun, Type, prune
 from meshc.types.typed import TypedModule
 
 
@@ -26,6 +26,14 @@ class Kind(Enum):
     SERVICE_CALL = "service call"
     SERVICE_CAST = "service cast"
     WORKFLOW = "workflow"
+    RUN_SIGNAL = "run signal"
+    RUN_CANCEL = "run cancellation"
+    RUN_STATUS = "run status"
+    RUN_RESULT = "run result"
+
+
+READING: Final = (Kind.KEYS, Kind.RUN_STATUS, Kind.RUN_RESULT)
+"""The kinds of target that have no effect."""
 
 
 class Target(NamedTuple):
@@ -74,7 +82,26 @@ def _module_targets(module: TypedModule) -> Iterator[Target]:
             clauses = [clause.clause.params for clause in function.clauses]
             parameters = [("run_id", STRING), *name_parameters(clauses, type_.params)]
             key = ("fn", function.name, function.arity)
-            yield Target(module, function.name, Kind.WORKFLOW, key, parameters, type_.result)
+            workflow = Target(module, function.name, Kind.WORKFLOW, key, parameters, type_.result)
+            yield workflow
+            yield from _run_operations(workflow)
+
+
+def _run_operations(workflow: Target) -> Iterator[Target]:
+    # The signal's name selects the type of its value.
+    signal: list[tuple[str, Type]] = [("name", STRING), ("value", TCon("T"))]
+    for name, kind, parameters, result in (
+        ("signal", Kind.RUN_SIGNAL, signal, UNIT),
+        ("cancel", Kind.RUN_CANCEL, [], UNIT),
+        ("status", Kind.RUN_STATUS, [], TCon("RunStatus")),
+        ("result", Kind.RUN_RESULT, [], workflow.result),
+    ):
+        yield workflow._replace(
+            name=f"{workflow.name}.{name}",
+            kind=kind,
+            parameters=[workflow.parameters[0], *parameters],
+            result=result,
+        )
 
 
 def _handlers(module: TypedModule, service: ServiceInfo) -> Iterator[Target]:
@@ -101,13 +128,22 @@ def _function_type(declared: Scheme | Type) -> TFun:
     return type_
 
 
-def find_target(name: str, targets: dict[str, Target]) -> Target:
-    """Return the target with a short or a full name. Raises `UsageError` with suggestions."""
+def find_target(name: str, targets: dict[str, Target], signals: Container[str]) -> Target:
+    """Return the target with a short or a full name.
+
+    Raises `UsageError` with suggestions, also for a name that is one of the `signals`.
+    """
     by_name = {target.full_name: target for target in targets.values()} | targets
     if name in by_name:
         return by_name[name]
     if matches := [title for title, target in targets.items() if target.name == name]:
         raise UsageError(f"`{name}` is ambiguous. Use one of: {', '.join(matches)}")
+    senders = [title for title, target in targets.items() if target.kind is Kind.RUN_SIGNAL]
+    if name in signals and senders:
+        sender = senders[0] if len(senders) == 1 else "WORKFLOW.signal"
+        raise UsageError(
+            f"`{name}` is a signal. Send it with `meshc call {sender} RUN_ID {name} VALUE`"
+        )
     owner, _, last = name.rpartition(".")
     closest = suggest(name, by_name)
     candidates = [closest] if closest else []

@@ -12,12 +12,13 @@ from typing import Any, Final
 from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program, program_of
 from meshc.cli.call.arguments import argument_values
 from meshc.cli.call.requests import RequestFailed, Status, perform
-from meshc.cli.call.targets import Kind, Target, find_target, targets_of
+from meshc.cli.call.targets import READING, Kind, Target, find_target, targets_of
 from meshc.cli.json_results import json_of
 from meshc.cli.json_values import Declarations, declarations_of
 from meshc.cli.node_client import cookie_source, failure, table, try_write
 from meshc.cli.parser import UsageError
 from meshc.cli.report import Reporter
+from meshc.cli.signal_types import signal_types_of
 from meshc.discovery import ProjectError, discover, project_root
 from meshc.types.terms.term import TCon, Type, prune
 from meshrt.loader import install
@@ -36,7 +37,8 @@ _CONNECT_TIMEOUT_MS: Final = 5000
 
 # The kinds of target that each option applies to.
 _OPTION_KINDS: Final = {
-    "id": (Kind.ENTITY_CALL, Kind.ENTITY_CAST),
+    "id": (Kind.ENTITY_CALL, Kind.ENTITY_CAST, Kind.RUN_SIGNAL),
+    "type": (Kind.RUN_SIGNAL,),
     "after_ms": (Kind.ENTITY_CAST,),
     "name": (Kind.SERVICE_CALL, Kind.SERVICE_CAST),
     "wait": (Kind.WORKFLOW,),
@@ -55,14 +57,15 @@ def call(options: argparse.Namespace) -> int:
         targets = targets_of(analysis.modules)
         if options.target is None:
             return _list(targets)
-        target = find_target(options.target, targets)
+        signals = signal_types_of(analysis.modules)
+        target = find_target(options.target, targets, signals.by_name)
         _check_options(target, options)
         types = _load(analysis)
     except CompilationFailed as error:
         return reporter.failure(f"'{path}' does not compile", error.diagnostics)
     except ProjectError as error:
         return reporter.project_error(error)
-    values = argument_values(target, options.arguments, types)
+    values = argument_values(target, options, types, signals)
     try:
         _connect(options)
         return _print_result(*_request(target, values, options), types)
@@ -122,7 +125,7 @@ def _request(target: Target, values: list[Any], options: argparse.Namespace) -> 
     try:
         return perform(target, values, options)
     except KeyboardInterrupt:
-        if target.kind is not Kind.KEYS:
+        if target.kind not in READING:
             failure("call", "interrupted. The request may still take effect")
         raise
 

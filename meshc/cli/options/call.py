@@ -19,10 +19,14 @@ def add_options(parser: Parser) -> None:
     parser.usage = "meshc call [OPTIONS] [TARGET [ARGUMENT...]]"
     parser.epilog = (
         "exit status: 0 success, 1 failure without effect, 2 usage error, 3 the result is an Err, "
-        "4 unknown outcome, 5 the run has been started but has no result"
+        "4 unknown outcome, 5 the run has no result"
     )
     parser.add_argument(
-        "target", metavar="TARGET", nargs="?", help="a handler such as Order.place, or a workflow"
+        "target",
+        metavar="TARGET",
+        nargs="?",
+        help="a handler such as Order.place, a workflow, or an operation on its runs: "
+        "WORKFLOW.signal, WORKFLOW.cancel, WORKFLOW.status or WORKFLOW.result",
     )
     parser.add_argument(
         "arguments",
@@ -55,13 +59,18 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--id",
         type=non_empty_text,
-        help="for an entity: apply the request only once, however often it is sent with this id",
+        help="for an entity or a signal: apply it only once, however often it is sent with this id",
     )
     parser.add_argument(
         "--after-ms",
         type=_MILLISECONDS,
         metavar="N",
         help="for a cast to an entity: deliver it after N milliseconds",
+    )
+    parser.add_argument(
+        "--type",
+        type=non_empty_text,
+        help="for a signal: its type, if the program computes its name or uses several types",
     )
     parser.add_argument("--name", type=non_empty_text, help="for a service: its global name")
     parser.add_argument(

@@ -17,7 +17,8 @@ from meshrt.workflows.admin.replay import Checker, Problem
 async def check(store: SqlStore, options: argparse.Namespace) -> Report:
     """Return the findings. Each has the runs of one workflow that have the same problem."""
     project = await load_project(store, options.project, json=options.json)
-    checker, meter = Checker(store, project.signals, options.timeout_ms / 1000), Meter("checked {}")
+    checker = Checker(store, project.signals.by_name, options.timeout_ms / 1000)
+    meter = Meter("checked {}")
     groups: dict[tuple[str, Problem], dict[str, None]] = {}
     async for workflow, id_, problems in checker.verdicts():
         for problem in problems:

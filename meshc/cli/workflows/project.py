@@ -16,12 +16,10 @@ from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
 from meshc.cli.entities.reports import Rejected
 from meshc.cli.json_values import Declarations, declarations_of
 from meshc.cli.report import Reporter
+from meshc.cli.signal_types import SignalTypes, signal_types_of
 from meshc.discovery import ProjectError, discover
 from meshc.types.determinism.state_readers import StateReaders, state_readers
 from meshc.types.determinism.top_level_values import lets_of_workflows
-from meshc.types.terms.print import show_stored
-from meshc.types.terms.term import TCon, free_variables
-from meshc.types.typed import TypedModule
 from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import read_retired_fields
@@ -41,14 +39,11 @@ class Project(NamedTuple):
     """A loaded project. Its workflows are in `meshrt.workflows.registry.WORKFLOWS`.
 
     Attributes:
-        signals: The printed types of each signal whose name is a literal.
-        signal_types: The printed types of all signals.
         impure_upgrades: The `upgrade` functions that must not be run. See `StateReaders`.
     """
 
     types: Declarations
-    signals: dict[str, set[str]]
-    signal_types: set[str]
+    signals: SignalTypes
     impure_upgrades: set[tuple[str, str]]
 
 
@@ -85,7 +80,8 @@ async def load_project(
     # `meshc store verify` reports a damaged table itself.
     with suppress(StoreFailure):
         RETIRED_FIELDS.update(await complete(read_retired_fields(store, current_schema())))
-    return _describe(analysis.modules, readers)
+    modules = analysis.modules
+    return Project(declarations_of(modules), signal_types_of(modules), readers.impure_upgrades)
 
 
 def _initialize(names: list[str]) -> None:
@@ -99,17 +95,3 @@ def _initialize(names: list[str]) -> None:
     except Exception as failure:
         file, line = position_of(failure)
         raise Rejected(f"the build panics at {file}:{line}: {message_of(failure)}") from None
-
-
-def _describe(modules: list[TypedModule], readers: StateReaders) -> Project:
-    signals: dict[str, set[str]] = {}
-    for module in modules:
-        for signal in module.signals:
-            signals.setdefault(signal.text, set()).add(show_stored(signal.type))
-    signal_types = {
-        show_stored(type_.args[0])
-        for module in modules
-        for type_ in module.types.values()
-        if isinstance(type_, TCon) and type_.built_in == "Signal" and not free_variables([type_])
-    }
-    return Project(declarations_of(modules), signals, signal_types, readers.impure_upgrades)

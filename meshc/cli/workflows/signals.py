@@ -62,7 +62,10 @@ async def _typed_value(
         reason = f"the run does not wait for `{options.name}`"
         reason += f", but is at `{pending}`" if pending else " yet"
         project = await _project(store, options, reason)
-        type_ = _declared_type(project, options)
+        try:
+            type_ = project.signals.select(options.name, options.type)
+        except ValueError as error:
+            raise Rejected(str(error)) from None
     try:
         return type_, _serialize(options, type_, project)
     except UnknownType as error:
@@ -77,24 +80,6 @@ async def _project(store: SqlStore, options: argparse.Namespace, reason: str) ->
     from meshc.cli.workflows.project import load_project
 
     return await load_project(store, path or ".", json=options.json)
-
-
-def _declared_type(project: Project, options: argparse.Namespace) -> str:
-    types = project.signals.get(options.name)
-    if options.type is not None:
-        if options.type not in (allowed := types or project.signal_types):
-            listing = ", ".join(sorted(allowed)) or "(none)"
-            raise Rejected(f"the signal cannot have the type {options.type}, only: {listing}")
-        return str(options.type)
-    if not types:
-        listing = ", ".join(sorted(project.signals)) or "(none)"
-        raise Rejected(
-            f"the project has no signal `{options.name}`. Its signals are: {listing}. If it "
-            "computes the name, pass --type"
-        )
-    if len(types) > 1:
-        raise Rejected(f"pass one of the signal's types with --type: {', '.join(sorted(types))}")
-    return min(types)
 
 
 def _serialize(options: argparse.Namespace, type: str, project: Project | None) -> bytes:
