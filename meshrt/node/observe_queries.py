@@ -23,6 +23,7 @@ from meshrt.observe.process_info import information, stack
 from meshrt.observe.timing import enable_timing
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NAMES, PROCESSES, Process
+from meshrt.values.structs.typed_names import has_text
 
 if TYPE_CHECKING:
     from meshrt.node.client_server import ClientServer
@@ -87,7 +88,11 @@ def _find(cluster: Cluster, name_or_pid: str) -> Process | str:
     # A name that looks like a pid must not hide that process. A bare number can be a name.
     is_pid = number is not None and not name_or_pid.isdigit()
     process = None if is_pid else NAMES.find(name_or_pid)
-    if process is None and not is_pid and (pid := cluster.whereis(name_or_pid)):
+    if (
+        process is None
+        and not is_pid
+        and (pid := cluster.whereis(_full_name(cluster, name_or_pid)))
+    ):
         if pid.node != cluster.name:
             return pid.node
         process = PROCESSES.get(pid.number)
@@ -96,6 +101,16 @@ def _find(cluster: Cluster, name_or_pid: str) -> Process | str:
     if process is None or not process.alive:
         raise ValueError(f"no such process {name_or_pid}")
     return process
+
+
+def _full_name(cluster: Cluster, text: str) -> str:
+    """Return the global name of the `Name<T>` with this text, or else the text itself."""
+    if cluster.whereis(text) is not None:
+        return text
+    names = sorted(name for name in cluster.all_names() if has_text(name, text))
+    if len(names) > 1:
+        raise ValueError(f"{text} is ambiguous. Use one of: {', '.join(map(repr, names))}")
+    return names[0] if names else text
 
 
 def _list_clients(clients: ClientServer, limit: int) -> dict[str, Any]:

@@ -57,3 +57,22 @@ def test_only_the_busiest_of_many_clients_are_listed() -> None:
     assert [client["name"] for client in listing["entries"]] == ["7", "8", "9999"]
     lines = cluster._client_lines(listing)
     assert (lines[0], lines[-1], len(lines)) == ("clients: 10000", "  … 9997 more", 6)
+
+
+def test_process_is_found_by_the_text_of_its_typed_name() -> None:
+    homes = {
+        "Name<A> till": "a",
+        "Name<A> desk": "b",
+        "Name<B> desk": "c",
+        "Name<A> x": "d",
+        "x": "e",
+    }
+    pids = {name: SimpleNamespace(node=home) for name, home in homes.items()}
+    node: Any = SimpleNamespace(name="", whereis=pids.get, all_names=lambda: list(pids))
+
+    def home_of(text: str) -> Any:
+        return json.loads(trio.run(handle_query, node, node, "process", (text, 1), False))["home"]
+
+    assert [home_of(text) for text in ("till", "Name<B> desk", "x")] == ["a", "c", "e"]
+    with pytest.raises(ValueError, match="Use one of: 'Name<A> desk', 'Name<B> desk'"):
+        home_of("desk")

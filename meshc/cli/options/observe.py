@@ -21,7 +21,8 @@ def add_options(parser: Parser) -> None:
         "process",
         metavar="PROCESS",
         nargs="?",
-        help="pid, local name or global name of a process to show; its recent messages need a "
+        help="pid, local name, global name or text of a Name<T> of a process to show; "
+        "its recent messages need a "
         "node that runs with MESH_REPL=allow",
     )
     parser.add_argument(

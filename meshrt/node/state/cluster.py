@@ -391,6 +391,10 @@ class Cluster:
         entry = self._names.table.whereis(name)
         return entry.pid if entry is not None else None
 
+    def all_names(self) -> list[str]:
+        """Return all global names."""
+        return list(self._names.table)
+
     def names_of(self, number: int) -> list[str]:
         """Return the global names of the local process `number`."""
         return self._names.table.names_of(number)

@@ -15,6 +15,7 @@ connected to the same homes agree.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import islice
 
@@ -54,6 +55,9 @@ class NameTable:
         if len(entries) == 1:
             return next(iter(entries.values()))
         return min(entries.values(), key=conflict_order)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._by_name)
 
     def __len__(self) -> int:
         return len(self._by_name)

@@ -28,6 +28,11 @@ def global_name(text: str, type_: str) -> str:
     return f"Name<{type_}> {text}"
 
 
+def has_text(name: str, text: str) -> bool:
+    """Return whether `name` is the `global_name` of `text` for any type."""
+    return name.startswith("Name<") and name.endswith(f"> {text}")
+
+
 def show_typed_name(value: Any) -> str:
     """Format a struct with a `text` and a printed `type`, as in `Group<Int>("prices")`."""
     return f"{value.mesh_name}<{value.type}>({inspect(value.text)})"
