@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from meshc.pytest_plugin.members import Members
+from meshc.pytest_plugin.members import Members, Setup
 from meshrt.node.client.background import BackgroundClient
 from meshrt.node.client.current import HOST_CLIENT, RefusingClient
 from meshrt.node.client.target import parse_target
@@ -32,14 +32,15 @@ class Cluster:
         self.name: str = _node(node.self_name)
 
     def start(
-        self, project: str | os.PathLike[str], count: int = 1, *, setup: str | None = None
+        self, project: str | os.PathLike[str], count: int = 1, *, setup: Setup = None
     ) -> list[str]:
         """Start `count` nodes, connect to them, and return their names.
 
-        Each node loads `project` but does not run its `main`. `setup` names a `pub fn` of the entry
-        module, which the last node calls without arguments, for example to register a service.
+        Each node loads `project` but does not run its `main`. The last node calls `setup` without
+        arguments, for example to register a service. It is a `pub fn` of any module, or a name such
+        as `"open_till"` or `"Shop.Tills.open_till"`.
 
-        Raises RuntimeError if a node fails to start. The node prints the reason to stderr.
+        Raises RuntimeError with the reason if a node fails to start.
         """
         names = self._members.start(project, count, setup)
         for name in names:
@@ -76,7 +77,7 @@ class ClientCluster:
         )
 
     def start(
-        self, project: str | os.PathLike[str], count: int = 1, *, setup: str | None = None
+        self, project: str | os.PathLike[str], count: int = 1, *, setup: Setup = None
     ) -> list[str]:
         """Start nodes like `Cluster.start`, and connect as a client of all running nodes.
 

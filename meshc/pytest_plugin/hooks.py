@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from meshc.pytest_plugin import advice
 from meshc.sim_options import add_sim_options, sim_options
 from meshrt.system import settings
 from meshrt.system.connect_policy import CONNECT_POLICY
@@ -70,6 +71,19 @@ def pytest_runtestloop() -> Generator[None, object, object]:
         return (yield)
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> None:
+    """Add advice to the failure of a test whose process lacks the server's environment."""
+    fixtures = getattr(item, "fixturenames", ())
+    if call.excinfo is None or "mesh" not in fixtures or "mesh_client" in fixtures:
+        return
+    from meshrt.python.errors import MeshPanic
+
+    error = call.excinfo.value
+    if isinstance(error, MeshPanic) and advice.lacks_environment(str(error)):
+        error.add_note(advice.IN_PROCESS)
+
+
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
     """Collect the tests of a `*.test.mpl` file."""
     if not file_path.name.endswith(".test.mpl"):
@@ -84,7 +98,8 @@ def mesh() -> Iterator[Any]:
     """Run the Mesh runtime for one test, and provide the `meshrt.python` module.
 
     For example, the test can call `mesh.Inbox()` and `mesh.send(pid, 1)`. Entities start with an
-    empty store in memory. `connect`, `disconnect` and `MESH_CONNECT` have no effect.
+    empty store in memory. `connect`, `disconnect` and `MESH_CONNECT` have no effect. A top-level
+    `let` is evaluated, and a Python package imported, only when a call needs it.
     """
     import meshrt.python
     from meshc.pytest_plugin.isolation import isolated

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import json
 import os
 import secrets
 import subprocess
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 
+from meshc.modules.naming import ENTRY
+from meshc.pytest_plugin import advice
 from meshrt.system.settings import CONNECT, STORE
 
 # The time to wait for a node's OS process to exit, in seconds.
 _EXIT_TIMEOUT_SECONDS = 60
+
+Setup = str | Callable[[], object] | None
+"""A `pub fn` of the project, or its name."""
 
 
 class Members:
@@ -27,13 +34,15 @@ class Members:
         """Return the names of the nodes that have not been killed."""
         return list(self._running)
 
-    def start(self, project: str | os.PathLike[str], count: int, setup: str | None) -> list[str]:
+    def start(self, project: str | os.PathLike[str], count: int, setup: Setup) -> list[str]:
         """Start `count` nodes that connect to all others, and return their names.
 
         The last one calls the function `setup`. Raises RuntimeError if a node fails to start.
         """
         if count < 1:
             raise ValueError(f"the number of nodes must be at least 1, not {count}")
+        if callable(setup):
+            setup = f"{setup.__module__.partition('.')[2] or ENTRY}.{setup.__name__}"
         command = [sys.executable, "-P", "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
         environment = os.environ | {STORE.name: self._store}
         # The variable would make each node a client.
@@ -52,8 +61,13 @@ class Members:
         # A node that has already failed has closed the pipe.
         with suppress(BrokenPipeError):
             print(self.cookie, *self._running, file=process.stdin, flush=True)
-        if not (name := process.stdout.readline().strip()):
-            raise RuntimeError("a node of the cluster failed to start. See its standard error")
+        report = json.loads(process.stdout.readline() or "{}")
+        name: str | None = report.get("name")
+        if name is None:
+            reason = report.get("error", "it has exited. See its standard error")
+            if advice.lacks_environment(reason):
+                reason += f"\n{advice.ON_NODES}"
+            raise RuntimeError(f"a node of the test's cluster failed to start: {reason}")
         self._running[name] = process
         return name
 

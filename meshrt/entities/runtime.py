@@ -222,7 +222,9 @@ def start_hosting() -> None:
 
 
 def _has_pending_lets() -> bool:
-    return any(definition.values is None for definition in LAZY_GLOBALS)
+    """Return whether hosting must wait for `let`s. A test evaluates only those that it reads."""
+    is_pending = any(definition.values is None for definition in LAZY_GLOBALS)
+    return is_pending and not entity_hooks.is_testing
 
 
 def _will_host() -> bool:

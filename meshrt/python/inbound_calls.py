@@ -39,7 +39,10 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
     future.add_done_callback(_preempt_if_cancelled)
     token = ensure()
     # Like `main`, a call in a program that hosts entities starts after all top-level `let`s.
-    needs_lets = lazy_globals.is_incomplete() and entity_hooks.will_host()
+    # A test serves no other program, and may lack the settings of the code that it does not call.
+    needs_lets = (
+        lazy_globals.is_incomplete() and entity_hooks.will_host() and not entity_hooks.is_testing
+    )
     task = convert, function, arguments, needs_lets
     with suppress(trio.RunFinishedError):
         token.run_sync_soon(scheduler.hooks.in_turn, _begin, future, *task)

@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 import socket
+import sys
 from pathlib import Path
+from types import ModuleType
 
 import pytest
 
+from meshc.pytest_plugin import advice
+from meshc.pytest_plugin.node_main import StartFailed, find_setup
 from tests.python.pytest_runs import run
 from tests.support.project_files import write_files
 
 APPLICATION = {
     "app/main.mpl": """\
+let secret = Env.get("SECRET_OF_THE_SERVER", "").to_int().expect("the secret is not set")
+
 @entity service Counter do
   fn init(_key :: Int) = 0
 
@@ -111,10 +117,14 @@ end
 """
 
 REAL_NODES = """\
+import os
+
 import pytest
 from app import Counter, Till, dial
 from conftest import ADDRESS
 from meshrt.python import NotConnected, connect, disconnect
+
+os.environ["SECRET_OF_THE_SERVER"] = "1"
 
 def test_client(mesh_client):
     with pytest.raises(NotConnected, match="mesh_client.start"):
@@ -166,3 +176,80 @@ def test_application_under_test_never_reaches_its_cluster_or_store(
         with pytest.raises(BlockingIOError):
             cluster.accept()
     assert not (tmp_path / "real.db").exists()
+
+
+SERVER_ONLY = {
+    "app/main.mpl": """\
+@python("a_package_of_the_server.pay") fn pay() -> Int
+
+let secret = Env.get("SECRET_OF_THE_SERVER", "").to_int().expect("the secret is not set")
+
+let step = 2
+
+@entity service Counter do
+  fn init(_key :: Int) = 0
+
+  call Next() :: Int do |count|
+    (count + step, count + step)
+  end
+
+  call Secret() :: Int do |count|
+    (count, secret)
+  end
+end
+
+@step fn read_secret() -> Int = secret
+
+@workflow pub fn total() -> Int = step + read_secret() + Counter.next(1)
+""",
+    "test_app.py": """\
+import meshc.importer
+
+app = meshc.importer.install("app")
+
+def test_unused_settings(mesh):
+    assert app.Counter.next(1) == 2
+
+def test_missing_setting(mesh):
+    app.Counter.secret(1)
+
+def test_workflow(mesh, monkeypatch):
+    monkeypatch.setenv("SECRET_OF_THE_SERVER", "10")
+    assert app.total.start("a").result(60_000) == 14
+
+def test_nodes(mesh_client):
+    mesh_client.start("app")
+""",
+}
+
+
+@pytest.mark.slow
+def test_only_real_nodes_need_the_whole_environment_of_the_server(tmp_path: Path) -> None:
+    write_files(tmp_path, SERVER_ONLY)
+    output = run(tmp_path, "--tb=short")
+    assert "= 2 failed, 2 passed =" in output, output
+    assert "the secret is not set" in output and advice.IN_PROCESS in output
+    assert "failed to start: there is no Python package `a_package_of_the_server`" in output
+    assert advice.ON_NODES in output and "Traceback" not in output
+
+
+def test_setup_is_a_function_of_any_module(monkeypatch: pytest.MonkeyPatch) -> None:
+    sources = {
+        "shop": "def both(): return 'main'",
+        "shop.tax_rate": "def both(): return 'tax'\ndef twice(): ...\ndef only(): return 'only'",
+        "shop.till": "def twice(): ...\ndef needs(cents): ...",
+        "shop.aio.tax_rate": "def only(): ...",
+    }
+    for name, source in sources.items():
+        monkeypatch.setitem(sys.modules, name, ModuleType(name))
+        exec(source, vars(sys.modules[name]))
+    shop = sys.modules["shop"]
+    names = "both", "Main.both", "TaxRate.both", "tax_rate.both", "only"
+    assert [find_setup(shop, name)() for name in names] == ["main", "main", "tax", "tax", "only"]
+    for name, reason in [
+        ("twice", "Use one of: tax_rate.twice, till.twice"),
+        ("Till.only", "no `pub fn Till.only`"),
+        ("needs", "no parameters"),
+    ]:
+        with pytest.raises(StartFailed, match=reason):
+            find_setup(shop, name)
