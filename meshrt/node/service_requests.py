@@ -157,7 +157,10 @@ def _missing(name: str) -> str:
     node = entity_hooks.node.value
     reason = f"noproc: no process has the global name `{name}`"
     if node is not None and node.cluster.is_started:
-        return reason
+        return (
+            f"{reason}. A name disappears with its process or node. To register it again, see "
+            '"Keeping a named service available" in docs/how-to/clients.md'
+        )
     return f"{reason} in this program, which is not connected to a cluster"
 
 

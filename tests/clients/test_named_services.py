@@ -73,7 +73,7 @@ def test_name_survives_a_restart_of_its_service(vault: Any) -> None:
     with pytest.raises(MeshCallError, match="division by zero") as raised:
         service.share(0)
     assert (raised.value.kind, kind_of_failure(first.add, 1)) == ("Crashed", "NoProcess")
-    with pytest.raises(MeshCallError, match="no process has the global name `south`"):
+    with pytest.raises(MeshCallError, match=r"global name `south`.*Keeping a named service"):
         service.put(1, timeout=0)
 
     async def call_before_the_restart() -> list[Any]:

@@ -11,6 +11,7 @@ import pytest
 
 from meshc.pytest_plugin import advice
 from meshc.pytest_plugin.node_main import StartFailed, find_setup
+from tests.docs.code_blocks import BLOCKS, ROOT
 from tests.python.pytest_runs import run
 from tests.support.project_files import write_files
 
@@ -116,13 +117,20 @@ test("a simulated client dials") do
 end
 """
 
+(PRICES,) = (
+    block.text
+    for block in BLOCKS[ROOT / "docs/how-to/clients.md"]
+    if block.name == "bank/prices.mpl"
+)
+
 REAL_NODES = """\
 import os
+from contextlib import suppress
 
 import pytest
-from app import Counter, Till, dial
+from app import Counter, Till, dial, prices
 from conftest import ADDRESS
-from meshrt.python import NotConnected, connect, disconnect
+from meshrt.python import CallInDoubt, NotConnected, connect, disconnect
 
 os.environ["SECRET_OF_THE_SERVER"] = "1"
 
@@ -140,6 +148,17 @@ def test_client(mesh_client):
     assert Counter.next(1, timeout=60_000) == 2
     assert [mesh_client.gateway()] == mesh_client.nodes() == names
 
+def test_documented_service_survives_its_node(mesh_client):
+    (first,) = mesh_client.start("app", setup=prices.open_prices)
+    service = prices.Prices.named("prices")
+    assert service.quote(1) == 450
+    mesh_client.start("app", setup="open_prices")
+    mesh_client.kill(first)
+    # A request that is sent before the client notices the failure is in doubt.
+    with suppress(CallInDoubt):
+        service.quote(1)
+    assert service.quote(2) == 900
+
 def test_node(mesh_cluster):
     connect(ADDRESS)
     assert Counter.next(1) == 1
@@ -155,8 +174,8 @@ def test_afterwards():
     [
         pytest.param({"test_app.py": IN_MEMORY}, 6, id="in_memory"),
         pytest.param(
-            {"test_app.py": REAL_NODES, "app/dial.test.mpl": SIMULATION},
-            4,
+            {"test_app.py": REAL_NODES, "app/dial.test.mpl": SIMULATION, "app/prices.mpl": PRICES},
+            5,
             id="real_nodes",
             marks=pytest.mark.slow,
         ),
