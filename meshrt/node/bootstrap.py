@@ -26,6 +26,7 @@ from meshrt.system.settings import (
     NODE_BIND,
     NODE_HOST,
     NODE_NAME,
+    NODES,
     InvalidSetting,
 )
 
@@ -76,7 +77,10 @@ def plan(host_name: str) -> Plan:
             )
         return Plan(port=port)
     if not seed:
-        raise BadEnvironment(f"a cookie is set, but {DISCOVERY_SEED} is not set")
+        raise BadEnvironment(
+            f"a cookie is set, but {DISCOVERY_SEED} is not set. Set it to a DNS name of all nodes, "
+            f"or set {NODES}=1 for a single machine"
+        )
     text = _name(host_name, port)
     try:
         name = names.parse(text)

@@ -15,6 +15,7 @@ from meshrt.system.settings import CLUSTER_DRAIN_MS
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
 from tests.cluster.retried_requests import request
 from tests.support.free_ports import reserved_ports
+from tests.support.project_files import write_files
 from tests.unit.cli.commands import run_commands
 
 
@@ -38,12 +39,13 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     """Without quotes, YAML would not read the name `null` as a string."""
     project = new_project(tmp_path, name)
     assert {".gitignore", ".dockerignore"} < {path.name for path in project.iterdir()}
-    deployment, headless, service, budget = manifests(project)
+    deployment, headless, service, for_clients, budget = manifests(project)
     assert (
         deployment["spec"]["template"]["metadata"]["labels"]
         == deployment["spec"]["selector"]["matchLabels"]
         == headless["spec"]["selector"]
         == service["spec"]["selector"]
+        == for_clients["spec"]["selector"]
         == budget["spec"]["selector"]["matchLabels"]
         == {"app": name}
     )
@@ -52,6 +54,11 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     ports = {port["name"]: port["containerPort"] for port in container["ports"]}
     assert values["MESH_DISCOVERY_SEED"] == headless["metadata"]["name"]
     assert len(headless["metadata"]["name"]) <= 63
+    address, (port,) = for_clients["metadata"]["name"], for_clients["spec"]["ports"]
+    readme = (project / "README.md").read_text()
+    assert len(address) <= 63 and f"MESH_CONNECT={address}:{ports[port['targetPort']]}" in readme
+    assert "publishNotReadyAddresses" not in for_clients["spec"]
+    assert f"create secret generic {container['envFrom'][0]['secretRef']['name']} " in readme
     for probe in "startupProbe", "livenessProbe", "readinessProbe":
         assert values["MESH_ADMIN"] == f"0.0.0.0:{ports[container[probe]['httpGet']['port']]}"
     exposed = ports[service["spec"]["ports"][0]["targetPort"]]
@@ -65,11 +72,22 @@ def test_manifests_refer_to_each_other(name: str, tmp_path: Path) -> None:
     assert grace > delay + CLUSTER_DRAIN_MS.seconds() + 10
 
 
+def test_image_gets_no_secret_files(tmp_path: Path) -> None:
+    build = pytest.importorskip("docker.utils.build")
+    project = new_project(tmp_path, "app")
+    secrets = [".netrc", "cookie", "deploy/shop.cookie", "tls/node.key", "node.pem", ".ssh/id"]
+    secrets += ["web/cookie/.env"]
+    write_files(project, dict.fromkeys([*secrets, "web/cookie/jar.mpl"], ""))
+    lines = (project / ".dockerignore").read_text().splitlines()
+    copied = build.exclude_paths(str(project), [line for line in lines if line[0] != "#"])
+    assert copied.isdisjoint(secrets) and {"main.mpl", "web/cookie/jar.mpl"} <= copied
+
+
 @pytest.mark.slow
 def test_project_passes_its_tests(tmp_path: Path) -> None:
     project = new_project(tmp_path, "app")
     assert run_commands(project, "fmt --check .") == ""
-    assert run_commands(project, "test --sim-seeds 1 --sim-limit 120").endswith(" (4 tests)\n")
+    assert run_commands(project, "test --sim-seeds 1 --sim-limit 120").endswith(" (5 tests)\n")
 
 
 @pytest.mark.external

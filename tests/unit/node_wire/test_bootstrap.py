@@ -66,7 +66,7 @@ def test_cookie_is_read_from_a_private_file(tmp_path: Path) -> None:
         ({"MESH_NODE_NAME": "a@h"}, "MESH_NODE_NAME is set, but"),
         ({"MESH_NODE_HOST": "h"}, "MESH_NODE_HOST is set, but"),
         ({"MESH_CLUSTER_PORT": "5000"}, "MESH_CLUSTER_PORT is set, but"),
-        ({"MESH_CLUSTER_COOKIE": "c"}, "MESH_DISCOVERY_SEED is not set"),
+        ({"MESH_CLUSTER_COOKIE": "c"}, "MESH_DISCOVERY_SEED is not set.*MESH_NODES=1"),
         ({**COOKIE, "MESH_NODE_NAME": "nonsense"}, "node name without @"),
         ({**COOKIE, "MESH_NODE_NAME": "a@h:0"}, "port 0"),
         ({**COOKIE, "MESH_NODE_NAME": "a@h"}, "the port of a@h is 9000, but the cluster port"),

@@ -45,6 +45,7 @@ end
 
 pub fn router() do
   HTTP.router()
+    |> HTTP.on_get("/health", fn _ -> HTTP.response(200, json { status: "ok" }) end)
     |> HTTP.on_get("/stock/:product", show)
     |> HTTP.on_put("/stock/:product/orders/:id", order)
 end

@@ -44,6 +44,9 @@ spec:
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: cookie}}
             - name: MESH_STORE
               valueFrom: {secretKeyRef: {name: "PROJECT_NAME", key: store}}
+          # The application's own secrets. Each key of this Secret becomes an environment variable.
+          envFrom:
+            - secretRef: {name: PROJECT_NAME-env, optional: true}
           # If you set MESH_NODES, these probes cover all nodes of the pod.
           # Imports and top-level lets may block for 5 minutes before the liveness probe applies.
           startupProbe:
@@ -83,13 +86,22 @@ spec:
   selector: {app: "PROJECT_NAME"}
   ports: [{name: cluster, port: 4370}]
 ---
-# The address for clients.
+# The address for HTTP requests.
 apiVersion: v1
 kind: Service
 metadata: {name: "PROJECT_NAME"}
 spec:
   selector: {app: "PROJECT_NAME"}
   ports: [{name: http, port: 80, targetPort: http}]
+---
+# The address for Mesh clients, with only the ready pods: MESH_CONNECT=PROJECT_NAME-mesh:4370.
+# It is separate from the HTTP Service, so that publishing that one does not expose the cluster.
+apiVersion: v1
+kind: Service
+metadata: {name: PROJECT_NAME-mesh}
+spec:
+  selector: {app: "PROJECT_NAME"}
+  ports: [{name: cluster, port: 4370, targetPort: cluster}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -21,3 +21,7 @@ test("an unknown product and a long order id are rejected") do
   assert_eq(HTTP.dispatch(Api.router(), "PUT", "/stock/gold/orders/a", "").status, 404)
   assert_eq(order("a".repeat(65)), 400)
 end
+
+test("the health check passes") do
+  assert_eq(HTTP.dispatch(Api.router(), "GET", "/health", "").status, 200)
+end
