@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 import trio
 from trio.lowlevel import TrioToken
 
+from meshrt.node.client.isolation import IS_LOCAL
 from meshrt.observe import log_context
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -133,6 +134,7 @@ def _end() -> None:
 def running() -> Iterator[None]:
     """Run the scheduler in a background thread for the duration of a `with` block."""
     ensure()
+    IS_LOCAL.value = True
     try:
         yield
     finally:
@@ -171,6 +173,7 @@ def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] 
 
     def main(_me: Process) -> None:
         scheduler.hold(_HOLD)
+        IS_LOCAL.value = True
         if stop is not None:
             scheduler.before_shutdown(_finishing(stop, result))
         threading.Thread(target=work, name="python", daemon=True).start()

@@ -8,6 +8,7 @@ from datetime import timedelta
 from typing import Any, Generic, TypeVar
 
 from meshrt.node.client.current import current_client
+from meshrt.node.client.isolation import IS_LOCAL, reject_if_isolated
 from meshrt.process import groups
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
@@ -37,6 +38,7 @@ class GroupHandle(Generic[T]):
         Raises:
             Mismatch: The message does not have the type of the group.
             MeshCallError: A client cannot reach a node, or has lost its connection.
+            NotConnected: The program has not connected, and has no processes or subscribers.
         """
         in_cluster(*self._publication(message, timeout))
 
@@ -60,10 +62,15 @@ def _publish(
         from meshrt.node.client.groups import publish
 
         yield from publish(me, client, group, message, timeout)
-    elif (node := entity_hooks.node.value) is not None:
-        node.groups.publish((group.text, group.type), message)
+        return
+    key = group.text, group.type
+    if groups.MEMBERS.get(key):
+        IS_LOCAL.value = True
+    reject_if_isolated(f"nothing can receive a message to {group}", me)
+    if (node := entity_hooks.node.value) is not None:
+        node.groups.publish(key, message)
     else:
-        groups.deliver((group.text, group.type), message)
+        groups.deliver(key, message)
 
 
 def to_group(value: Any, message_type: str | None) -> Any:

@@ -19,6 +19,7 @@ from sniffio import current_async_library
 from meshrt.node.client import groups as client_groups
 from meshrt.node.client.current import current_client
 from meshrt.node.client.event_buffer import CAPACITY, EventBuffer, Gap
+from meshrt.node.client.isolation import IS_LOCAL, mark_passive, reject_if_isolated
 from meshrt.process import groups
 from meshrt.process.behaviours.group_relay import relay
 from meshrt.process.core.process import Process
@@ -82,6 +83,7 @@ class Subscription(Generic[T]):
 
     * `MessagesMissed`, once at the place of each gap. The next read continues after the gap.
     * `NotConnected` after `disconnect`, or `MeshPanic` after `stop`, when the buffer is empty.
+    * `NotConnected` instead of waiting, if the program has not connected and runs no processes.
     """
 
     def __init__(self, group: GroupHandle[T], capacity: int) -> None:
@@ -99,6 +101,8 @@ class Subscription(Generic[T]):
     def _start(self, me: Process | None, timeout: float) -> Generator[Any, Any, None]:
         group, buffer = self._group.group, self._buffer()
         if (client := current_client()) is None:
+            assert me is not None
+            mark_passive(me)
             _start_relay((group.text, group.type), buffer)
         else:
             self._is_serialized = True
@@ -129,12 +133,20 @@ class Subscription(Generic[T]):
         except IndexError:
             if failure is not None:
                 raise to_python_exception(failure) from None
+            if not self._is_serialized:
+                self._reject_if_isolated()
             return _EMPTY
         if self._is_serialized:
             item = client_groups.unpack(item)
         if item.__class__ is Gap:
             raise MessagesMissed(f"messages of {self._group} were missed: {item.reason}")
         return self._group.to_python(item)
+
+    def _reject_if_isolated(self) -> None:
+        try:
+            reject_if_isolated(f"nothing can publish to {self._group}")
+        except Panic as failure:
+            raise to_python_exception(failure) from None
 
     def _next(self, timeout: float) -> Any:
         reject_scheduler_thread()
@@ -213,7 +225,13 @@ class Subscription(Generic[T]):
 
 def _start_relay(key: groups.Key, buffer: EventBuffer) -> None:
     """Fill `buffer` from a group of this program. This runs in the scheduler's thread."""
-    process = spawn(relay, key, lambda message: buffer.put(copy_for_thread(message)), buffer.notify)
+
+    def forward(message: object) -> None:
+        IS_LOCAL.value = True
+        buffer.put(copy_for_thread(message))
+
+    process = spawn(relay, key, forward, buffer.notify)
+    mark_passive(process)
     # A publisher may run before the relay does.
     groups.join(key, process)
     process.at_exit(lambda _process: buffer.end(Panic("the subscription's process has stopped")))

@@ -23,6 +23,7 @@ from meshrt.python import (
     MeshCallError,
     MeshPanic,
     MessagesMissed,
+    NotConnected,
     connect,
     stop,
     subscribe,
@@ -143,9 +144,12 @@ def test_name_works_in_a_program_that_is_not_a_client(
 ) -> None:
     service = package.vault.Vault.named("vault")
     try:
-        with pytest.raises(MeshCallError, match="not connected to a cluster"):
-            service.add(1, timeout=0)
+        for request in (service.add, service.put):
+            with pytest.raises(NotConnected, match=r"the name `vault`.*connect\("):
+                request(1)
         package.vault.open_vaults()
+        with pytest.raises(MeshCallError, match="not connected to a cluster"):
+            package.vault.Vault.named("missing").add(1, timeout=0)
         service.put(1)
         assert package.vault.Vault.named(package.vault.main_vault()).empty() == [1]
         monkeypatch.setattr(service_requests, "MAX_BACKLOG", 1)

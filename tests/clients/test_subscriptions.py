@@ -28,6 +28,7 @@ from meshrt.python import (
     asubscribe,
     connect,
     disconnect,
+    running,
     stop,
     subscribe,
 )
@@ -177,6 +178,25 @@ def test_subscription_works_in_a_program_that_is_not_a_client(
         stop()
     with pytest.raises(MeshPanic, match="has stopped"):
         subscription.get(PATIENCE)
+
+
+def test_program_that_has_forgotten_to_connect_gets_an_error(package: Any) -> None:
+    group = package.vault.notes("void")
+    try:
+        with pytest.raises(NotConnected, match=r"nothing can receive.*connect\("):
+            group.publish("lost")
+        subscription = subscribe(group)
+        for read in (lambda: subscription.get(PATIENCE), lambda: trio.run(subscription.aget)):
+            with pytest.raises(NotConnected, match="nothing can publish"):
+                read()
+        group.publish("local")
+        assert subscription.get(PATIENCE) == "local"
+        with pytest.raises(TimeoutError):
+            subscription.get(0)
+    finally:
+        stop()
+    with running():
+        group.publish("to no member")
 
 
 @pytest.mark.parametrize(("capacity", "size"), [(4, 0), (100, event_buffer.MAX_BYTES // 4)])

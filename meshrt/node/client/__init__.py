@@ -9,6 +9,7 @@
     background     the thread that runs the driver of a Python program
     pids           the pids of the cluster in a client, and requests to services
     groups         subscriptions and publications through the gateway
+    isolation      the detection of a Python program that has forgotten to connect
     event_buffer   the unread messages of a subscription
 
 `meshrt.node.client_server` is the other end. docs/internals/clients.md describes the design.

@@ -15,6 +15,7 @@ from typing import Any, NoReturn
 from meshrt import log
 from meshrt.node import service_requests
 from meshrt.node.client.current import Client, current_client, exchange
+from meshrt.node.client.isolation import reject_if_isolated
 from meshrt.node.client.requests import Delivery, Outcome, Request
 from meshrt.node.sending import unsendable_message
 from meshrt.node.service_requests import HandlerName
@@ -72,10 +73,9 @@ class RoutedPid(Pid):
         seconds = inf if ms is None else max(ms, 0) / 1000
         client = current_client()
         if client is None:
-            name = self._local_name()
-            return (
-                yield from service_requests.call(me or current(), name, handler, arguments, seconds)
-            )
+            me = me or current()
+            name = self._local_name(me)
+            return (yield from service_requests.call(me, name, handler, arguments, seconds))
         if ms is None:
             # The reply may take any time, but the wait for a connection must not.
             yield from ask(me, client, "hello", ())
@@ -104,7 +104,8 @@ class RoutedPid(Pid):
         seconds, client = max(ms, 0) / 1000, current_client()
         try:
             if client is None:
-                me, name = me or current(), self._local_name()
+                me = me or current()
+                name = self._local_name(me)
                 yield from service_requests.deliver(me, name, handler, arguments, seconds)
             else:
                 fields = self._fields(handler, arguments)
@@ -119,9 +120,10 @@ class RoutedPid(Pid):
             if failure.text != NOPROC.text:
                 raise
 
-    def _local_name(self) -> str:
+    def _local_name(self, me: Process) -> str:
         if not isinstance(self.target, str):
             raise NoStorePanic(f"{self} is in a cluster, and this program has disconnected from it")
+        reject_if_isolated(f"no process can have the name `{self.target}`", me)
         return self.target
 
     def _fields(self, handler: HandlerName | None, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
