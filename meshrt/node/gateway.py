@@ -9,7 +9,7 @@ from meshrt.node import service_requests
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.sending import unsendable_message
 from meshrt.node.wire.messages import ClientEvent, ClientRequest, PidTriple, ProtocolError
-from meshrt.node.wire.statuses import INCOMPATIBLE, PANICKED
+from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
 from meshrt.process import groups
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
@@ -102,11 +102,11 @@ def _members(me: Process, _connection: Connection, request: ClientRequest) -> St
 
 @operation("subscribe")
 def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> Steps:
-    """Take the text and the type of a group, and send its messages as events. Never return.
+    """Take the text and the type of a group and its `versions_in`, and send events. Never return.
 
     The first event is None. Each later one is a serialized message, or the reason for a gap.
     """
-    node = _node()
+    node, key = _node(), _checked_group(request)
 
     def emit(event: bytes | str | None) -> None:
         node.clients.send(connection, ClientEvent(request.request, event))
@@ -120,7 +120,26 @@ def _subscribe(me: Process, connection: Connection, request: ClientRequest) -> S
     def has_room() -> bool:
         return connection.queued_bytes < MAX_UNREAD_EVENTS
 
-    return relay(me, _group_key(request), forward, emit, has_room)
+    return relay(me, key, forward, emit, has_room)
+
+
+def _checked_group(request: ClientRequest) -> tuple[str, str]:
+    """Return the group of a subscription. Raises `RequestFailed` if its type differs here."""
+    # Programs that start no node do not need this.
+    from meshrt.node.wire.type_versions import difference
+
+    match request.args:
+        case (str(text), str(type_), tuple(versions)):
+            pass
+        case _:
+            raise malformed(request)
+    for version in versions:
+        if version.__class__ is not tuple or {part.__class__ for part in version} != {str}:
+            raise malformed(request)
+        if (reason := difference(version)) is not None:
+            subject = f"cannot subscribe to the group `{text}`"
+            raise RequestFailed(INCOMPATIBLE, f"{subject}: {reason}. {MATCH_BUILDS}")
+    return text, type_
 
 
 def _group_key(request: ClientRequest) -> tuple[str, str]:

@@ -58,6 +58,7 @@ def subscribe(
 
     Raises:
         MeshCallError: A client cannot reach a node.
+        IncompatibleBuild: The node lacks the type of the messages, or has it with other fields.
     """
     subscription = Subscription(group, capacity)
     in_cluster(_discard, Suspending(subscription._start), to_timeout(timeout) / 1000)
@@ -83,6 +84,7 @@ class Subscription(Generic[T]):
 
     * `MessagesMissed`, once at the place of each gap. The next read continues after the gap.
     * `NotConnected` after `disconnect`, or `MeshPanic` after `stop`, when the buffer is empty.
+    * `IncompatibleBuild`, if a client has moved to a node with another type for the messages.
     * `NotConnected` instead of waiting, if the program has not connected and runs no processes.
     """
 

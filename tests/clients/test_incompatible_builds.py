@@ -11,7 +11,7 @@ import pytest
 
 import meshc.importer
 from meshrt.node.wire import handshake
-from meshrt.python import IncompatibleBuild, RunNotFound, connect, disconnect
+from meshrt.python import IncompatibleBuild, RunNotFound, connect, disconnect, subscribe
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.python import RunHandle
 from tests.clients.bank_nodes import COOKIE, BankNode
@@ -79,6 +79,12 @@ NEW = edited(
   end
 end
 @workflow pub fn audit() -> Int = 1
+pub struct Event do
+  text :: String
+end
+pub fn events() -> Group<Event> = Group.of("events")
+pub fn receipts() -> Group<List<Receipt>> = Group.of("receipts")
+pub fn notes() -> Group<(Note, Method)> = Group.of("notes")
 pub fn refunded() -> Signal<Int> = Signal.of("refunded")
 pub fn paid""",
 )
@@ -143,6 +149,15 @@ def test_compatible_changes_work_until_a_value_needs_the_new_build(shop: Any) ->
     assert run.result(60_000) == 1
     retyped = RunHandle(Run("Main.order", "b", "String"), str)
     assert "the type Int instead of String" in refusal(retyped.result, 60_000)
+
+
+def test_subscription_needs_its_message_type_on_the_node(shop: Any) -> None:
+    assert "the node has no type Main.Event" in refusal(subscribe, shop.events())
+    assert "Main.Receipt has different fields" in refusal(subscribe, shop.receipts())
+    with subscribe(shop.notes()) as notes:
+        message = shop.Note(text="hello", author="ann"), shop.Cash()
+        shop.notes().publish(message)
+        assert notes.get(60_000) == message
 
 
 def test_new_connection_carries_the_schemas_again(shop: Any, old_node: BankNode) -> None:

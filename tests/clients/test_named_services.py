@@ -125,6 +125,8 @@ def test_gateway_refuses_malformed_requests(vault: Any) -> None:
         ("group.publish", "a", "Int", 1),
         ("group.members", "a"),
         ("subscribe", "a", ()),
+        ("subscribe", "a", "Int", ((),)),
+        ("subscribe", "a", "Int", (("Main.Receipt", 1),)),
     ):
         request = Request(operation, tuple(arguments), 60, Delivery.AT_MOST_ONCE)
         assert HOST_CLIENT[None].submit(request).result().status == INCOMPATIBLE

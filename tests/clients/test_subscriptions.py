@@ -213,6 +213,5 @@ def test_full_buffer_has_one_gap_until_it_is_half_empty(capacity: int, size: int
 
 
 def test_unreadable_message_is_a_gap() -> None:
-    assert unpack(b"\x81\xff\xa9Main.Gone") == Gap(
-        "cannot read a message: this build does not know the type Main.Gone"
-    )
+    gap = unpack(b"\x81\xff\xa9Main.Gone")
+    assert "this build lacks (Main.Gone). Build the client from" in gap.reason

@@ -20,7 +20,8 @@ from meshrt.node.client.requests import Delivery, Outcome, Request
 from meshrt.node.responsiveness import MAX_SILENCE
 from meshrt.node.service_requests import MAX_BACKLOG
 from meshrt.node.wire.peer_log import printable
-from meshrt.node.wire.statuses import UNAVAILABLE
+from meshrt.node.wire.statuses import MATCH_BUILDS, UNAVAILABLE
+from meshrt.node.wire.type_versions import versions_in
 from meshrt.process import groups
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT
@@ -62,8 +63,9 @@ def start_subscription(client: Client, group: Group, buffer: EventBuffer) -> Non
         else:
             buffer.end(failure_of(outcome))
 
-    key = group.text, group.type
-    future = client.submit(Request("subscribe", key, inf, Delivery.REPEATABLE, on_event=on_event))
+    fields = group.text, group.type, versions_in(group.type)
+    request = Request("subscribe", fields, inf, Delivery.REPEATABLE, on_event=on_event)
+    future = client.submit(request)
     buffer.cancel = future.cancel
     future.add_done_callback(on_done)
 
@@ -90,7 +92,7 @@ def unpack(item: Any) -> Any:
     try:
         return item if item.__class__ is Gap else decode(item)
     except ValueError as error:
-        return Gap(f"cannot read a message: {error}")
+        return Gap(f"cannot read a message: {error}. {MATCH_BUILDS}")
 
 
 def publish(

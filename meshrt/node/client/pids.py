@@ -278,7 +278,7 @@ def decode(data: object) -> Any:
     try:
         return _CODECS.terms.decode(data)
     except UnknownType as error:
-        raise ValueError(f"this build does not know the type {printable(error.name)}") from None
+        raise ValueError(f"it has a type that this build lacks ({printable(error.name)})") from None
     except ProtocolError as error:
         raise ValueError(printable(str(error))) from None
 
