@@ -191,6 +191,18 @@ class Subscription(Generic[T]):
             raise error(f"the subscription to {self._group} is closed")
         return message
 
+    @property
+    def is_connected(self) -> bool:
+        """Whether messages can arrive. It is false while a client has no node, and after the end.
+
+        A read just waits meanwhile. It raises `MessagesMissed` only after the reconnect, because
+        state that is reloaded earlier could miss further messages.
+        """
+        if self._is_closed:
+            return False
+        buffer = self._buffer()
+        return not buffer.is_ended and buffer.is_connected()
+
     def close(self) -> None:
         """Leave the group, discard the unread messages, and end all iterations. It never waits."""
         self._is_closed = True

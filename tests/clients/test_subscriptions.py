@@ -90,6 +90,7 @@ def test_reconnect_is_one_gap_and_disconnect_is_the_end(vault: Any, proxy: Proxy
     proxy.disconnect()
     with pytest.raises(MessagesMissed, match="reconnected"):
         subscription.get(PATIENCE)
+    assert subscription.is_connected
     group.publish("after")
     assert subscription.get(PATIENCE) == "after"
     disconnect()
@@ -99,6 +100,18 @@ def test_reconnect_is_one_gap_and_disconnect_is_the_end(vault: Any, proxy: Proxy
     connect(f"127.0.0.1:{proxy.port}", cookie=COOKIE, wait=False)
     with pytest.raises(CallUnavailable):
         subscribe(group, timeout=1)
+
+
+def test_subscription_is_not_connected_during_an_outage(vault: Any, proxy: Proxy) -> None:
+    with subscribe(vault.notes("outage")) as subscription:
+        proxy.cut()
+        proxy.disconnect()
+        for _ in range(PATIENCE):
+            if not subscription.is_connected:
+                break
+            with pytest.raises(TimeoutError):
+                subscription.get(1)
+        assert not subscription.is_connected
 
 
 def test_forked_child_subscribes_again(vault: Any) -> None:

@@ -34,6 +34,7 @@ class EventBuffer:
         is_ended: Whether no further message will arrive.
         failure: The reason why the source has ended, or None.
         cancel: A function that stops the source. It takes no lock, so a finalizer may call it.
+        is_connected: A function that returns whether the source has a connection, if it needs one.
     """
 
     def __init__(self, capacity: int = CAPACITY) -> None:
@@ -47,6 +48,7 @@ class EventBuffer:
         self.rejoin_reason = "the client has reconnected"
         self.failure: Panic | None = None
         self.cancel: Callable[[], object] = lambda: None
+        self.is_connected: Callable[[], bool] = lambda: True
 
     def put(self, message: object, size: int = 0) -> None:
         """Append a message of `size` bytes, or a gap if there is no room."""

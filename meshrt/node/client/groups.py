@@ -66,7 +66,7 @@ def start_subscription(client: Client, group: Group, buffer: EventBuffer) -> Non
     fields = group.text, group.type, versions_in(group.type)
     request = Request("subscribe", fields, inf, Delivery.REPEATABLE, on_event=on_event)
     future = client.submit(request)
-    buffer.cancel = future.cancel
+    buffer.cancel, buffer.is_connected = future.cancel, lambda: request.is_in_flight
     future.add_done_callback(on_done)
 
 
