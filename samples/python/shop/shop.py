@@ -13,7 +13,6 @@ from meshrt.python import (
     CallInDoubt,
     CallUnavailable,
     IdReused,
-    MeshError,
     RunTimeout,
     connect,
 )
@@ -24,6 +23,7 @@ from stock.aio import (  # noqa: E402 - importable only after install()
     Declined,
     InvalidCount,
     Order,
+    OrderErrorException,
     Receipt,
     SoldOut,
     Stock,
@@ -55,7 +55,7 @@ async def place_order(order: Order, idempotency_key: IdempotencyKey) -> Receipt:
     run = await checkout.start(idempotency_key, order)
     try:
         return await run.result(RESULT_TIMEOUT_MS)
-    except MeshError as failure:
+    except OrderErrorException as failure:
         match failure.error:
             case UnknownItem():
                 raise HTTPException(404, "no such item") from None
