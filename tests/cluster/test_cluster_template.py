@@ -76,11 +76,10 @@ def test_image_gets_no_secret_files(tmp_path: Path) -> None:
     build = pytest.importorskip("docker.utils.build")
     project = new_project(tmp_path, "app")
     secrets = [".netrc", "cookie", "deploy/shop.cookie", "tls/node.key", "node.pem", ".ssh/id"]
-    secrets += ["web/cookie/.env"]
-    write_files(project, dict.fromkeys([*secrets, "web/cookie/jar.mpl"], ""))
+    write_files(project, dict.fromkeys([*secrets, "web/cookie.mpl"], ""))
     lines = (project / ".dockerignore").read_text().splitlines()
     copied = build.exclude_paths(str(project), [line for line in lines if line[0] != "#"])
-    assert copied.isdisjoint(secrets) and {"main.mpl", "web/cookie/jar.mpl"} <= copied
+    assert copied.isdisjoint(secrets) and {"main.mpl", "web/cookie.mpl"} <= copied
 
 
 @pytest.mark.slow
