@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 
 from meshrt.node.client.current import is_client
 from meshrt.process.core.suspending import call
-from meshrt.python.embedding import reject_scheduler_thread
+from meshrt.python.embedding import check_can_wait
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.python.inbound_calls import await_future, in_process, in_process_async
 
@@ -27,7 +27,7 @@ def in_cluster(convert: Callable[[Any], R], function: Callable[..., Any], *argum
     """
     if not is_client():
         return in_process(convert, function, *arguments)
-    reject_scheduler_thread()
+    check_can_wait()
     with closing(_steps(convert, function, arguments)) as steps:
         try:
             while True:

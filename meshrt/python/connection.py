@@ -10,7 +10,7 @@ from meshrt.node.client.current import HOST_CLIENT, TEST_WITHOUT_FIXTURE, Client
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.names import is_loopback
-from meshrt.node.wire.statuses import OK, with_timeout
+from meshrt.node.wire.statuses import OK, REFUSED, with_timeout
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.groups import MEMBERS
 from meshrt.program import check_host_settings
@@ -18,6 +18,7 @@ from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected, 
 from meshrt.python.exception_mapping import client_error_class
 from meshrt.python.timeouts import to_timeout
 from meshrt.system.connect_policy import CONNECT_POLICY
+from meshrt.system.threads import check_thread_can_wait
 
 
 def connect(
@@ -48,7 +49,8 @@ def connect(
         ClusterUnreachable: No node has answered in time.
         AuthenticationFailed: The nodes reject the cookie or the certificate.
         IncompatibleBuild: The nodes have an incompatible version of Mesh.
-        ClientError: This program is a node, hosts entities, or has local members of a group.
+        ClientError: This program is a node, hosts entities, or has local members of a group. Or it
+            cannot start a thread.
 
     After the three failures of the connection, the program is still a client, and later calls try
     again.
@@ -100,11 +102,14 @@ def _names_local_nodes(address: str | None, cookie: str | None) -> bool:
 def wait_for_node(client: Client, timeout: int) -> None:
     """Wait up to `timeout` milliseconds for a node's answer. Raises a `ClientError` without one."""
     deadline = monotonic() + timeout / 1000
+    check_thread_can_wait()
     future = client.submit(Request("hello", (), timeout / 1000, Delivery.REPEATABLE))
     try:
         status, text = future.result()
     finally:
         future.cancel()
+    if status == REFUSED:
+        raise ClientError(text)
     if status != OK:
         if (cls := client_error_class(status)) is None and monotonic() >= deadline:
             text = with_timeout(status, text, timeout / 1000) + unit_advice(timeout)

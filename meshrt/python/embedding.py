@@ -24,6 +24,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.thread_preemption import Ticker
 from meshrt.program import check_host_settings
 from meshrt.program import run as run_processes
+from meshrt.system.threads import check_thread_can_wait, start_thread
 
 R = TypeVar("R")
 
@@ -80,21 +81,30 @@ def ensure() -> TrioToken:
             _thread = threading.Thread(target=_run, args=(_started,), name="mesh", daemon=True)
             atexit.unregister(stop)
             atexit.register(stop)
-            _thread.start()
+            try:
+                start_thread(_thread)
+            except RuntimeError:
+                _thread = None
+                raise
         return _started.result()
 
 
 def _run(started: Future[TrioToken]) -> None:
-    global _ticker
+    global _thread, _ticker
 
     def main(_me: Process) -> None:
         scheduler.hold(_HOLD)
         assert scheduler.token is not None
         started.set_result(scheduler.token)
 
-    _ticker = Ticker()
-    with closing(_ticker):
-        run_processes(main)
+    try:
+        _ticker = Ticker()
+        with closing(_ticker):
+            run_processes(main)
+    finally:
+        if not started.done():
+            _thread = None
+            started.set_exception(RuntimeError("Mesh could not start. The log has the reason"))
 
 
 def enable_preemption() -> None:
@@ -115,7 +125,7 @@ def stop() -> None:
     thread = _thread
     if thread is None:
         return
-    reject_scheduler_thread()
+    check_can_wait()
     _started.result()
     _end()
     enable_preemption()
@@ -141,8 +151,9 @@ def running() -> Iterator[None]:
         stop()
 
 
-def reject_scheduler_thread() -> None:
-    """Raise RuntimeError in the scheduler's thread, where a blocking wait would deadlock."""
+def check_can_wait() -> None:
+    """Raise RuntimeError if a blocking wait would deadlock, as in the scheduler's thread."""
+    check_thread_can_wait()
     if scheduler.token is not None and threading.get_ident() == scheduler.thread:
         raise RuntimeError("this thread runs the Mesh processes and cannot wait for them")
 

@@ -23,7 +23,7 @@ from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
-from meshrt.python.embedding import enable_preemption, ensure, reject_scheduler_thread
+from meshrt.python.embedding import check_can_wait, enable_preemption, ensure
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -108,7 +108,7 @@ def _finish(future: Future[Any], failure: BaseException) -> None:
 
 def in_process(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> R:
     """Submit a call like `submit`, and block until its result is available."""
-    reject_scheduler_thread()
+    check_can_wait()
     future = submit(convert, function, *arguments)
     try:
         return future.result()

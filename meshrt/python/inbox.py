@@ -21,7 +21,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.system_messages import content_of
 from meshrt.python.dynamic_convert import plain
-from meshrt.python.embedding import reject_scheduler_thread
+from meshrt.python.embedding import check_can_wait
 from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import await_future, in_process
 from meshrt.python.pid_handle import PidHandle
@@ -44,7 +44,7 @@ class Inbox:
         """Return the next message as a Python value. An interrupted call consumes no message.
 
         Raises `queue.Empty` if no message arrives within `timeout` seconds."""
-        reject_scheduler_thread()
+        check_can_wait()
         seconds = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         message = self._post.take()
         try:

@@ -29,7 +29,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import wrong
-from meshrt.python.embedding import reject_scheduler_thread
+from meshrt.python.embedding import check_can_wait
 from meshrt.python.errors import MessagesMissed, NotConnected, unit_advice
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.python.group_handle import GroupHandle
@@ -151,7 +151,7 @@ class Subscription(Generic[T]):
             raise to_python_exception(failure) from None
 
     def _next(self, timeout: float) -> Any:
-        reject_scheduler_thread()
+        check_can_wait()
         end = monotonic() + timeout
         while (message := self._read()) is _EMPTY:
             if (left := end - monotonic()) <= 0:

@@ -63,7 +63,7 @@ _FUNCTIONS: Final = {
     "meshrt.sql.postgres.lazy_open": {"_open": "PostgreSQL"},
     "meshrt.entities.store.opening": {"PostgresStore": "PostgreSQL, which MESH_STORE selects"},
     "meshrt.python.asyncio": {"by_asyncio": "asyncio"},
-    "meshrt.python.embedding": {"reject_scheduler_thread": "a Python thread that waits for Mesh"},
+    "meshrt.python.embedding": {"check_can_wait": "a Python thread that waits for Mesh"},
 }
 
 # libpq connects without an audit event. Python's drivers reach it through these functions.

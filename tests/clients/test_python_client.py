@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import asyncio
+import errno
+import logging
 import multiprocessing
 import os
-from concurrent.futures import ThreadPoolExecutor
+import sys
+import threading
+from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import timedelta
 from importlib import import_module
 from pathlib import Path
-from typing import Any
+from types import SimpleNamespace
+from typing import Any, NoReturn
 
 import pytest
 import trio
@@ -24,6 +29,9 @@ from meshrt.node.wire.terms import MAX_ARRAY
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python import (
     AuthenticationFailed,
+    CallRejected,
+    CallUnavailable,
+    ClientError,
     ClusterUnreachable,
     IdReused,
     MeshCallError,
@@ -260,3 +268,87 @@ def test_environment_alone_makes_a_client(
     finally:
         disconnect()
     assert not Path("unused.db").exists()
+
+
+def test_log_handler_can_call_the_cluster(bank: Any, proxy: Proxy) -> None:
+    balance: Future[int] = Future()
+
+    class Audit(logging.Handler):
+        def emit(self, record: logging.LogRecord) -> None:
+            if record.levelno == logging.WARNING:
+                balance.set_result(bank.Account.deposit("audit", 1, timeout=60_000))
+
+    logger, handler = logging.getLogger("mesh.client"), Audit()
+    logger.addHandler(handler)
+    try:
+        proxy.disconnect()
+        assert balance.result(30) == 1
+    finally:
+        logger.removeHandler(handler)
+
+
+def test_finalizer_in_the_thread_of_the_client_fails_instead_of_blocking_it(bank: Any) -> None:
+    error: Future[Exception] = Future()
+
+    class Cart:
+        def __del__(self) -> None:
+            try:
+                bank.Account.deposit("cart", 1)
+            except RuntimeError as failure:
+                error.set_result(failure)
+
+    class Collecting(Request):
+        @property
+        def due(self) -> float:
+            carts.clear()
+            return super().due
+
+    carts = [Cart()]
+    HOST_CLIENT[None].submit(Collecting("hello", (), 60, Delivery.REPEATABLE))
+    assert "Do not call Mesh from `__del__`" in str(error.result(30))
+    assert bank.Account.balance("cart") == 0
+
+
+def test_call_fails_while_python_is_exiting(bank: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    with monkeypatch.context() as patch, pytest.raises(RuntimeError, match="Python is exiting"):
+        patch.setattr(sys, "is_finalizing", lambda: True)
+        bank.Account.balance("late")
+
+
+@pytest.mark.parametrize("module", ["gevent.monkey", "eventlet.patcher"])
+def test_green_threads_are_refused_with_advice(
+    bank: Any, proxy: Proxy, monkeypatch: pytest.MonkeyPatch, module: str
+) -> None:
+    disconnect()
+    patcher = SimpleNamespace(is_module_patched=bool, is_monkey_patched=bool)
+    monkeypatch.setitem(sys.modules, module, patcher)
+    advice = f"{module.partition('.')[0]} has replaced .* gthread"
+    with pytest.raises(ClientError, match=advice):
+        connect(f"127.0.0.1:{proxy.port}", cookie=COOKIE)
+    with pytest.raises(CallRejected, match=advice):
+        bank.Account.balance("green")
+    with pytest.raises(RuntimeError, match=advice):
+        bank.transfer("green", "blue", 0)
+
+
+def test_call_fails_if_the_thread_cannot_run_and_the_next_one_tries_again(
+    bank: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def no_thread(_thread: object) -> NoReturn:
+        raise RuntimeError("can't create new thread at interpreter shutdown")
+
+    def no_descriptor(*_arguments: object, **_options: object) -> NoReturn:
+        raise OSError(errno.EMFILE, os.strerror(errno.EMFILE))
+
+    HOST_CLIENT[None].close()
+    with monkeypatch.context() as patch:
+        patch.setattr(threading.Thread, "start", no_thread)
+        with pytest.raises(CallRejected, match="Make the call before the program ends"):
+            bank.Account.balance("limit")
+    with monkeypatch.context() as patch:
+        patch.setattr(trio, "run", no_descriptor)
+        with pytest.raises(CallUnavailable, match="could not start: Too many open files"):
+            bank.Account.balance("limit")
+        with pytest.raises(RuntimeError, match="Mesh could not start"):
+            bank.transfer("limit", "other", 0)
+    assert bank.Account.balance("limit") == 0

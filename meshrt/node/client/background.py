@@ -10,16 +10,24 @@ import atexit
 import os
 import threading
 from concurrent.futures import Future
+from contextlib import suppress
+from queue import SimpleQueue
 from typing import Final
 
 import trio
 
-from meshrt.node.client.driver import ClientDriver
+from meshrt.node.client.driver import ClientDriver, write_log
 from meshrt.node.client.requests import Outcome, Request
 from meshrt.node.client.target import Target
+from meshrt.node.wire.statuses import REFUSED, UNAVAILABLE
+from meshrt.system.threads import ROLE, start_thread
 
 # The seconds for which a fork waits for the driver's thread to become idle.
 _FORK_TIMEOUT: Final = 1.0
+
+# The seconds for which `close` waits for the driver, which needs 4 at most, and for its log lines.
+_CLOSE_TIMEOUT: Final = 5.0
+_LOG_TIMEOUT: Final = 1.0
 
 
 class _Activity(trio.abc.Instrument):
@@ -44,25 +52,64 @@ class _Activity(trio.abc.Instrument):
         self.lock.release()
 
 
+class _Log:
+    """The log lines of a driver, which another thread passes to the program's handlers.
+
+    A handler may block, or call the cluster. In the driver's thread, that would stop all calls.
+    """
+
+    def __init__(self) -> None:
+        self._lines: SimpleQueue[tuple[str, str] | None] = SimpleQueue()
+        self._thread: threading.Thread | None = None
+
+    def write(self, level: str, text: str) -> None:
+        """Queue a line."""
+        self._lines.put((level, text))
+        if self._thread is None:
+            thread = threading.Thread(target=self._run, name="mesh-client-log", daemon=True)
+            # Without a free thread, the next line tries again.
+            with suppress(RuntimeError):
+                thread.start()
+                self._thread = thread
+
+    def _run(self) -> None:
+        for level, text in iter(self._lines.get, None):
+            write_log(level, text)
+
+    def close(self) -> None:
+        """Wait briefly for the queued lines. Python can crash if it exits during a write."""
+        self._lines.put(None)
+        if self._thread is not None:
+            self._thread.join(_LOG_TIMEOUT)
+
+
 class _Thread:
     """A driver and its thread in one OS process."""
 
     def __init__(self, client: BackgroundClient) -> None:
         self.key = client, os.getpid()
-        self.driver = ClientDriver(client.target)
+        self.log = _Log()
+        self.driver = ClientDriver(client.target, self.log.write)
         self.activity = _Activity()
         self.thread = threading.Thread(target=self._run, name="mesh-client", daemon=True)
 
     def _run(self) -> None:
+        ROLE.is_client = True
+        reason = "the client was closed"
         try:
             trio.run(self.driver.run, instruments=[self.activity])
+        except OSError as error:
+            # Trio needs file descriptors before the driver runs.
+            reason = f"the client could not start: {error.strerror}"
         finally:
-            self.unregister()
+            self.abandon(Outcome(UNAVAILABLE, reason))
+            self.log.close()
 
-    def unregister(self) -> None:
-        """Make the next request start another thread."""
+    def abandon(self, outcome: Outcome) -> None:
+        """Fail the requests of this thread, and make the next request start another one."""
         if _threads.get(self.key) is self:
             _threads.pop(self.key, None)
+        self.driver.abandon(outcome)
 
 
 # The threads by client and OS process. A server such as uWSGI forks without Python's hooks.
@@ -83,18 +130,16 @@ class BackgroundClient:
         return None if running is None else running.driver.gateway
 
     def submit(self, request: Request) -> Future[Outcome]:
-        """Send a request, like `ClientDriver.submit`. Raises RuntimeError without a free thread."""
+        """Send a request, like `ClientDriver.submit`. It is refused if no thread can start."""
         running = _threads.get((self, os.getpid()))
         if running is None:
             # A lock could be held by another thread during a fork, but `setdefault` is atomic.
             created = _Thread(self)
             if (running := _threads.setdefault(created.key, created)) is created:
                 try:
-                    created.thread.start()
-                except RuntimeError:
-                    created.unregister()
-                    created.driver.abandon()
-                    raise
+                    start_thread(created.thread)
+                except RuntimeError as error:
+                    created.abandon(Outcome(REFUSED, str(error)))
         return running.driver.submit(request)
 
     def close(self) -> None:
@@ -104,8 +149,9 @@ class BackgroundClient:
         """
         if (running := _threads.pop((self, os.getpid()), None)) is not None:
             running.driver.close()
-            if running.thread.is_alive():
-                running.thread.join()
+            # A finalizer can call this in the driver's thread.
+            if running.thread.is_alive() and not ROLE.is_client:
+                running.thread.join(_CLOSE_TIMEOUT)
 
 
 def _local_threads() -> list[tuple[BackgroundClient, _Thread]]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import secrets
 import time
 from collections import deque
+from collections.abc import Callable
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from functools import partial
@@ -60,11 +61,21 @@ _CATCH_UP: Final = 0.25
 _CLOSED: Final = "the client was closed"
 
 
-class ClientDriver:
-    """A client of `target`. It connects when `run` is called, and again whenever it has to."""
+def write_log(level: str, text: str) -> None:
+    """Log a line about the client's connection."""
+    log.write(level, f"client: {text}", logger="mesh.client")
 
-    def __init__(self, target: Target) -> None:
+
+class ClientDriver:
+    """A client of `target`. It connects when `run` is called, and again whenever it has to.
+
+    `write` takes the level and the text of each log line.
+    """
+
+    def __init__(self, target: Target, write: Callable[[str, str], None] = write_log) -> None:
         self.target = target
+        self._write = write
+        self._final = Outcome(UNAVAILABLE, _CLOSED)
         self._open = OpenRequests(secrets.randbits(62) or 1, _deliver)
         # Requests to start, and requests whose callers have cancelled them.
         self._queue: deque[Request] = deque()
@@ -102,10 +113,10 @@ class ClientDriver:
         self._is_closing = True
         self._wake()
 
-    def abandon(self) -> None:
+    def abandon(self, outcome: Outcome) -> None:
         """Fail all requests, also later ones, because `run` has returned or will not be called."""
-        self._is_stopped = True
-        self._open.fail_all(UNAVAILABLE, _CLOSED)
+        self._final, self._is_stopped = outcome, True
+        self._open.fail_all(*outcome)
         self._fail_queued()
 
     def _on_future_done(self, request: Request, future: Future[Outcome]) -> None:
@@ -125,7 +136,7 @@ class ClientDriver:
     def _fail_queued(self) -> None:
         with suppress(IndexError):
             while True:
-                _deliver(self._queue.popleft(), Outcome(UNAVAILABLE, _CLOSED))
+                _deliver(self._queue.popleft(), self._final)
 
     # Trio's thread.
 
@@ -140,7 +151,7 @@ class ClientDriver:
                     await self._stay_connected()
                     self._scope.cancel()
         finally:
-            self.abandon()
+            self.abandon(self._final)
 
     def _take_queued(self) -> None:
         self._is_woken = False
@@ -194,7 +205,7 @@ class ClientDriver:
 
     def _on_connected(self, connection: Connection) -> None:
         if self._has_warned:
-            log.write("info", f"client: connected to {connection.peer.name}", logger="mesh.client")
+            self._write("info", f"connected to {connection.peer.name}")
         self._connection, self._has_connected, self._has_warned = connection, True, False
         self._pinged_at = self._leave_at = inf
         self._open.on_connected(connection.send, _now())
@@ -202,7 +213,7 @@ class ClientDriver:
     def _warn(self, text: str) -> None:
         if not self._has_warned:
             self._has_warned = True
-            log.write("warning", f"client: {text}", logger="mesh.client")
+            self._write("warning", text)
 
     def _leave_if_done(self, now: float) -> None:
         """Close the connection of a client that moves or closes, once its requests allow that."""

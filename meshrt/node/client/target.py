@@ -134,7 +134,9 @@ def _transport(target: Target, address: names.NodeName) -> TransportConfig:
     except (NoCookie, BadCertificate, ValueError) as error:
         raise InvalidTarget(str(error)) from None
     codec = MessageCodec(TermCodec(lambda _value: None, lambda triple: triple))
-    return TransportConfig(identity, None, codec, Reporter(), _DIAL_TIMEOUT, client_context=context)
+    # The driver logs the reason for each lost connection, which covers the transport's reports.
+    reporter = Reporter(lambda _line: None)
+    return TransportConfig(identity, None, codec, reporter, _DIAL_TIMEOUT, client_context=context)
 
 
 def _client_name() -> str:

@@ -1,0 +1,63 @@
+"""The runtime's threads in a Python host: whether one can start, and whether a caller can wait.
+
+Each of these cases would otherwise hang the caller for ever.
+"""
+
+from __future__ import annotations
+
+import sys
+import threading
+from typing import Final
+
+_EXITING: Final = (
+    "Python is exiting, and no longer runs Mesh's threads. Make the call before the end of the "
+    "program, for example in a `finally` block, and not in `__del__`"
+)
+
+
+class _Role(threading.local):
+    is_client = False
+
+
+ROLE: Final = _Role()
+"""The role of the current thread. `is_client` is true in the thread of a client's connection."""
+
+
+def check_thread_can_wait() -> None:
+    """Raise RuntimeError if no other thread of the runtime could answer the current one."""
+    if sys.is_finalizing():
+        raise RuntimeError(_EXITING)
+    if ROLE.is_client:
+        # The garbage collector runs finalizers in whichever thread it interrupts.
+        raise RuntimeError(
+            "this thread runs the Mesh client, and cannot wait for a call. Do not call Mesh from "
+            "`__del__` or from a weak reference's callback: put the work into a queue instead"
+        )
+
+
+def start_thread(thread: threading.Thread) -> None:
+    """Start a thread that runs Trio. Raises RuntimeError, whose message says what to do."""
+    if sys.is_finalizing():
+        raise RuntimeError(_EXITING)
+    if library := _patching_library():
+        raise RuntimeError(
+            f"{library} has replaced the threads or the `select` module, which Mesh needs. Use "
+            "real threads, such as `gunicorn --worker-class gthread` or `celery --pool threads`"
+        )
+    try:
+        thread.start()
+    except RuntimeError as error:
+        # Python 3.12.0 to 3.12.2 start no thread once the main thread has finished.
+        is_exiting = "shutdown" in str(error)
+        advice = "Make the call before the program ends" if is_exiting else "Raise the thread limit"
+        raise RuntimeError(f"Mesh cannot start its thread: {error}. {advice}") from None
+
+
+def _patching_library() -> str | None:
+    """Return the name of the library whose monkey-patching breaks Trio, if there is one."""
+    gevent, eventlet = sys.modules.get("gevent.monkey"), sys.modules.get("eventlet.patcher")
+    if gevent is not None and any(map(gevent.is_module_patched, ("threading", "select"))):
+        return "gevent"
+    if eventlet is not None and any(map(eventlet.is_monkey_patched, ("thread", "select"))):
+        return "eventlet"
+    return None
