@@ -58,6 +58,10 @@ _MAX_TICK: Final = 1.0
 # The seconds in which a client that was suspended reads the replies that have arrived meanwhile.
 _CATCH_UP: Final = 0.25
 
+# The seconds of suspension after which the connection is replaced. The node or a NAT device may
+# have dropped it without notice, and a ping needs all of a call's default timeout to show that.
+_STALE_AFTER: Final = 40.0
+
 _CLOSED: Final = "the client was closed"
 
 
@@ -87,6 +91,7 @@ class ClientDriver:
         self._pinged_at = self._leave_at = self._close_at = inf
         self._acknowledged_at = 0.0
         self._is_woken = False
+        self._awake_at = Time(inf, inf)
         self._is_closing = self._is_stopped = self._has_connected = self._has_warned = False
 
     # Any thread.
@@ -157,7 +162,7 @@ class ClientDriver:
         self._is_woken = False
         if self._is_stopped:
             return
-        now = _now()
+        now = self._check_suspension()
         # Other threads can append faster than this one removes.
         for _ in range(len(self._queue)):
             request = self._queue.popleft()
@@ -173,6 +178,14 @@ class ClientDriver:
             self._close_at = now.monotonic + _CLOSE_TIMEOUT
             self._scope.deadline = self._close_at + _CLOSE_TIMEOUT
         self._leave_if_done(now.monotonic)
+
+    def _check_suspension(self) -> Time:
+        """Return the time, and move to a new connection if the program was suspended for long."""
+        now, before = _now(), self._awake_at
+        if now.since(before) >= _STALE_AFTER:
+            self._open.is_leaving = True
+        self._awake_at = now
+        return now
 
     async def _stay_connected(self) -> None:
         dialler, pause, rejections = Dialler(self.target), _FIRST_PAUSE, 0
@@ -228,7 +241,7 @@ class ClientDriver:
         elif connection is not None and requests.is_leaving:
             self._leave_at = min(self._leave_at, now + _LEAVE_TIMEOUT)
             if requests.can_leave or now >= self._leave_at:
-                connection.abort("the node has asked the client to move")
+                connection.abort("the client is moving to a new connection")
 
     async def _run_timer(self) -> None:
         while True:
@@ -236,7 +249,7 @@ class ClientDriver:
             due = min((request.due for request in self._open.requests.values()), default=inf)
             with trio.move_on_at(min(max(due, now + _MIN_TICK), now + _MAX_TICK)) as self._alarm:
                 await trio.sleep_forever()
-            if trio.current_time() - now > 2 * _MAX_TICK:
+            if self._check_suspension().monotonic - now > 2 * _MAX_TICK:
                 self._pinged_at = inf
                 await trio.sleep(_CATCH_UP)
             self._tick(trio.current_time())

@@ -60,6 +60,10 @@ class Time(NamedTuple):
     monotonic: float
     wall: float
 
+    def since(self, earlier: Time) -> float:
+        """Return the seconds since `earlier`, by the faster clock."""
+        return max(self.monotonic - earlier.monotonic, self.wall - earlier.wall)
+
 
 class Request:
     """A request to the cluster.
@@ -132,7 +136,7 @@ class OpenRequests:
 
     Attributes:
         requests: The open requests by number, in ascending order.
-        is_leaving: Whether the node has asked the client to move, so that new requests wait.
+        is_leaving: Whether the client must move to a new connection, so that new requests wait.
     """
 
     def __init__(self, client: int, on_done: Callable[[Request, Outcome], None]) -> None:
@@ -167,7 +171,7 @@ class OpenRequests:
         left = max(request.deadline - now.monotonic, 0)
         age = None
         if (since := request.doubt_since) is not None:
-            age = ceil(1000 * max(now.monotonic - since.monotonic, now.wall - since.wall))
+            age = ceil(1000 * now.since(since))
         is_numbered = request.delivery is Delivery.EXACTLY_ONCE
         schema_number = self._schemas.get(request.schema)
         message = ClientRequest(

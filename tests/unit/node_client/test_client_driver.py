@@ -142,6 +142,22 @@ async def test_suspended_client_reads_its_replies_before_it_times_out(cluster: C
 
 
 @with_cluster
+async def test_client_does_not_trust_its_connection_after_a_long_freeze(cluster: Cluster) -> None:
+    await trio.sleep(1.5)
+    later = time.time() + 3600
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(time, "time", lambda: later)
+        await cluster.submit(Delivery.AT_MOST_ONCE)
+        await trio.sleep(0.1)
+        assert not cluster.connections[0].sent and len(cluster.sent()) == 1
+        cluster.node.receive(ClientReply(1, OK, None))
+        clock: Any = trio.lowlevel.current_clock()
+        clock.jump(60)
+        await trio.sleep(1)
+    assert len(cluster.connections) == 3
+
+
+@with_cluster
 async def test_client_moves_without_leaving_a_request_in_doubt(cluster: Cluster) -> None:
     running, crossing = [await cluster.submit(Delivery.AT_MOST_ONCE) for _ in range(2)]
     cluster.node.receive(Goodbye("stopping", True), ClientReply(2, REDIRECTED, ""))
