@@ -326,17 +326,22 @@ def run(
         status = _status_of(failure)
     finally:
         program.deadline.cancel()
-        thread_offload.remove()
         is_server = not async_stdio.has_backpressure()
         write_error = async_stdio.startup_failure()
-        async_stdio.remove()
-        _reset()
+        discard_run()
     if write_error and not status:
         exit_on_write_error(write_error)
     # A service manager cannot restart a failed server until it has exited.
     if _needs_deadline() and (program.signalled or (is_server and status)):
         program.deadline.start_at_exit(status)
     return status if _flush_output() or is_server else status or _CLOSED_OUTPUT
+
+
+def discard_run() -> None:
+    """Remove the traces of a run that has exited, or whose thread a forked child does not have."""
+    thread_offload.remove()
+    async_stdio.remove()
+    _reset()
 
 
 @contextmanager

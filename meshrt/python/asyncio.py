@@ -19,6 +19,7 @@ from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, w
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_thread_work
 from meshrt.python.errors import exception_to_raise
+from meshrt.system.forking import after_fork
 
 # The time that a cancelled task has to clean up before it is abandoned, in seconds.
 _GRACE: Final = 0.25
@@ -33,6 +34,14 @@ def loop() -> asyncio.AbstractEventLoop:
         _loop = asyncio.new_event_loop()
         threading.Thread(target=_run, args=(_loop,), name="mesh-asyncio", daemon=True).start()
     return _loop
+
+
+def _forget_loop() -> None:
+    global _loop
+    _loop = None
+
+
+after_fork(_forget_loop)
 
 
 def _run(loop: asyncio.AbstractEventLoop) -> None:

@@ -7,23 +7,26 @@ run in a background thread, and are preempted only after `enable_preemption`.
 from __future__ import annotations
 
 import atexit
-import os
 import threading
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import Future
 from contextlib import closing, contextmanager, suppress
-from typing import Any, TypeVar
+from typing import Any, Final, TypeVar
 
 import trio
 from trio.lowlevel import TrioToken
 
 from meshrt.node.client.isolation import IS_LOCAL
 from meshrt.observe import log_context
-from meshrt.process.core.process import Process
+from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.lifecycle import discard_run
 from meshrt.process.scheduling.thread_preemption import Ticker
 from meshrt.program import check_host_settings
 from meshrt.program import run as run_processes
+from meshrt.system.forking import after_fork, notice_fork
 from meshrt.system.threads import check_thread_can_wait, start_thread
 
 R = TypeVar("R")
@@ -39,25 +42,50 @@ _thread: threading.Thread | None = None
 _started: Future[TrioToken] = Future()
 _ticker: Ticker | None = None
 
-# Whether this is a forked child of a program whose scheduler thread did not survive the fork.
+# Whether this is a forked child that has lost processes or resources of its parent's run.
 _forked = False
+
+# The number of shutdown hooks at the start of the run. Each open database or pool adds one.
+_idle_hook_count = 0
+
+LAST_ANSWERED: Final[RunLocal[int]] = RunLocal()
+"""The number of the last process to answer a call. The caller can fork before that has exited."""
+
+
+def _is_idle() -> bool:
+    """Return whether the run in the background has nothing that a forked child would miss."""
+    exiting = LAST_ANSWERED.value
+    return (
+        _thread is not None
+        and len(scheduler.shutdown_hooks) == _idle_hook_count
+        and not entity_hooks.is_node_or_host()
+        and all(
+            process is scheduler.main or process.number == exiting for process in PROCESSES.values()
+        )
+    )
 
 
 def _note_fork() -> None:
-    global _forked, _thread
+    """Let a forked child start a run of its own, if the parent had none or an idle one."""
+    global _forked, _starting, _thread
+    if scheduler.token is not None and _is_idle():
+        discard_run()
+    if _thread is not None:
+        # A new thread of the child can get the identifier that the scheduler's thread had.
+        scheduler.thread = 0
     _forked = scheduler.token is not None
-    _thread = None
+    _starting, _thread = threading.Lock(), None
 
 
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_note_fork)
+after_fork(_note_fork)
 
 
 def _reject_forked_child() -> None:
+    notice_fork()
     if _forked:
         raise RuntimeError(
-            "Mesh processes do not survive a fork: start child processes with "
-            "multiprocessing's `spawn`, or fork before the first call that needs processes"
+            "Mesh processes do not survive a fork, and the parent had processes or connections. "
+            "Call `meshrt.python.stop()` before the fork, or use multiprocessing's `spawn`"
         )
 
 
@@ -93,6 +121,8 @@ def _run(started: Future[TrioToken]) -> None:
     global _thread, _ticker
 
     def main(_me: Process) -> None:
+        global _idle_hook_count
+        _idle_hook_count = len(scheduler.shutdown_hooks)
         scheduler.hold(_HOLD)
         assert scheduler.token is not None
         started.set_result(scheduler.token)
@@ -122,6 +152,7 @@ def stop() -> None:
     Their `terminate` clauses run. A process that is computing is interrupted.
     """
     global _thread
+    notice_fork()
     thread = _thread
     if thread is None:
         return
@@ -154,6 +185,7 @@ def running() -> Iterator[None]:
 def check_can_wait() -> None:
     """Raise RuntimeError if a blocking wait would deadlock, as in the scheduler's thread."""
     check_thread_can_wait()
+    notice_fork()
     if scheduler.token is not None and threading.get_ident() == scheduler.thread:
         raise RuntimeError("this thread runs the Mesh processes and cannot wait for them")
 

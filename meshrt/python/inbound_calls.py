@@ -23,7 +23,7 @@ from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
-from meshrt.python.embedding import check_can_wait, enable_preemption, ensure
+from meshrt.python.embedding import LAST_ANSWERED, check_can_wait, enable_preemption, ensure
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -84,9 +84,12 @@ def _work(
     needs_lets: bool,
 ) -> Generator[Any, Any, None]:
     try:
-        if needs_lets:
-            lazy_globals.evaluate_all()
-        result = convert((yield from call(me, function, *arguments)))
+        try:
+            if needs_lets:
+                lazy_globals.evaluate_all()
+            result = convert((yield from call(me, function, *arguments)))
+        finally:
+            LAST_ANSWERED.value = me.number
     except ExitSignal as signal:
         _finish(future, MeshPanic(signal.reason.text))
         raise

@@ -15,7 +15,7 @@ stalled_output     keeps an unread standard stream from blocking a shutdown
 terminal           escapes untrusted text for terminals and logs; ANSI styles
 redaction          hides the credentials in URLs
 offload            the hook that runs blocking calls in a thread
-forking            closes the runtime's sockets in forked children
+forking            closes sockets and forgets threads in forked children
 threads            whether a thread of the runtime can start, and a caller can wait for it
 init_process       reaps orphans and forwards signals as process 1 of a container
 descriptors        file descriptor exhaustion, and the connection limit

@@ -1,4 +1,4 @@
-"""Closing of the runtime's sockets in a forked child, such as a `multiprocessing` worker.
+"""Cleanup in a forked child, such as a `multiprocessing` worker: inherited sockets and threads.
 
 A socket stays open while any OS process has a descriptor for it, and close-on-exec does not help a
 child that never calls `exec`. If the parent died, its peers and clients would see no EOF, and its
@@ -9,13 +9,15 @@ from __future__ import annotations
 
 import os
 import stat
-from collections.abc import Iterable, Iterator
+import threading
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from socket import AF_INET, SOCK_STREAM, socket
 from typing import Final, Protocol
 from weakref import WeakSet
 
 import trio
+from trio._core._thread_cache import clear_worker_threads
 
 
 class SocketOwner(Protocol):
@@ -27,6 +29,30 @@ class SocketOwner(Protocol):
 
 _owners: Final[WeakSet[socket | SocketOwner]] = WeakSet()
 _descriptors: Final[set[int]] = set()
+
+_cleanups: Final[list[Callable[[], None]]] = []
+_cleaned_pid = os.getpid()
+# Each OS process has its own lock, because another thread may hold the parent's during a fork.
+_cleanup_locks: Final[dict[int, threading.RLock]] = {}
+
+
+def after_fork(cleanup: Callable[[], None]) -> None:
+    """Call `cleanup` in every child that is forked from now on, after the earlier cleanups."""
+    _cleanups.append(cleanup)
+
+
+def notice_fork() -> None:
+    """Run the cleanups if this is a forked child in which they have not run yet.
+
+    A server such as uWSGI forks without Python's hooks. Call this before relying on a thread.
+    """
+    global _cleaned_pid
+    if _cleaned_pid != (pid := os.getpid()):
+        with _cleanup_locks.setdefault(pid, threading.RLock()):
+            if _cleaned_pid != pid:
+                for cleanup in _cleanups:
+                    cleanup()
+                _cleaned_pid = pid
 
 
 def close_on_fork(owner: socket | SocketOwner) -> None:
@@ -84,5 +110,8 @@ def _is_socket(descriptor: int) -> bool:
         return False
 
 
+after_fork(_close_inherited)
+# Trio would pass work, such as a DNS lookup, to an idle thread that the child does not have.
+after_fork(clear_worker_threads)
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_close_inherited)
+    os.register_at_fork(after_in_child=notice_fork)

@@ -7,8 +7,12 @@ import errno
 import logging
 import multiprocessing
 import os
+import signal
+import subprocess
 import sys
 import threading
+import traceback
+from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import timedelta
 from importlib import import_module
@@ -27,6 +31,7 @@ from meshrt.node.wire.cookies import local_cookie_path
 from meshrt.node.wire.dialling import DialFailed
 from meshrt.node.wire.terms import MAX_ARRAY
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
 from meshrt.python import (
     AuthenticationFailed,
     CallRejected,
@@ -34,6 +39,7 @@ from meshrt.python import (
     ClientError,
     ClusterUnreachable,
     IdReused,
+    Inbox,
     MeshCallError,
     MeshError,
     MeshPanic,
@@ -46,7 +52,10 @@ from meshrt.python import (
     stop,
     subscribe,
 )
-from tests.clients.bank_nodes import COOKIE, BankNode
+from meshrt.python.asyncio import by_asyncio
+from meshrt.python.inbound_calls import in_process, submit
+from meshrt.python.thread import aside
+from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy
 
@@ -151,6 +160,90 @@ def test_calls_of_forked_children_are_not_taken_for_repetitions(bank: Any) -> No
     for child in children:
         child.join()
     assert bank.Account.deposit("fay", 1) == 4
+
+
+def in_child(check: Callable[[], object]) -> None:
+    """Run `check` in a forked child, and fail if it raises an exception or hangs."""
+    if not (child := os.fork()):
+        try:
+            signal.signal(signal.SIGALRM, signal.SIG_DFL)
+            signal.alarm(30)
+            check()
+            os._exit(0)
+        finally:
+            traceback.print_exc()
+            os._exit(1)
+    assert os.waitpid(child, 0)[1] == 0
+
+
+def test_function_with_a_process_works_before_and_after_a_fork(bank: Any) -> None:
+    def use_threads() -> None:
+        in_process(bool, aside(os.getpid, tuple, bool))
+        in_process(bool, Suspending(by_asyncio), lambda: asyncio.sleep(0))
+        bank.transfer("jo", "kim", 1)
+
+    def fork_again() -> None:
+        use_threads()
+        in_child(use_threads)
+        stop()
+
+    bank.Account.deposit("jo", 9)
+    try:
+        use_threads()
+        in_child(fork_again)
+        assert bank.transfer("jo", "kim", 1) == 4
+    finally:
+        stop()
+
+
+def test_caller_can_fork_before_the_process_of_its_call_has_exited(bank: Any) -> None:
+    begun, forked, answered = threading.Event(), threading.Event(), threading.Event()
+
+    def hold_process(_future: object) -> None:
+        answered.set()
+        forked.wait()
+
+    try:
+        submit(bool, begun.wait).add_done_callback(hold_process)
+        begun.set()
+        answered.wait()
+        in_child(lambda: bank.transfer("lee", "max", 0))
+    finally:
+        forked.set()
+        stop()
+
+
+@pytest.mark.parametrize("resource", ["process", "database"])
+def test_child_of_a_busy_parent_can_only_call_the_cluster(bank: Any, resource: str) -> None:
+    def check() -> None:
+        # A new thread of the child often reuses the stack, and so the identifier, of an old one.
+        assert scheduler.thread != identifier
+        assert bank.Account.balance("ned") == 0
+        with pytest.raises(RuntimeError, match=r"Call `meshrt\.python\.stop\(\)` before the fork"):
+            bank.transfer("ned", "oz", 0)
+
+    try:
+        if resource == "process":
+            _inbox = Inbox()
+        else:
+            in_process(bool, scheduler.at_shutdown, trio.lowlevel.checkpoint)
+        identifier = scheduler.thread
+        in_child(check)
+    finally:
+        stop()
+
+
+@pytest.mark.slow
+def test_client_works_after_a_fork_without_the_hooks_of_python(node: BankNode) -> None:
+    done = subprocess.run(
+        [sys.executable, Path(__file__).with_name("uwsgi_fork.py"), BANK],
+        env=os.environ | {"MESH_CONNECT": f"localhost:{node.port}", "MESH_CLUSTER_COOKIE": COOKIE},
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
+    assert (done.stdout, done.stderr) == ("0\n", "")
 
 
 def test_call_whose_reply_is_lost_takes_effect_once(bank: Any, proxy: Proxy) -> None:

@@ -67,13 +67,14 @@ START = "import meshc.importer as m; shop = m.install('shop'); from meshrt.pytho
         # Messages sent before shutdown are still handled.
         ("run(lambda: send(shop.printer.spawn(), 'hello'))", (0, "hello\n", "")),
         (
-            "import os; shop.slow(1); child = os.fork(); "
+            "import os; inbox = Inbox(); child = os.fork(); "
             "child or shop.slow(2); print(os.wait()[1])",
             (
                 0,
                 "256\n",
-                "RuntimeError: Mesh processes do not survive a fork: start child processes with "
-                "multiprocessing's `spawn`, or fork before the first call that needs processes",
+                "RuntimeError: Mesh processes do not survive a fork, and the parent had processes "
+                "or connections. Call `meshrt.python.stop()` before the fork, or use "
+                "multiprocessing's `spawn`",
             ),
         ),
         (

@@ -10,6 +10,7 @@ import pickle
 import re
 import subprocess
 import sys
+import threading
 import types
 from collections import defaultdict
 from collections.abc import Generator
@@ -21,6 +22,7 @@ import outcome
 import pytest
 import trio
 from parsimonious.grammar import Grammar
+from trio._core._thread_cache import THREAD_CACHE, clear_worker_threads
 from trio.lowlevel import Abort, Task, current_task, reschedule, wait_task_rescheduled
 from trio.testing import wait_all_tasks_blocked
 
@@ -70,6 +72,16 @@ def run_with_timeout(function: Any) -> None:
             await function()
 
     trio.run(main)
+
+
+def test_trio_starts_a_new_thread_after_its_cache_is_cleared() -> None:
+    before = trio.run(trio.to_thread.run_sync, threading.current_thread)
+    idle = dict(THREAD_CACHE._idle_workers)
+    clear_worker_threads()
+    try:
+        assert trio.run(trio.to_thread.run_sync, threading.current_thread) is not before
+    finally:
+        THREAD_CACHE._idle_workers.update(idle)
 
 
 def test_trio_lets_another_task_step_a_parked_task() -> None:

@@ -20,6 +20,7 @@ from meshrt.node.client.driver import ClientDriver, write_log
 from meshrt.node.client.requests import Outcome, Request
 from meshrt.node.client.target import Target
 from meshrt.node.wire.statuses import REFUSED, UNAVAILABLE
+from meshrt.system.forking import after_fork, notice_fork
 from meshrt.system.threads import ROLE, start_thread
 
 # The seconds for which a fork waits for the driver's thread to become idle.
@@ -133,6 +134,7 @@ class BackgroundClient:
         """Send a request, like `ClientDriver.submit`. It is refused if no thread can start."""
         running = _threads.get((self, os.getpid()))
         if running is None:
+            notice_fork()
             # A lock could be held by another thread during a fork, but `setdefault` is atomic.
             created = _Thread(self)
             if (running := _threads.setdefault(created.key, created)) is created:
@@ -181,9 +183,6 @@ def _close_all() -> None:
         client.close()
 
 
+after_fork(_after_fork_in_child)
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(
-        before=_before_fork,
-        after_in_parent=_after_fork_in_parent,
-        after_in_child=_after_fork_in_child,
-    )
+    os.register_at_fork(before=_before_fork, after_in_parent=_after_fork_in_parent)

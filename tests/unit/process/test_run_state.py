@@ -52,8 +52,10 @@ PROCESS_WIDE = {
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
     "python.asyncio": {"_loop"},
-    "python.embedding": {"_forked", "_started", "_thread", "_ticker"},
-    "python.thread": {"_free", "_starting"},
+    "python.embedding": {
+        *("_forked", "_idle_hook_count", "_started", "_starting", "_thread", "_ticker")
+    },
+    "python.thread": {"_free", "_starts"},
     "sql.sqlite.session": {"_workers"},
     # The launcher sets these once, in the OS process of a node.
     "node.bootstrap": {"LAUNCHED"},
