@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import sys
 import threading
-from typing import Final
+from concurrent.futures import Future
+from typing import Any, Final, TypeVar
+
+T = TypeVar("T")
 
 _EXITING: Final = (
     "Python is exiting, and no longer runs Mesh's threads. Make the call before the end of the "
@@ -21,6 +24,36 @@ class _Role(threading.local):
 
 ROLE: Final = _Role()
 """The role of the current thread. `is_client` is true in the thread of a client's connection."""
+
+
+class ReentrantFuture(Future[T]):
+    """A future whose caller may make another call from a signal handler or a finalizer.
+
+    These can interrupt `Future.result` while it holds the future's lock. The thread that completes
+    the future would then wait for that lock, and never answer the second call.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._pending = threading.Lock()
+        self._pending.acquire()
+        self._is_finished = False
+        self.add_done_callback(ReentrantFuture._release)
+
+    def _release(self: Any) -> None:
+        self._is_finished = not self.cancelled()
+        self._pending.release()
+
+    def cancelled(self) -> bool:
+        """Return whether the future was cancelled. In a done callback, this needs no lock."""
+        return not self._is_finished and super().cancelled()
+
+    def result(self, timeout: float | None = None) -> T:
+        """Return the result. Without a timeout, the future's lock is free until it is done."""
+        if timeout is None:
+            with self._pending:
+                pass
+        return super().result(timeout)
 
 
 def check_thread_can_wait() -> None:

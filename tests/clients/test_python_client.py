@@ -17,7 +17,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import timedelta
 from importlib import import_module
 from pathlib import Path
-from types import SimpleNamespace
+from types import FrameType, SimpleNamespace
 from typing import Any, NoReturn
 
 import pytest
@@ -400,6 +400,32 @@ def test_finalizer_in_the_thread_of_the_client_fails_instead_of_blocking_it(bank
     HOST_CLIENT[None].submit(Collecting("hello", (), 60, Delivery.REPEATABLE))
     assert "Do not call Mesh from `__del__`" in str(error.result(30))
     assert bank.Account.balance("cart") == 0
+
+
+def test_signal_handler_can_make_a_call_in_the_middle_of_another(bank: Any) -> None:
+    results: Future[set[object]] = Future()
+    inner: set[object] = set()
+
+    def interrupt(frame: FrameType, _event: str, _argument: object) -> None:
+        # A profile function runs at about the same points as a signal handler can.
+        if frame.f_code.co_name in ("_encode_other", "__enter__"):
+            inner.update((bank.Account.padding("signal", 1), bank.transfer("signal", "other", 0)))
+
+    def call() -> None:
+        sys.setprofile(interrupt)
+        try:
+            outer = {bank.Account.padding("signal", 2), bank.transfer("signal", "other", 0)}
+            sys.setprofile(None)
+            results.set_result(outer | inner)
+        except Exception as error:
+            results.set_exception(error)
+
+    try:
+        bank.transfer("signal", "other", 0)
+        threading.Thread(target=call, daemon=True).start()
+        assert results.result(30) == {"x", "xx", 0}
+    finally:
+        stop()
 
 
 def test_call_fails_while_python_is_exiting(bank: Any, monkeypatch: pytest.MonkeyPatch) -> None:

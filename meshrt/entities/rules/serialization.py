@@ -5,7 +5,6 @@ The format is the term encoding of the cluster protocol (`meshrt.node.wire.terms
 
 from __future__ import annotations
 
-import threading
 from typing import Any
 
 import msgpack
@@ -14,6 +13,7 @@ from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.node.wire.terms import (
     PID,
     STRUCT,
+    CodecPool,
     TermCodec,
     UnknownType,
     Unsendable,
@@ -66,20 +66,13 @@ def _reject_pid(triple: PidTriple) -> object:
     raise ProtocolError("a pid cannot be stored")
 
 
-class _Codecs(threading.local):
-    """The codec of each thread. The threads of a client serialize their own requests."""
-
-    def __init__(self) -> None:
-        self.terms = _StoredTermCodec(lambda value: None, _reject_pid)
-
-
-_CODECS = _Codecs()
+_CODECS = CodecPool(lambda: _StoredTermCodec(lambda value: None, _reject_pid))
 
 
 def encode_state(state: object) -> bytes:
     """Serialize a state. Raises `Unsendable`."""
     # The extra level makes a state that is nested too deeply for `decode` fail here.
-    return _CODECS.terms.pack([state])[1:]
+    return _CODECS.pack([state])[1:]
 
 
 @preemptible_passthrough
@@ -104,14 +97,14 @@ def decode_state(data: bytes) -> Any:
 
 def encode_term(value: object) -> bytes:
     """Serialize arguments or a reply. Raises `Unsendable`, also for a pid."""
-    return _CODECS.terms.pack(value)
+    return _CODECS.pack(value)
 
 
 @preemptible_passthrough
 def decode_term(data: bytes) -> Any:
     """Deserialize the result of `encode_term`. Raises `UnreadableState`."""
     try:
-        return _CODECS.terms.decode(data)
+        return _CODECS.decode(data)
     except UnknownType as error:
         raise UnreadableState(_printable(f"this build does not know {error.name}")) from None
     except ProtocolError as error:

@@ -32,6 +32,7 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.peer_log import printable
 from meshrt.node.wire.statuses import UNAVAILABLE
+from meshrt.system.threads import ReentrantFuture
 
 # The seconds of silence after which the client sends a ping: while it waits, and while it is idle.
 _PING_INTERVAL: Final = 1.0
@@ -59,7 +60,7 @@ _MAX_TICK: Final = 1.0
 _CATCH_UP: Final = 0.25
 
 # The seconds of suspension after which the connection is replaced. The node or a NAT device may
-# have dropped it without notice, and a ping needs all of a call's default timeout to show that.
+# have dropped it without notice, and a ping would show that only after 5 s, when many calls time out.
 _STALE_AFTER: Final = 40.0
 
 _CLOSED: Final = "the client was closed"
@@ -104,7 +105,7 @@ class ClientDriver:
 
     def submit(self, request: Request) -> Future[Outcome]:
         """Send a request, and return its outcome. Cancelling the future ends the request."""
-        future: Future[Outcome] = Future()
+        future: Future[Outcome] = ReentrantFuture()
         request.waiter = future
         future.add_done_callback(partial(self._on_future_done, request))
         self._queue.append(request)

@@ -7,7 +7,6 @@ connection is lost is never sent again, because a service would handle it twice.
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Callable, Generator
 from math import inf
 from typing import Any, NoReturn
@@ -22,7 +21,7 @@ from meshrt.node.service_requests import HandlerName
 from meshrt.node.wire import statuses
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.node.wire.peer_log import printable
-from meshrt.node.wire.terms import TermCodec, UnknownType
+from meshrt.node.wire.terms import CodecPool, TermCodec, UnknownType
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_reason
 from meshrt.process.core.pid import Pid
@@ -236,16 +235,8 @@ def whereis(me: Process, client: Client, name: str) -> Generator[Any, Any, Pid]:
 # Serialization.
 
 
-class _Codecs(threading.local):
-    """The codec of each thread. A client can send only the pids that it has received."""
-
-    def __init__(self) -> None:
-        self.terms = TermCodec(
-            _to_triple, lambda triple: RoutedPid(triple) if triple.number else NULL_PID
-        )
-
-
 def _to_triple(value: object) -> PidTriple | None:
+    """Return the triple of a pid. A client can send only the pids that it has received."""
     if isinstance(value, RoutedPid):
         if isinstance(value.target, str):
             raise Panic(f"cannot send the name {value} as a pid. Send the name as a string")
@@ -260,13 +251,15 @@ def _to_triple(value: object) -> PidTriple | None:
     return PidTriple("", 0, 0)
 
 
-_CODECS = _Codecs()
+_CODECS = CodecPool(
+    lambda: TermCodec(_to_triple, lambda triple: RoutedPid(triple) if triple.number else NULL_PID)
+)
 
 
 def encode(value: object) -> bytes:
     """Serialize a value for the gateway. Panics if it cannot be sent."""
     try:
-        return _CODECS.terms.pack(value)
+        return _CODECS.pack(value)
     except Exception as error:
         raise Panic(unsendable_message(error)) from None
 
@@ -276,7 +269,7 @@ def decode(data: object) -> Any:
     if not isinstance(data, bytes):
         raise ValueError("it is malformed")
     try:
-        return _CODECS.terms.decode(data)
+        return _CODECS.decode(data)
     except UnknownType as error:
         raise ValueError(f"it has a type that this build lacks ({printable(error.name)})") from None
     except ProtocolError as error:

@@ -490,6 +490,41 @@ class TermCodec:
         self.unknown = name
 
 
+class CodecPool:
+    """Codecs for code that any thread can run. `create` makes a further one if all are in use.
+
+    A codec for each thread would not do. A signal handler or a finalizer can make a call while its
+    thread is serializing another one, and the arguments of both would then be mixed up.
+    """
+
+    def __init__(self, create: Callable[[], TermCodec]) -> None:
+        self._create = create
+        self._idle: list[TermCodec] = []
+
+    def _take(self) -> TermCodec:
+        try:
+            return self._idle.pop()
+        except IndexError:
+            return self._create()
+
+    def pack(self, value: object) -> bytes:
+        """Serialize a value, like `TermCodec.pack`."""
+        codec = self._take()
+        try:
+            return codec.pack(value)
+        finally:
+            self._idle.append(codec)
+
+    @preemptible_passthrough
+    def decode(self, data: bytes) -> Any:
+        """Deserialize a value, like `TermCodec.decode`."""
+        codec = self._take()
+        try:
+            return codec.decode(data)
+        finally:
+            self._idle.append(codec)
+
+
 def without_unknown_fields(data: bytes) -> bytes:
     """Return a term that this OS process has encoded, without its unknown fields at any depth."""
     return _replace_unknown_fields(data, lambda name, fields: {}) if EXTENDED_CLASSES else data
