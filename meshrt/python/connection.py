@@ -59,6 +59,9 @@ def connect(
         timeout = to_timeout(timeout)
     if timeout.__class__ is not int or timeout <= 0:
         raise ValueError(f"the timeout must be whole milliseconds, such as 5000, not {timeout!r}")
+    for name, value in (("address", address), ("cookie", cookie)):
+        if not isinstance(value, str | None):
+            raise TypeError(f"the {name} must be a string, not {type(value).__name__}")
     check_host_settings()
     if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.

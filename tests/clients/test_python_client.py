@@ -293,7 +293,11 @@ def test_failures_to_connect_say_what_to_do(package: Any, node: BankNode) -> Non
         with pytest.raises(NotConnected, match="Pass HOST:PORT, or set MESH_CONNECT"):
             connect(cookie=COOKIE)
         with pytest.raises(NotConnected, match="Use HOST:PORT"):
-            connect("http://shop:80", cookie=COOKIE)
+            connect("shop:http", cookie=COOKIE)
+        with pytest.raises(NotConnected, match=r"^the address of a node is not a URL"):
+            connect("mesh://ann:password@shop:4370", cookie=COOKIE)
+        with pytest.raises(TypeError, match="the cookie must be a string, not bytes"):
+            connect(node.address, cookie=COOKIE.encode())  # type: ignore[arg-type]
         with pytest.raises(NotConnected, match="set MESH_CLUSTER_COOKIE"):
             connect("bank.invalid")
         with pytest.raises(AuthenticationFailed, match=r"rejected the cookie\. Pass the cookie"):

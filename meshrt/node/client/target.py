@@ -91,6 +91,12 @@ def parse_addresses(text: str) -> tuple[names.NodeName, ...]:
 
 
 def _parse_address(text: str) -> names.NodeName:
+    if "://" in text:
+        # The message omits the text, because a URL may have a password.
+        raise InvalidTarget(
+            "the address of a node is not a URL. Use HOST:PORT with the cluster port, such as "
+            f"shop.internal:{CLUSTER_PORT.default}, and pass the cookie separately"
+        )
     default = names.NodeName(text, "", "", CLUSTER_PORT.default)
     try:
         # The name of a node has an address too.
