@@ -91,7 +91,8 @@ class ClientDriver:
         self._failure = f"no node at {target} has answered in time"
         self._pinged_at = self._leave_at = self._close_at = inf
         self._acknowledged_at = 0.0
-        self._is_woken = False
+        # The number of calls of `_take_queued`, and its value before the last wake-up.
+        self._turn, self._woken_turn = 0, -1
         self._awake_at = Time(inf, inf)
         self._is_closing = self._is_stopped = self._has_connected = self._has_warned = False
 
@@ -134,10 +135,12 @@ class ClientDriver:
 
     def _wake(self) -> None:
         # Each wake-up costs a system call, so the requests of a burst share one.
-        if self._token is not None and not self._is_woken:
-            self._is_woken = True
+        turn = self._turn
+        if self._token is not None and self._woken_turn != turn:
             with suppress(trio.RunFinishedError):
                 self._token.run_sync_soon(self._take_queued, idempotent=True)
+            # Last, because Ctrl-C can interrupt the caller before the wake-up.
+            self._woken_turn = turn
 
     def _fail_queued(self) -> None:
         with suppress(IndexError):
@@ -160,7 +163,7 @@ class ClientDriver:
             self.abandon(self._final)
 
     def _take_queued(self) -> None:
-        self._is_woken = False
+        self._turn += 1
         if self._is_stopped:
             return
         now = self._check_suspension()

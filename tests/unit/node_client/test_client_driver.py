@@ -158,6 +158,18 @@ async def test_client_does_not_trust_its_connection_after_a_long_freeze(cluster:
 
 
 @with_cluster
+async def test_interrupted_request_does_not_block_later_ones(cluster: Cluster) -> None:
+    def interrupt(*_arguments: object, **_options: object) -> None:
+        raise TimeoutError
+
+    with pytest.MonkeyPatch.context() as patch, pytest.raises(TimeoutError):
+        patch.setattr(trio.lowlevel.TrioToken, "run_sync_soon", interrupt)
+        await cluster.submit()
+    await cluster.submit()
+    assert len(cluster.sent()) == 2
+
+
+@with_cluster
 async def test_client_moves_without_leaving_a_request_in_doubt(cluster: Cluster) -> None:
     running, crossing = [await cluster.submit(Delivery.AT_MOST_ONCE) for _ in range(2)]
     cluster.node.receive(Goodbye("stopping", True), ClientReply(2, REDIRECTED, ""))
