@@ -26,7 +26,6 @@ from meshrt.process.core.suspending import call
 from meshrt.python.embedding import LAST_ANSWERED, check_can_wait, enable_preemption, ensure
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import to_python_exception
-from meshrt.system.threads import ReentrantFuture
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 R = TypeVar("R")
@@ -36,7 +35,7 @@ _STOPPED_MESSAGE: Final = "the Mesh runtime has stopped"
 
 def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
     """Run `convert(function(*arguments))` in a new process. Cancelling the future kills it."""
-    future: Future[R] = ReentrantFuture()
+    future: Future[R] = Future()
     future.add_done_callback(_preempt_if_cancelled)
     token = ensure()
     # Like `main`, a call in a program that hosts entities starts after all top-level `let`s.

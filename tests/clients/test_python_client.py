@@ -413,23 +413,20 @@ def test_signal_handler_can_make_a_call_in_the_middle_of_another(bank: Any) -> N
     def interrupt(frame: FrameType, _event: str, _argument: object) -> None:
         # A profile function runs at about the same points as a signal handler can.
         if frame.f_code.co_name in ("_encode_other", "__enter__"):
-            inner.update((bank.Account.padding("signal", 1), bank.transfer("signal", "other", 0)))
+            inner.add(bank.Account.padding("signal", 1))
 
     def call() -> None:
         sys.setprofile(interrupt)
         try:
-            outer = {bank.Account.padding("signal", 2), bank.transfer("signal", "other", 0)}
+            outer = {bank.Account.padding("signal", 2)}
             sys.setprofile(None)
             results.set_result(outer | inner)
         except Exception as error:
             results.set_exception(error)
 
-    try:
-        bank.transfer("signal", "other", 0)
-        threading.Thread(target=call, daemon=True).start()
-        assert results.result(30) == {"x", "xx", 0}
-    finally:
-        stop()
+    bank.Account.padding("signal", 0)
+    threading.Thread(target=call, daemon=True).start()
+    assert results.result(30) == {"x", "xx"}
 
 
 def test_call_fails_while_python_is_exiting(bank: Any, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -60,7 +60,7 @@ _MAX_TICK: Final = 1.0
 _CATCH_UP: Final = 0.25
 
 # The seconds of suspension after which the connection is replaced. The node or a NAT device may
-# have dropped it without notice, and a ping would show that only after 5 s, when many calls time out.
+# have dropped it without notice, and a ping would need 5 s to show that.
 _STALE_AFTER: Final = 40.0
 
 _CLOSED: Final = "the client was closed"
