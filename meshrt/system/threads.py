@@ -1,6 +1,6 @@
 """The runtime's threads in a Python host: whether one can start, and whether a caller can wait.
 
-Each of these cases would otherwise hang the caller for ever.
+Each of these cases would otherwise hang the caller forever.
 """
 
 from __future__ import annotations
