@@ -199,7 +199,7 @@ def test_ctrl_c_warns_that_the_request_was_sent(
 
     def interrupted(*arguments: Any) -> Any:
         with monkeypatch.context() as patch:
-            patch.setattr(Future, "result", lambda _: signal.default_int_handler(2, None))
+            patch.setattr(Future, "result", lambda *_: signal.default_int_handler(2, None))
             return perform(*arguments)
 
     monkeypatch.setattr(command, "perform", interrupted)
