@@ -410,9 +410,10 @@ def test_signal_handler_can_make_a_call_in_the_middle_of_another(bank: Any) -> N
     results: Future[set[object]] = Future()
     inner: set[object] = set()
 
-    def interrupt(frame: FrameType, _event: str, _argument: object) -> None:
+    def interrupt(frame: FrameType, event: str, _argument: object) -> None:
         # A profile function runs at about the same points as a signal handler can.
-        if frame.f_code.co_name in ("_encode_other", "__enter__"):
+        is_in_result = frame.f_back is not None and frame.f_back.f_code is Future.result.__code__
+        if event == "return" and (is_in_result or frame.f_code.co_name == "_encode_other"):
             inner.add(bank.Account.padding("signal", 1))
 
     def call() -> None:
