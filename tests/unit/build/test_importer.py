@@ -41,3 +41,8 @@ def test_compile_error_or_missing_project_raises_import_error(tmp_path: Path) ->
         meshc.importer.install(root)
     with pytest.raises(ImportError, match="does not exist"):
         meshc.importer.install(tmp_path / "gone")
+
+
+def test_name_of_an_imported_module_is_rejected(tmp_path: Path) -> None:
+    with pytest.raises(ImportError, match="`pytest` is already imported; use install"):
+        meshc.importer.install(write_files(tmp_path / "pytest", {"main.mpl": ""}))
