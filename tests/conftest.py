@@ -6,6 +6,7 @@ import gc
 import logging
 import os
 import signal
+import sys
 from collections.abc import Generator, Iterator
 from typing import Any
 
@@ -13,8 +14,10 @@ import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
+from meshrt.loader import install
 from meshrt.log.handler import HANDLER
 from meshrt.system.cores import usable_cores
+from meshrt.system.run_mode import RUN_MODE
 from tests.support import assertion_cache, tiers
 
 # A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
@@ -103,6 +106,15 @@ def pytest_collection_finish() -> None:
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     if not tiers.ALL:
         terminalreporter.write_line("Tests marked `slow` or `external` run only with --all.")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def restore_run_mode() -> Iterator[None]:
+    """Keep the programs that a test module loads from deciding the store of later modules."""
+    yield
+    if RUN_MODE.is_hosted or RUN_MODE.can_start_client or RUN_MODE.can_serve:
+        sys.meta_path.remove(install({}))
+    RUN_MODE.is_hosted = RUN_MODE.is_standalone = False
 
 
 @pytest.fixture(scope="session")

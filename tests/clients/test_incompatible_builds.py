@@ -91,9 +91,9 @@ pub fn paid""",
 
 
 def write_project(folder: Path, text: str) -> Path:
-    (folder / "store").mkdir()
-    (folder / "store/main.mpl").write_text(text)
-    return folder / "store"
+    (folder / "tills").mkdir()
+    (folder / "tills/main.mpl").write_text(text)
+    return folder / "tills"
 
 
 @pytest.fixture(scope="module")
@@ -193,7 +193,7 @@ def test_verdict_follows_the_members(shop: Any, old_node: BankNode, folder: Path
             return "owner" if "the owner's build has no handler" in str(error) else "gateway"
 
     assert version(0) == "gateway"
-    new_node = BankNode(folder, "new", project=Path("store").resolve(), PEER=old_node.name)
+    new_node = BankNode(folder, "new", project=Path("tills").resolve(), PEER=old_node.name)
     try:
         # The old node passes on what only the new one can serve.
         outcomes = set()
