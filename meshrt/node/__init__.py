@@ -20,6 +20,7 @@ handshake_errors            rejection reasons, mapped between the state machine 
 admin_client, admin_server  the admin protocol that `meshc` uses to query a node
 client                      programs that call the cluster without joining it
 client_server               the connections of such clients
+client_window               flow control for the entity calls of a client
 client_operations           the registry of the operations that clients can request
 gateway                     the operations on services, names and groups
 service_requests            requests to a global name, and casts with a confirmation

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import trio
 
 from meshrt.node.client_operations import OPERATIONS, RequestFailed, operation
+from meshrt.node.client_window import TICK, Window
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.node.wire.messages import (
     ClientAcknowledgement,
@@ -73,6 +74,9 @@ _MAX_ACKNOWLEDGEMENTS: Final = 5
 _DRAIN_TIMEOUT: Final = 5.0
 _CHECK_INTERVAL: Final = 1.0
 
+# The operation whose requests pass the client's window.
+_WINDOWED: Final = "entity.call"
+
 _STOPPING: Final = "the node is stopping"
 _CUT_OFF: Final = "the node cannot reach the store or its peers"
 
@@ -90,15 +94,20 @@ class ClientStatus(NamedTuple):
 
 
 class _Client:
-    """The state of one connection. `open` has the process and the request for each number."""
+    """The state of one connection.
+
+    Attributes:
+        open: The process and the request for each number. A request in `window` has no process yet.
+    """
 
     def __init__(self, connection: TlsConnection) -> None:
         self.connection = connection
         self.connected_at = trio.current_time()
-        self.open: dict[int, tuple[Process, ClientRequest]] = {}
+        self.open: dict[int, tuple[Process | None, ClientRequest]] = {}
+        self.window = Window()
         self.schemas = [""]
         self.request_count = self.request_bytes = self.schema_bytes = self.acknowledgements = 0
-        self.is_dismissed = False
+        self.is_dismissed = self.is_ticking = False
 
 
 class ClientServer:
@@ -188,8 +197,10 @@ class ClientServer:
     def _disconnect(self, client: _Client, reason: str) -> None:
         client.connection.abort(reason)
         requests, client.open = client.open, {}
+        client.window.waiting.clear()
         for process, _ in requests.values():
-            process.interrupt(KILLED)
+            if process is not None:
+                process.interrupt(KILLED)
 
     def _drop(self, client: _Client, reason: str) -> None:
         connection = client.connection
@@ -297,12 +308,38 @@ class ClientServer:
         elif client.is_dismissed:
             status, text = REDIRECTED, ""
         else:
-            process = spawn(self._perform, client, request)
-            process.at_exit(partial(self._on_exit, client, request))
-            client.open[request.request] = process, request
             client.request_bytes += _size_of(request)
+            if request.operation != _WINDOWED or client.window.take(client.connection.full):
+                self._spawn(client, request)
+            else:
+                self._hold(client, request)
             return
         self.send(client.connection, ClientReply(request.request, status, text))
+
+    def _spawn(self, client: _Client, request: ClientRequest) -> None:
+        process = spawn(self._perform, client, request)
+        process.at_exit(partial(self._on_exit, client, request))
+        client.open[request.request] = process, request
+
+    def _hold(self, client: _Client, request: ClientRequest) -> None:
+        client.open[request.request] = None, request
+        client.window.waiting[request.request] = trio.current_time()
+        if not client.is_ticking:
+            client.is_ticking = True
+            scheduler.nursery.start_soon(self._tick_window, client, name="client window")
+
+    async def _tick_window(self, client: _Client) -> None:
+        while client.window.waiting:
+            await trio.sleep(TICK)
+            client.window.tick()
+            self._release(client)
+        client.is_ticking = False
+
+    def _release(self, client: _Client) -> None:
+        """Start the waiting requests that have credit."""
+        if client.window.waiting and not client.connection.full:
+            for number, since in client.window.release():
+                self._spawn(client, _aged(client.open[number][1], trio.current_time() - since))
 
     @preemptible_in_callback
     def _perform(
@@ -333,11 +370,15 @@ class ClientServer:
                 self.send(client.connection, ClientReply(number, status, value))
             except TooLarge as error:
                 self.send(client.connection, ClientReply(number, UNKNOWN, f"the reply: {error}"))
+            if request.operation == _WINDOWED:
+                client.window.on_reply(len(value))
+                self._release(client)
 
     def _close(self, client: _Client, number: int) -> Process | None:
         if number not in client.open:
             return None
         process, request = client.open.pop(number)
+        client.window.waiting.pop(number, None)
         client.request_bytes -= _size_of(request)
         return process
 
@@ -350,6 +391,16 @@ class ClientServer:
         self._disconnect(self._clients.pop(connection), reason)
         if not self._clients:
             self._emptied.unpark_all()
+
+
+def _aged(request: ClientRequest, seconds: float) -> ClientRequest:
+    """Return a request with the times that it has after a wait."""
+    ms, timeout, age = round(seconds * 1000), request.timeout_ms, request.age_ms
+    return replace(
+        request,
+        timeout_ms=None if timeout is None else max(timeout - ms, 0),
+        age_ms=None if age is None else age + ms,
+    )
 
 
 def _size_of(request: ClientRequest) -> int:

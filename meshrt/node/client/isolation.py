@@ -1,8 +1,8 @@
 """Detection of a Python program that uses a name or a group, but has forgotten to connect.
 
 Names and groups also work among the processes of one program. A program is therefore *isolated*
-only if nothing suggests that it has chosen this: it is no client and no node, has no store, runs no
-process that could answer or publish, and has never passed a message through a local group.
+only if nothing suggests that it has chosen this: it is neither a client nor a node, has no store,
+runs no process that could answer or publish, and has never passed a message through a local group.
 """
 
 from __future__ import annotations

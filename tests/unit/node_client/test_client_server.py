@@ -16,6 +16,7 @@ from meshrt.entities.rules.placement import shards_of
 from meshrt.node import client_server
 from meshrt.node.client_operations import OPERATIONS
 from meshrt.node.client_server import MAX_TOTAL_UNREAD, MAX_UNREAD, ClientServer
+from meshrt.node.client_window import INITIAL_CREDIT, MAX_CREDIT, TICK, Window
 from meshrt.node.wire.messages import (
     ClientAcknowledgement,
     ClientCancel,
@@ -198,3 +199,40 @@ async def test_eviction_discards_the_requests_of_clients(
     driver.writer.discard("evicted")
     entity_hooks.node.value = None
     assert client.closed and not client.sent
+
+
+@with_server
+async def test_calls_start_only_while_the_client_reads(
+    server: ClientServer, patch: pytest.MonkeyPatch
+) -> None:
+    started: list[int] = []
+    all_started = trio.Event()
+
+    def call(me: Process, _connection: object, request: ClientRequest) -> Any:
+        started.append(request.request)
+        if len(started) == 59:
+            all_started.set()
+        client.full = len(started) == INITIAL_CREDIT
+        return me.receive()
+
+    patch.setitem(OPERATIONS, "entity.call", call)
+    client = await connect(server)
+    calls = [request(number, "entity.call") for number in range(1, 61)]
+    await statuses(client, *calls)
+    assert await statuses(client, ClientCancel(40), request(61)) == [OK]
+    await trio.sleep(2 * TICK)
+    assert len(started) == INITIAL_CREDIT
+    client.full = False
+    await all_started.wait()
+    assert sorted([*started, 40]) == [*range(1, 61)]
+
+
+def test_credit_grows_with_small_replies_and_shrinks_with_a_large_one() -> None:
+    def burst(*sizes: int) -> int:
+        window = Window()
+        for size in sizes:
+            window.on_reply(size)
+        return sum(window.take(is_full=False) for _ in range(1000))
+
+    assert (burst(), burst(*[10] * 500)) == (INITIAL_CREDIT, MAX_CREDIT)
+    assert burst(*[10] * 500, 1 << 20) == INITIAL_CREDIT

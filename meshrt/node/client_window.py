@@ -1,0 +1,56 @@
+"""Flow control for the entity calls of one client. It performs no I/O.
+
+A request is small, but its reply may not be. Without a limit, a client that never reads could make
+the cluster compute gigabytes before the first reply shows that. Each call therefore needs credit,
+and none starts while the client's connection is full. As in TCP's slow start (RFC 5681, section
+3.1), the credit begins low and grows with the replies. Time also adds some, so that slow calls do
+not block unrelated ones.
+"""
+
+from __future__ import annotations
+
+from collections import OrderedDict
+from collections.abc import Iterator
+from typing import Final
+
+INITIAL_CREDIT: Final = 32
+MAX_CREDIT: Final = 256
+"""The number of calls that may start at once: at first or after a large reply, and at most."""
+
+TICK: Final = 0.02
+"""The seconds between two calls of `Window.tick` while calls wait."""
+
+_CREDIT_PER_TICK: Final = 8
+_LARGE_REPLY: Final = 64 << 10
+
+
+class Window:
+    """The credit of a client. `waiting` has the number and the arrival time of each held call."""
+
+    def __init__(self) -> None:
+        self._credit = INITIAL_CREDIT
+        self.waiting: OrderedDict[int, float] = OrderedDict()
+
+    def take(self, is_full: bool) -> bool:
+        """Take the credit for a new call, and return True. Otherwise the call must wait."""
+        if self.waiting or is_full or not self._credit:
+            return False
+        self._credit -= 1
+        return True
+
+    def on_reply(self, size: int) -> None:
+        """Add the credit for a reply of `size` bytes."""
+        if size < _LARGE_REPLY:
+            self._credit = min(self._credit + 2, MAX_CREDIT)
+        else:
+            self._credit = min(self._credit + 1, INITIAL_CREDIT)
+
+    def tick(self) -> None:
+        """Add the credit for `TICK` seconds without a reply."""
+        self._credit = max(self._credit, _CREDIT_PER_TICK)
+
+    def release(self) -> Iterator[tuple[int, float]]:
+        """Remove and yield the waiting calls that have credit. The connection must not be full."""
+        while self.waiting and self._credit:
+            self._credit -= 1
+            yield self.waiting.popitem(last=False)
