@@ -186,7 +186,7 @@ class EntityType(Behaviour):
             after: int | None = None,
             timer: str | None = None,
         ) -> Generator[Any, Any, None]:
-            # None stands for an inline turn in `RUNNING`, but here for a thread of a client.
+            # In `RUNNING`, None is an inline turn. Here it is a thread of a client.
             if me is None or me not in RUNNING:
                 if timer is not None:
                     raise Panic("`timer:` can be used only by an entity, in a cast to itself")

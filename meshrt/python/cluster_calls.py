@@ -21,7 +21,7 @@ R = TypeVar("R")
 
 
 def in_cluster(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> R:
-    """Return `convert(function(*arguments))`, and block the thread meanwhile.
+    """Block the thread until it can return `convert(function(*arguments))`.
 
     In a client, `function` gets None as its process, and may wait only with `exchange`.
     """

@@ -195,7 +195,7 @@ class Subscription(Generic[T]):
     def is_connected(self) -> bool:
         """Whether messages can arrive. It is false while a client has no node, and after the end.
 
-        A read just waits meanwhile. It raises `MessagesMissed` only after the reconnect, because
+        A read waits during an outage. It raises `MessagesMissed` only after the reconnect, because
         state that is reloaded earlier could miss further messages.
         """
         if self._is_closed:

@@ -114,7 +114,7 @@ class Builder:
         directory: The place for the stages.
         debian: The host's programs that each Debian package installs.
         contexts: The values of `--build-context`.
-        mounts: The paths of the host that stand for the network. Only `RUN` sees them.
+        mounts: The paths of the host that replace the network. Only `RUN` sees them.
         env: Additional variables for `RUN`.
     """
 

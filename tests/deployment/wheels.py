@@ -18,7 +18,7 @@ SITE_PACKAGES = Path(get_path("purelib"))
 
 
 def write_wheel(directory: Path, name: str, version: str, files: Mapping[str, str]) -> None:
-    """Write a wheel. `{info}` in the path of a file stands for the `.dist-info` directory."""
+    """Write a wheel. `{info}` in the path of a file represents the `.dist-info` directory."""
     stem = f"{canonicalize_name(name).replace('-', '_')}-{version}"
     defaults = {
         "{info}/METADATA": f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n",

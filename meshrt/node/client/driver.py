@@ -56,7 +56,7 @@ _MAX_PAUSE: Final = 1.0
 _MIN_TICK: Final = 0.01
 _MAX_TICK: Final = 1.0
 
-# The seconds in which a client that was suspended reads the replies that have arrived meanwhile.
+# The seconds in which a client that was suspended reads the replies that are waiting for it.
 _CATCH_UP: Final = 0.25
 
 # The seconds of suspension after which the connection is replaced. The node or a NAT device may

@@ -48,7 +48,7 @@ class Delivery(Enum):
 
 
 class Outcome(NamedTuple):
-    """The result of a request. `value` is the reply, or a text if the status is not `OK`."""
+    """The result of a request. `value` is the reply, or the reason if the status is not `OK`."""
 
     status: int
     value: Any
