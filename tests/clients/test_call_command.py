@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from meshc.build.cache import key_of
 from meshc.cli import main
 from meshc.cli.commands import call as command
 from meshc.cli.json_results import json_of
@@ -73,7 +74,7 @@ def _compile_once(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     analyse, generate = command.analyse_program, command.program_of
 
     def analyse_once(inputs: Any, **options: bool) -> Any:
-        key = repr(inputs)
+        key = key_of(inputs)
         return analyses.get(key) or analyses.setdefault(key, analyse(inputs, **options))
 
     def generate_once(analysis: Any) -> Any:

@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 from tests.clients.journal_cluster import JournalCluster
 from tests.clients.web_load import WORKERS, WebLoad, WebServer
-from tests.cluster.mesh_programs import TIMEOUT
 from tests.cluster.store_cluster import Node, wait_until
 
 Fault = Callable[[WebLoad], set[int] | None]
@@ -85,9 +84,14 @@ def kill_workers(load: WebLoad) -> set[int]:
 def lose_replies(load: WebLoad) -> None:
     """Break ten connections, each in place of a reply."""
     balancer = load.cluster.balancer
-    for _ in range(10):
+
+    def drop_answer() -> bool:
+        # The selected request may be the last one on a connection that is already broken.
         balancer.drop_answer(b"")
-        assert balancer.dropped_answer.wait(TIMEOUT)
+        return balancer.dropped_answer.wait(1)
+
+    for _ in range(10):
+        wait_until(drop_answer, "a reply is dropped")
 
 
 def _busiest_node(cluster: JournalCluster) -> Node:
