@@ -85,3 +85,9 @@ def reset(first: str, other: str) -> None:
     """Break all connections between two machines."""
     network.break_connections(first, other)
     _record(f"reset {first}, {other}")
+
+
+def drop(name: str, ms: int) -> None:
+    """Lose the machine's next HTTP request or response, and reset its connection after `ms`."""
+    _record(f"drop the next HTTP message of {name}")
+    sim.machines[name].drops.append(ms)

@@ -37,6 +37,8 @@ class Machine:
         name: The host name.
         function: The serialized `main` function.
         environment: The variables that `Sim.start` was given.
+        is_external: Whether the machine stands for another system. `Sim.chaos` keeps it running.
+        drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
         skew: The offset of the wall clock in seconds.
         incarnation: The latest incarnation, which may be dead.
         triggers: The callbacks that run once, right after the machine's next note or commit.
@@ -48,6 +50,8 @@ class Machine:
         self.name = name
         self.function = function
         self.environment = environment
+        self.is_external = False
+        self.drops: list[int] = []
         self.skew = 0.0
         self.starts = 0
         self.triggers: list[Callable[[], object]] = []
