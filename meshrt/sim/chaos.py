@@ -112,8 +112,6 @@ class _Injection:
         self.fault, self.number = fault, number
         self.victim = sim.machines[fault.victim]
         self.has_struck = self.is_over = False
-        if fault.earliest < fault.latest:
-            sim.at(start + fault.earliest / 1000, lambda: self.victim.triggers.append(self._strike))
         sim.at(start + fault.latest / 1000, self._strike)
 
     def _log(self, function: str, arguments: tuple[object, ...]) -> None:

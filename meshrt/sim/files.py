@@ -51,6 +51,11 @@ def shared_path(file: str) -> str:
     return f"../../../shared/{file}"
 
 
+def is_shared(file: str | None) -> bool:
+    """Return whether a result of `check_access` is a file of `Sim.shared`."""
+    return file is not None and file.startswith(f"{root()}/shared/")
+
+
 @cache
 def root() -> str:
     """Return the directory of the run."""

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import failures
+from meshrt.sim.boundaries import reach
 from meshrt.sim.kernel import Incarnation, Waiter, mesh_position, sim
 from meshrt.sim.results import TEST, Position
 from meshrt.values import Panic
@@ -21,6 +23,9 @@ HISTORY: Final[dict[str, list[tuple[str, str]]]] = {}
 # The virtual seconds between two checks of `Sim.eventually` if no note or fault occurs.
 _INTERVAL: Final = 1.0
 
+# A key such as `order 17` must not make each note an event of its own.
+_NUMBER: Final = re.compile(r"\d+")
+
 
 def note(key: str, text: str) -> None:
     """Record a note of the running machine, and check the invariants before it continues."""
@@ -29,7 +34,8 @@ def note(key: str, text: str) -> None:
     HISTORY.setdefault(key, []).append((machine.name, text))
     sim.record(machine.name, "note", f"{key} = {text}", key)
     sim.notify_observers()
-    sim.fire_triggers(machine)
+    sim.yield_to_due_events()
+    reach(f"after note {_NUMBER.sub('#', key)}")
 
 
 def _evaluate(owner: Incarnation, condition: Callable[[], bool], position: Position | None) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from collections import Counter
 from collections.abc import Callable, Generator
 from heapq import heappop, heappush
 from itertools import count
@@ -41,7 +42,6 @@ class Machine:
         drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
         skew: The offset of the wall clock in seconds.
         incarnation: The latest incarnation, which may be dead.
-        triggers: The callbacks that run once, right after the machine's next note or commit.
     """
 
     incarnation: Incarnation
@@ -54,7 +54,6 @@ class Machine:
         self.drops: list[int] = []
         self.skew = 0.0
         self.starts = 0
-        self.triggers: list[Callable[[], object]] = []
 
 
 class Incarnation:
@@ -184,6 +183,7 @@ class Simulation:
         self.observers: list[Callable[[], object]] = []
         self.trace: list[Event] = []
         self.faults: list[Fault] = []
+        self.struck: Counter[str] = Counter()
         self.sometimes: dict[str, tuple[bool, Position | None]] = {}
         self.planned = self.steps = 0
         self.failure: Failure | None = None
@@ -235,12 +235,6 @@ class Simulation:
         """Run the observers before any other event."""
         for observer in self.observers:
             self.at(-inf, observer)
-
-    def fire_triggers(self, machine: Machine) -> None:
-        """Run the triggers of `machine`, which has just made a note or committed a transaction."""
-        while machine.triggers:
-            self.at(-inf, machine.triggers.pop(0))
-        self.yield_to_due_events()
 
     def yield_to_due_events(self) -> None:
         """Suspend the running incarnation, if any, until the events that are due have happened."""

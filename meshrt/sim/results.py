@@ -29,7 +29,8 @@ class Event(NamedTuple):
     Attributes:
         time: The virtual time in seconds.
         machine: The machine on which the event happened, or "" for a fault or a jump.
-        kind: `start`, `exit`, `fault`, `clock`, `note`, `panic`, `message`, `peer` or `output`.
+        kind: `start`, `exit`, `fault`, `clock`, `note`, `panic`, `message`, `peer`, `output`,
+            `commit`, `step`, `sql` or `lost`.
         text: The description, such as `role = leader` for a note or `crash a` for a fault.
         source, target: The sender and the receiver of a message. A note has its key as `source`.
     """

@@ -24,10 +24,12 @@ from meshrt.system.recursion_limit import allow_recursion
 _SUBJECTS: Final = (
     "trio_loop",
     "clocks",
+    "boundary_hooks",
     "scheduling",
     "environment",
     "network",
     "message_events",
+    "step_events",
     "guard",
     "seccomp",
     "files",

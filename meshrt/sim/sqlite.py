@@ -2,7 +2,8 @@
 
 A request runs after one virtual delay, and its answer arrives after another. A crash can therefore
 lose either the request or only the answer. A paused machine keeps its locks. A crash closes its
-connections, which rolls back their transactions.
+connections, which rolls back their transactions. So does an outage, which can also replace the
+answer of a request that has run with an error.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from urllib.parse import unquote, urlsplit
 import outcome
 import trio
 
-from meshrt.sim import files, guard, patches
+from meshrt.sim import commit_events, files, guard, outages, patches, sql_events
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.results import TEST
 from meshrt.sim.threads import delay
@@ -33,6 +34,11 @@ _DATE_FUNCTIONS: Final = {
 
 # The longest interval between two attempts to get a lock, in seconds, as in SQLite's busy handler.
 _MAX_RETRY_INTERVAL: Final = 0.1
+
+# A program sets up its schema when it starts, and can always give up a transaction.
+_UNAFFECTED_BY_OUTAGES: Final = ("CREATE", "ALTER", "DROP", "PRAGMA", "ROLLBACK")
+
+_STORE_OUTAGE: Final = sqlite3.SQLITE_BUSY, outages.ERROR
 
 
 class _Connection(sqlite3.Connection):
@@ -112,6 +118,9 @@ class _Queue:
 
     `lock_timeout(result)` returns the seconds for which to retry a request with this result.
     `connection()` returns the connection, or None if it is not open.
+
+    Attributes:
+        after_run: A function that the running request has left to be called once it is complete.
     """
 
     def __init__(
@@ -119,6 +128,7 @@ class _Queue:
     ) -> None:
         self._lock_timeout, self._connection = lock_timeout, connection
         self._owner = sim.running
+        self.after_run: Callable[[], object] | None = None
         self._requests: deque[tuple[Callable[[], Any], Callable[[Any], object], Any]] = deque()
 
     def submit(self, call: Callable[[], Any], on_reply: Callable[[Any], object]) -> None:
@@ -132,6 +142,7 @@ class _Queue:
 
     def _run(self, waited: float) -> None:
         call, _, guard.CALLER[0] = self._requests[0]
+        self.after_run = None
         result = outcome.capture(call)
         guard.CALLER[0] = None
         left = self._lock_timeout(getattr(result, "value", None)) - waited
@@ -139,15 +150,18 @@ class _Queue:
             interval = min(max(waited, 0.001), _MAX_RETRY_INTERVAL)
             self._later(interval, self._run, waited + interval)
             return
+        self._note_commit()
+        if (after_run := self.after_run) is not None:
+            after_run()
         self._later(delay(self._owner), self._finish, result)
+
+    def _note_commit(self) -> None:
         connection = self._connection()
         if connection is None or connection.in_transaction:
             return
         if connection.committed_changes != connection.total_changes:
             connection.committed_changes = connection.total_changes
             files.note_change(connection.file)
-            if self._owner.machine.triggers:
-                sim.fire_triggers(self._owner.machine)
 
     def _finish(self, result: object) -> None:
         _, on_reply, _ = self._requests.popleft()
@@ -184,25 +198,58 @@ def _patch_session(module: Any) -> None:
             return None if not self.database or self.database.closed else self.database._connection
 
         def _put(self, request: Any) -> None:
-            def call() -> Any:
-                self._sql = f"{(*request.arguments, '')[0]}".lstrip().upper()
-                return request.call(*request.arguments) if request.should_run else None
+            # The other requests open, reset or close the connection.
+            sql = request.arguments[0] if len(request.arguments) == 2 else ""
+            was_open = False
 
-            def deliver_result(result: object) -> None:
+            def call() -> Any:
+                nonlocal was_open
+                self._operation = sql_events.operation(sql)
+                if not request.should_run:
+                    return None
+                was_open = bool(sql) and self.database.in_transaction
+                result = self._outage_error(sql, was_open) or request.call(*request.arguments)
+                if sql:
+                    event = partial(sql_events.after_statement, *request.arguments, result)
+                    self._queue.after_run = event
+                return result
+
+            def deliver_result(result: Any) -> None:
+                if request.should_run and (error := self._outage_error(sql, was_open)):
+                    if getattr(result, "value", None) != error:
+                        sql_events.result_lost(sql)
+                    result = outcome.Value(error)
                 self._deliver_result(request, result)
                 module.scheduler.wake()
 
+            if sql:
+                sql_events.before_statement(sql)
             self.waiting += 1
             self._queue.submit(call, deliver_result)
+
+        def _outage_error(self, sql: str, was_open: bool) -> Any:
+            """Roll back and return an error if an outage fails `sql`. Otherwise return None."""
+            connection = self._connection() if outages.ACTIVE and sql else None
+            if (
+                connection is None
+                or not files.is_shared(connection.file)
+                or self._operation in _UNAFFECTED_BY_OUTAGES
+                or not outages.fails_request(sim.running.name)
+            ):
+                return None
+            connection.rollback()
+            # The rest of the transaction must not run on its own.
+            self.database._aborted = was_open and self._operation not in ("COMMIT", "END")
+            return module.Err(outages.ERROR)
 
         def _lock_timeout(self, result: Any) -> float:
             connection = self._connection()
             if not isinstance(result, module.Err) or result._0 != "database is locked":
                 is_open = connection is not None and connection.in_transaction
-                self._has_lock = is_open and not self._sql.startswith(("BEGIN", "SAVEPOINT"))
+                self._has_lock = is_open and self._operation not in ("BEGIN", "SAVEPOINT")
                 return 0
             # SQLite does not wait to upgrade a read lock, because that could deadlock.
-            waits = not self._has_lock or self._sql.startswith(("COMMIT", "END", "RELEASE"))
+            waits = not self._has_lock or self._operation in ("COMMIT", "END", "RELEASE")
             return float(connection.busy_timeout) if waits and connection else 0
 
         def _cancel(self, _me: object, request: Any) -> None:
@@ -234,22 +281,32 @@ def _patch_store(module: Any) -> None:
 
     def lock_timeout(reply: Any) -> float:
         is_locked = isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY
-        return float(module.Database.lock_timeout) if is_locked else 0
+        return float(module.Database.lock_timeout) if is_locked and reply != _STORE_OUTAGE else 0
 
     async def exchange(store: Any, request: tuple[Any, ...]) -> Any:
         database = store._database
         if database not in queues:
             queues[database] = _Queue(lock_timeout, lambda: database._connection)
         reply_event, results = trio.Event(), []
+        name, on_commit = sim.running.name, commit_events.take_commit() if request[0] else None
+
+        def call() -> Any:
+            if outages.fails_request(name):
+                return _STORE_OUTAGE
+            reply = database.run(*request)
+            # The first step of a write is its guard, which returns no row for an evicted member.
+            if isinstance(reply, list) and on_commit and reply[0]:
+                queues[database].after_run = on_commit
+            return reply
 
         def deliver_result(result: Any) -> None:
             results.append(result)
             reply_event.set()
 
         # Like the child process, the queue runs the request even if the caller is cancelled.
-        queues[database].submit(partial(database.run, *request), deliver_result)
+        queues[database].submit(call, deliver_result)
         await reply_event.wait()
-        return results[0].unwrap()
+        return _STORE_OUTAGE if outages.fails_request(name) else results[0].unwrap()
 
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
 

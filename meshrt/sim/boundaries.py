@@ -1,0 +1,48 @@
+"""Boundaries: the events of a program at which a fault does the most harm.
+
+A crash matters only if it falls between two effects, such as a payment and its commit. That window
+is microseconds long, so a random time almost never hits it. The machines therefore announce each
+such point, and `Sim.chaos` and `Sim.at` strike there (Alvaro et al., "Lineage-driven Fault
+Injection", 2015, and FoundationDB's `BUGGIFY` use the same idea).
+
+The name of an event, such as `before commit Order.pay`, has no data and no line number. A
+regression test refers to it, so it must survive edits of the program.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable
+from typing import Final
+
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import TEST
+
+COUNTS: Final[Counter[str]] = Counter()
+"""The number of times that any machine has reached each event."""
+
+LISTENERS: Final[list[Callable[[Incarnation, str], object]]] = []
+"""The functions that are called with the running incarnation and its event. They may suspend it."""
+
+_waiting_at: Final[dict[Incarnation, str]] = {}
+
+
+def reach(event: str) -> None:
+    """Announce that the running machine is at `event`.
+
+    This returns late if the machine is paused there, and never if it crashes.
+    """
+    incarnation = sim.current
+    if incarnation is None or incarnation.name == TEST:
+        return
+    COUNTS[event] += 1
+    _waiting_at[incarnation] = event
+    for listener in [*LISTENERS]:
+        listener(incarnation, event)
+    del _waiting_at[incarnation]
+
+
+def current_event(name: str) -> str:
+    """Return the event at which the machine `name` is standing, or "" if there is none."""
+    incarnation = sim.machines[name].incarnation
+    return _waiting_at.get(incarnation, "") if incarnation.alive else ""

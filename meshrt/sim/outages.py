@@ -1,0 +1,33 @@
+"""Outages of the store and of the shared databases, which stand for a database server."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from meshrt.sim.kernel import sim
+
+ERROR: Final = "the connection to the database was lost"
+"""The error of each request during an outage."""
+
+
+@dataclass(eq=False)
+class Outage:
+    """A call of `Sim.outage` that is in effect. `has_struck` once it has failed a request."""
+
+    names: list[str]
+    has_struck: bool = False
+
+
+ACTIVE: Final[list[Outage]] = []
+
+
+def fails_request(name: str) -> bool:
+    """Return whether a request of the machine `name` must fail now."""
+    for outage in ACTIVE:
+        if name in outage.names:
+            if not outage.has_struck:
+                outage.has_struck = True
+                sim.struck["outage"] += 1
+            return True
+    return False

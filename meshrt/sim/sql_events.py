@@ -1,0 +1,47 @@
+"""Trace events and boundaries for the SQL statements of the program."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import cache
+from typing import Final
+
+from meshrt.sim.boundaries import reach
+from meshrt.sim.kernel import sim
+
+# These only name an event, so they need not understand every statement.
+_OPERATION: Final = re.compile(r"(?:\s|\(|--.*\n|/\*(?s:.*?)\*/)*([a-z]*)", re.IGNORECASE)
+_TABLE: Final = re.compile(
+    r"""\b(?:FROM|INTO|UPDATE(?: OR \w+)?|TABLE(?: IF(?: NOT)? EXISTS)?)\s+["`]?(\w+)""",
+    re.IGNORECASE,
+)
+
+
+@cache
+def operation(sql: str) -> str:
+    """Return the first keyword of a statement in upper case."""
+    match = _OPERATION.match(sql)
+    return match[1].upper() if match else ""
+
+
+@cache
+def _label(sql: str) -> str:
+    table = _TABLE.search(sql)
+    return f"{operation(sql)} {table[1]}" if table else operation(sql)
+
+
+def before_statement(sql: str) -> None:
+    """Announce that the running machine is about to send a statement."""
+    reach(f"before sql {_label(sql)}")
+
+
+def after_statement(sql: str, parameters: Sequence[str], result: object) -> None:
+    """Announce that the database has run a statement. The machine has not seen its `result` yet."""
+    sim.record(sim.running.name, "sql", f"{sql} {[*parameters]}")
+    reach(f"after sql {_label(sql)}")
+
+
+def result_lost(sql: str) -> None:
+    """Record that an outage has replaced the result of a statement that has run."""
+    sim.record(sim.running.name, "lost", f"the result of {_label(sql)} was lost in the outage")
