@@ -64,7 +64,7 @@ def add_sim_options(add: Callable[..., object]) -> None:
         type=_seconds,
         default=DEFAULT_LIMIT,
         metavar="N",
-        help=f"fail a seed after N seconds of CPU time (default: {DEFAULT_LIMIT})",
+        help=f"truncate a seed after N seconds of CPU time (default: {DEFAULT_LIMIT})",
     )
     add("--sim-no-shrink", action="store_true", help="report a failing seed with all its faults")
 

@@ -66,11 +66,13 @@ function showTests(findMeshc) {
     let finished = false;
     const onEvent = (event, cwd) => {
       if (event.output) run.appendOutput(event.output.replace(/\r?\n/g, "\r\n"));
+      for (const warning of event.warnings ?? []) run.appendOutput(`${warning}\n`.replace(/\n/g, "\r\n"));
       if (event.test) {
         const test = testItem(file, event);
         const milliseconds = event.seconds * 1000;
         if (event.action === "run") run.started(test);
         else if (event.action === "pass") run.passed(test, milliseconds);
+        else if (event.action === "inconclusive") run.skipped(test);
         else run.failed(test, (event.failures ?? []).map((failure) => message(failure, cwd)), milliseconds);
       } else if (event.action !== "start") {
         finished = true;

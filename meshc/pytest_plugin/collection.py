@@ -72,6 +72,8 @@ class TestFile(pytest.File):
                 if merged is not test:
                     # Merge the iterations of a test in a `for` loop.
                     merged.failures += test.failures
+                    merged.warnings += test.warnings
+                    merged.is_inconclusive |= test.is_inconclusive
         if number not in self._outcomes:
             raise Failed(self._error or "the test file exited before this test ran")
         return self._outcomes[number]
@@ -118,11 +120,16 @@ class TestItem(pytest.Item):
         self.line = line
 
     def runtest(self) -> None:
-        """Raise `Failed` if the Mesh test failed."""
+        """Raise `Failed` if the Mesh test failed. An inconclusive test is skipped."""
         assert isinstance(self.parent, TestFile)
-        failures = self.parent.outcome(self.number).failures
-        if failures:
-            raise Failed("\n".join(failures))
+        outcome = self.parent.outcome(self.number)
+        if outcome.failures:
+            raise Failed("\n".join(outcome.failures))
+        # By default, pytest prints warnings, but not the reason for a skip.
+        for warning in outcome.warnings:
+            self.warn(pytest.PytestWarning(escape_lines(warning)))
+        if outcome.is_inconclusive:
+            pytest.skip(f"inconclusive: {outcome.summary}")
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """Return the text that pytest displays for a failure."""

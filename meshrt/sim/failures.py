@@ -1,4 +1,4 @@
-"""Panics, failed assertions, error exits and deadlocks as failures of a run."""
+"""The early end of a run: panics, failed assertions, error exits, deadlocks and truncation."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 from meshrt.sim import patches
 from meshrt.sim.kernel import sim
-from meshrt.sim.results import TEST, Position
+from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -133,6 +133,25 @@ def fail_with_deadlock() -> NoReturn:
     fail_with_processes("deadlock", heading)
 
 
+def truncate(heading: str) -> NoReturn:
+    """Finish a run at its CPU limit, from the event loop.
+
+    The run fails with `heading` instead if the function of `Sim.run` can never return.
+    """
+    test = sim.machines[TEST].incarnation
+    if not test.can_wake:
+        heading += ". The function of `Sim.run` has not returned, and nothing is left to wake it"
+        fail_with_processes("CPU limit", heading)
+    test.enter()
+    from meshrt.observe.process_info import position
+    from meshrt.process import scheduler
+
+    main: Any = scheduler.main
+    _, file, line = position(main)
+    sim.truncation = Truncation(sim.options.seed, sim.now, (file, line) if file else None)
+    sim.finish()
+
+
 def fail_with_processes(kind: str, heading: str) -> NoReturn:
     """Fail the run from the event loop, and list the position of each process below `heading`."""
     lines = [heading]
@@ -141,8 +160,10 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
         if machine.incarnation.alive:
             machine.incarnation.enter()
             from meshrt.observe.process_info import position
-            from meshrt.process import PROCESSES
+            from meshrt.process import PROCESSES, scheduler
 
+            # The position of the running process would be read from this stack.
+            scheduler.running = None
             state = " (paused)" if machine.incarnation.paused else ""
             located_processes = [
                 (pid, *at) for pid in PROCESSES.values() if (at := position(pid))[0]

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
 from greenlet import getcurrent, greenlet
 
-from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result
+from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result, Truncation
 from meshrt.values.preemption_marks import FOREIGN
 
 if TYPE_CHECKING:
@@ -104,13 +104,21 @@ class Incarnation:
 
         Only the running incarnation may call this. None of its processes runs until it returns.
         """
-        if sim.events and until < sim.events[0][0] and self.alive and not self.paused:
-            sim.now = max(sim.now, until)
+        is_next = sim.events and until < sim.events[0][0]
+        # An interruption must run in the event loop.
+        if is_next and self.alive and not self.paused and sim.interruption is None:
+            if until > sim.now:
+                sim.wait_until(until)
         elif getcurrent() is not sim.loop:
             # The event loop must not wait when it evaluates an invariant as an incarnation.
             self.wake(until)
             self.greenlet = getcurrent()
             sim.loop.switch()
+
+    @property
+    def can_wake(self) -> bool:
+        """Whether a timer is pending, or a resource is open on which an event could arrive."""
+        return self._alarm is not None or bool(self.resources)
 
     def _continue(self) -> None:
         self._alarm = None
@@ -167,6 +175,8 @@ class Simulation:
         machines: The machines by name, in the order of their first start, including `TEST`.
         notes: For each key, the last note of each live machine.
         observers: The callbacks that run in the event loop after each note and each fault.
+        waits: The number of times that the clock has jumped because all machines were waiting.
+        interruption: The function that finishes the run at the next such jump, or None.
 
     `Result` describes the other attributes.
     """
@@ -188,6 +198,9 @@ class Simulation:
         self.planned = self.steps = 0
         self.failure: Failure | None = None
         self.has_unchecked_code = False
+        self.truncation: Truncation | None = None
+        self.waits = 0
+        self.interruption: Callable[[], object] | None = None
         self.events: list[list[Any]] = []
         self._order = count()
         self._abandoned: greenlet | None = None
@@ -218,8 +231,15 @@ class Simulation:
             time, _, action = heappop(events)
             if action is not None:
                 if time > self.now:
-                    self.now = time
+                    self.wait_until(time)
                 action()
+
+    def wait_until(self, time: float) -> None:
+        """Move the clock forward to `time`, because no machine has work before then."""
+        if self.interruption is not None:
+            self.interruption()
+        self.now = time
+        self.waits += 1
 
     def wall_time(self, machine: Machine | None) -> float:
         """Return the wall clock of `machine` in Unix seconds."""
@@ -259,7 +279,8 @@ class Simulation:
     def result(self) -> Result:
         """Return the result so far. A watchdog in another thread may call this."""
         counts = self.planned, {**self.sometimes}, self.now, self.steps, len(self.incarnations)
-        return Result(self.failure, [*self.trace], [*self.faults], *counts, self.has_unchecked_code)
+        caveats = self.has_unchecked_code, self.truncation
+        return Result(self.failure, [*self.trace], [*self.faults], *counts, *caveats)
 
     def finish(self) -> NoReturn:
         """Finish the run, and continue in the greenlet that started the event loop."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from meshrt.sim.results import Options, Position, Result
+from meshrt.sim.results import Options, Position, Result, Truncation
 
 
 class Request(NamedTuple):
@@ -47,13 +47,14 @@ class Verdict:
     """The answer to a request.
 
     Attributes:
-        passed: The number of seeds that passed before any failed.
+        passed: The number of seeds that ran to their end and passed before any failed.
         time: The sum of their virtual times, in seconds.
         options, result: The failing run after shrinking, or the replayed run.
-        sometimes: For each `Sim.sometimes`, whether it held in a passing seed, and its position.
+        sometimes: For each `Sim.sometimes`, whether it held in any seed, and its position.
         lines: The lines that ran, as (file, line) pairs.
         error: The reason why the simulator could not perform the request, or "".
         has_unchecked_code: Whether that field of any `Result` is true.
+        truncations: The seeds that were truncated, in order.
     """
 
     passed: int = 0
@@ -64,3 +65,4 @@ class Verdict:
     lines: set[tuple[str, int]] = field(default_factory=set)
     error: str = ""
     has_unchecked_code: bool = False
+    truncations: list[Truncation] = field(default_factory=list)

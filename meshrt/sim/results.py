@@ -76,11 +76,25 @@ class Failure(NamedTuple):
     time: float
 
 
+class Truncation(NamedTuple):
+    """The point at which the CPU limit stopped a run that was still making progress.
+
+    Attributes:
+        seed: The seed of the run.
+        time: The virtual time in seconds.
+        position: The position at which the function of `Sim.run` was waiting, if it is known.
+    """
+
+    seed: int
+    time: float
+    position: Position | None
+
+
 class Result(NamedTuple):
     """The result of one run.
 
     Attributes:
-        failure: The first failure, or None if the run passed.
+        failure: The first failure, or None if the run passed or was truncated.
         trace: The events in the order in which they happened.
         faults: The faults and repairs that `Sim.chaos` performed, in order.
         planned: The number of faults that `Sim.chaos` planned, including the disabled ones.
@@ -89,6 +103,7 @@ class Result(NamedTuple):
         steps: The number of steps that processes took.
         incarnations: The number of times that a machine started, including the test's machine.
         has_unchecked_code: Whether the program loaded C code although seccomp is not available.
+        truncation: The point at which the run was truncated, or None.
     """
 
     failure: Failure | None
@@ -100,6 +115,7 @@ class Result(NamedTuple):
     steps: int
     incarnations: int
     has_unchecked_code: bool = False
+    truncation: Truncation | None = None
 
     @property
     def injected_faults(self) -> set[int]:

@@ -19,6 +19,9 @@ _CHECK_INTERVAL: Final = 20
 
 _SHRINKING_RUNS: Final = 100
 
+# The search stops if this many seeds are truncated before any has run to its end.
+_MAX_TRUNCATED: Final = 3
+
 # Each reserved copy of the modules makes every fork slower.
 _MAX_RESERVED: Final = 32
 
@@ -31,23 +34,25 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
     verdict = Verdict()
     with closing(workers.map(_tasks(request))) as results:
         for result in results:
-            options = Options(request.seeds.start + verdict.passed)
-            is_checked = verdict.passed % _CHECK_INTERVAL == 0
+            index = verdict.passed + len(verdict.truncations)
+            options = Options(request.seeds.start + index)
+            is_checked = index % _CHECK_INTERVAL == 0
             if request.traces:
                 _save(request.traces, options.seed, result)
             if is_checked and result.failure is None:
                 result = _compare_runs(result, next(results))
             if result.failure is not None:
                 break
-            if not verdict.passed and len(request.seeds) > 2:
+            if not index and len(request.seeds) > 2:
                 reserve(min(2 * result.incarnations, _MAX_RESERVED))
-            verdict.passed += 1
-            verdict.time += result.time
+            _count(result, verdict)
             for name, (held, position) in result.sometimes.items():
                 if held or name not in verdict.sometimes:
                     verdict.sometimes[name] = held, position
+            if not verdict.passed and len(verdict.truncations) == _MAX_TRUNCATED:
+                return verdict
             total = "" if request.seconds else f"/{len(request.seeds)}"
-            progress(f"{verdict.passed}{total} seeds")
+            progress(f"{index + 1}{total} seeds")
         else:
             return verdict
     if _is_repeatable(result):
@@ -68,7 +73,19 @@ def replay(options: Options, workers: Workers, *, debugs: bool) -> Verdict:
     result = _compare_runs(*workers.map([task, task]))
     if debugs and workers.has_breakpoint:
         workers.run(task._replace(debugs=True))
-    return Verdict(int(result.failure is None), result.time, options, result)
+    verdict = Verdict(options=options, result=result)
+    if result.failure is None:
+        _count(result, verdict)
+    return verdict
+
+
+def _count(result: Result, verdict: Verdict) -> None:
+    """Add a seed that has not failed to the verdict."""
+    if result.truncation is None:
+        verdict.passed += 1
+        verdict.time += result.time
+    else:
+        verdict.truncations.append(result.truncation)
 
 
 def _tasks(request: Request) -> Iterator[Task]:
@@ -93,12 +110,19 @@ def _is_repeatable(result: Result) -> bool:
 
 
 def _compare_runs(first: Result, second: Result) -> Result:
-    """Return the result of a seed that has run twice. It is a failure if the two runs differ."""
+    """Return the result of a seed that has run twice. It is a failure if the two runs differ.
+
+    A truncated run agrees with any run that continues its trace. The longer run then counts.
+    """
     for result in first, second:
         if not _is_repeatable(result):
             return result
     if first == second:
         return first
+    for short, long in (first, second), (second, first):
+        is_earlier = short.truncation is not None and short.time <= long.time
+        if is_earlier and short.trace == long.trace[: len(short.trace)]:
+            return long
     pairs = enumerate(zip_longest(first.trace, second.trace))
     at = next((at for at, (first_line, other) in pairs if first_line != other), len(first.trace))
     first_line, other = _line(first, at), _line(second, at)
@@ -112,7 +136,7 @@ def _compare_runs(first: Result, second: Result) -> Result:
     time = first.trace[at].time if at < len(first.trace) else first.time
     position = failure.position if failure and failure.kind == "not simulated" else None
     failure = Failure("not reproducible", "", message, position, time)
-    return first._replace(failure=failure, trace=first.trace[: at + 1])
+    return first._replace(failure=failure, trace=first.trace[: at + 1], truncation=None)
 
 
 def _line(result: Result, index: int) -> str:
@@ -120,7 +144,9 @@ def _line(result: Result, index: int) -> str:
     if index < len(result.trace):
         return trace_text([result.trace[index]]).strip()
     held = [name for name, (is_true, _) in result.sometimes.items() if is_true]
-    outcome = "passed" if result.failure is None else f"failed: {result.failure.message}"
+    outcome = "passed" if result.truncation is None else "truncated"
+    if result.failure is not None:
+        outcome = f"failed: {result.failure.message}"
     sometimes = f", sometimes: {', '.join(held)}" if held else ""
     return f"{result.time:.6f} {outcome} ({result.steps} steps{sometimes})"
 

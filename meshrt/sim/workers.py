@@ -3,6 +3,10 @@
 Each run gets its own process and its own empty directory, so no run can affect a later one. The
 simulation runs in a second thread, where neither Trio nor the runtime handles signals. The main
 thread is the watchdog.
+
+A run makes progress whenever all machines wait and the clock jumps. After the limit, the next jump
+truncates the run. The run fails only if it uses the limit's CPU time without any jump, so the
+verdict does not depend on what it happens to be doing at the limit.
 """
 
 from __future__ import annotations
@@ -14,7 +18,7 @@ import signal
 import sys
 import threading
 import traceback
-from collections.abc import Generator, Iterable, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import count, islice
 from math import inf
@@ -24,7 +28,7 @@ from types import FrameType
 from typing import Any, Final, NamedTuple, NoReturn
 
 from meshrt.crash.report import is_part, title
-from meshrt.sim.failures import fail_with_processes
+from meshrt.sim.failures import fail_with_processes, truncate
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.protocol import Request
 from meshrt.sim.results import Failure, Options, Position, Result
@@ -42,6 +46,9 @@ _LAST_EVENT: Final = 0.3
 
 # The minimum number of seconds without progress after which a run counts as blocked.
 _MIN_BLOCKED: Final = 5
+
+# The seconds between two checks of the watchdog.
+_INTERVAL: Final = 0.25
 
 # The CPU seconds that the watchdog itself may use during one wait.
 _IDLE_CPU_TIME: Final = 0.001
@@ -123,6 +130,8 @@ class Workers:
             reply: tuple[Result, set[tuple[str, int]], bool] = reading.recv()
         except (EOFError, OSError):
             return self._death(self._reap(reading, pid))
+        # An endless step may keep the GIL from the watchdog, which would delay its exit.
+        os.kill(pid, signal.SIGKILL)
         self._reap(reading, pid)
         result, lines, has_breakpoint = reply
         self.lines |= lines
@@ -187,15 +196,27 @@ class Workers:
         results: list[Result] = []
         thread = threading.Thread(target=lambda: results.append(self._simulate(task)))
         thread.start()
-        if _finishes(thread, limit, inf if task.debugs else max(limit, _MIN_BLOCKED)):
-            return results[0]
-        if _cpu_time() < limit:
+        blocked_time = inf if task.debugs else max(limit, _MIN_BLOCKED)
+        busy_since, waits = 0.0, 0
+        for used in _cpu_times(thread, blocked_time):
+            if waits != sim.waits:
+                busy_since, waits = used, sim.waits
+                signal.setitimer(signal.ITIMER_PROF, limit + _GRACE)
+            if used - busy_since >= limit:
+                break
+            if used >= limit:
+                sim.interruption = partial(truncate, self._cpu_limit_message())
+        else:
+            if results:
+                return results[0]
             message = "not simulated: a Python call that blocks in real time, such as on a lock"
             return _failure_result("blocked", message, mesh_position(_frame_of(thread)))
-        # If virtual time still passes, the test usually waits for something that never happens.
-        heading = f"{self._cpu_limit_message()}. The function of `Sim.run` has not returned"
+        heading = f"{self._cpu_limit_message()} in a busy loop: some process was always runnable"
         sim.at(-inf, partial(fail_with_processes, "CPU limit", heading))
-        if _finishes(thread, limit + _LAST_EVENT, _MIN_BLOCKED):
+        for later in _cpu_times(thread, _MIN_BLOCKED):
+            if later - used >= _LAST_EVENT:
+                break
+        if results:
             return results[0]
         # One step does not finish. Keep the GIL, so that its stack does not change any more.
         sys.setswitchinterval(_GRACE)
@@ -209,19 +230,17 @@ class Workers:
         return _failure_result("CPU limit", message, mesh_position(frame))
 
 
-def _finishes(thread: threading.Thread, cpu_time: float, blocked_time: float) -> bool:
-    """Wait for `thread`, and return whether it finishes within two limits, in seconds.
+def _cpu_times(thread: threading.Thread, blocked_time: float) -> Iterator[float]:
+    """Yield the CPU seconds of this process at short intervals while `thread` is running.
 
-    `cpu_time` limits the CPU time of this process, and `blocked_time` a wait that uses none.
+    The iteration also ends when the process has used no CPU for `blocked_time` seconds.
     """
     # This counts waits instead of reading a clock, so a stall of the whole process counts once.
     blocked = 0.0
-    while thread.is_alive() and blocked < blocked_time and (used := _cpu_time()) < cpu_time:
-        # A thread cannot use more CPU time than real time, so no wait overshoots the limit.
-        seconds = min(cpu_time - used + 0.01, 1.0)
-        thread.join(seconds)
-        blocked = blocked + seconds if _cpu_time() - used < _IDLE_CPU_TIME else 0.0
-    return not thread.is_alive()
+    while thread.is_alive() and blocked < blocked_time:
+        yield (used := _cpu_time())
+        thread.join(_INTERVAL)
+        blocked = blocked + _INTERVAL if _cpu_time() - used < _IDLE_CPU_TIME else 0.0
 
 
 def _cpu_time() -> float:

@@ -32,7 +32,7 @@ class Settings:
         chosen: Run only the tests with these numbers, which count in file order.
         first: Names of the tests to run before the others.
         only_first: Run only the tests in `first`.
-        strict: Fail a test that leaks processes or leaves unread messages.
+        strict: Fail a test that leaks processes, leaves unread messages or has a truncated seed.
         snapshots: Path of the snapshot file.
         update: Write snapshots instead of comparing them.
         listing: List the tests without running them.
@@ -45,7 +45,7 @@ class Settings:
         begun: Whether any test has been reached.
         on_test_start: Called with the name and line of each test that is run or listed.
         on_test_result: Called after each test with its name, duration in seconds, failure messages,
-            number, line and summary.
+            number, line, summary and warnings, and whether it is inconclusive.
         on_finished: Called after all tests with the numbers of passed and failed tests.
         simulate: The implementation of `Sim.run`, which takes the calling process, the test's
             record, the number of seeds and the function.
@@ -69,9 +69,9 @@ class Settings:
 
     def __init__(self) -> None:
         self.on_test_start: Callable[[str, int], object] = lambda _name, _line: None
-        self.on_test_result: Callable[[str, float, list[str], int, int, str], object] = lambda *_: (
-            None
-        )
+        self.on_test_result: Callable[
+            [str, float, list[str], int, int, str, list[str], bool], object
+        ] = lambda *_: None
         self.simulate: Callable[..., Generator[Any, Any, None]] | None = None
         self.on_finished: Callable[[int, int], object] = lambda _passed, _failed: None
         self.started = monotonic()
@@ -91,7 +91,9 @@ class Record:
         is_aborted: Whether the test was aborted before its end.
         called_exit: Whether the test called `exit`.
         snapshots: The number of snapshot assertions so far.
-        summaries: A description of each simulation that has passed.
+        summaries: A description of each simulation that has not failed.
+        warnings: A description of each simulation that has truncated seeds.
+        is_inconclusive: Whether truncation has left a simulation without a verdict.
     """
 
     def __init__(self, name: str, title: str = "", occurrence: int = 1) -> None:
@@ -105,6 +107,8 @@ class Record:
         self.called_exit = False
         self.snapshots = 0
         self.summaries: list[str] = []
+        self.warnings: list[str] = []
+        self.is_inconclusive = False
 
 
 _running: Record | None = None

@@ -25,7 +25,7 @@ __mesh_preemptible__ = True
 
 _waiting: list[tuple[Record, Callable[[], Any], int]] = []
 _called: dict[str, int] = {}
-_passed = _failed = 0
+_passed = _failed = _inconclusive = 0
 
 
 @mesh("Test.tearing", "(Int) -> Bool")
@@ -73,7 +73,7 @@ def run(
 def _run(
     me: Process, record: Record, function: Callable[[], Any], number: int
 ) -> Generator[Any, Any, None]:
-    global _passed, _failed
+    global _passed, _failed, _inconclusive
     name = record.name
     if SETTINGS.only not in name or (SETTINGS.fail_fast and _failed):
         return
@@ -127,15 +127,19 @@ def _run(
     test.begin(None)
     record.failures[:] = [hide_passwords(text, keep_length=True) for text in record.failures]
     summary = "; ".join(record.summaries)
-    SETTINGS.on_test_result(name, monotonic() - begun, record.failures, number, line, summary)
+    is_inconclusive = record.is_inconclusive and not record.failures
+    caveats = summary, record.warnings, is_inconclusive
+    SETTINGS.on_test_result(name, monotonic() - begun, record.failures, number, line, *caveats)
     start = "\r  " if SETTINGS.terminal else "  "
     if not record.failures:
-        _passed += 1
+        _passed += not is_inconclusive
+        _inconclusive += is_inconclusive
+        mark = _apply_style(33, "?") if is_inconclusive else _apply_style(32, "✓")
         details = _apply_style(2, f" ({summary})") if summary else ""
-        _print(f"{start}{_apply_style(32, '✓')} {display_name}{details}\n")
+        _print(f"{start}{mark} {display_name}{details}\n" + _messages(record.warnings, 33))
         return
     _failed += 1
-    _print(f"{start}{_apply_style(31, '✗')} {display_name}\n" + _messages(record))
+    _print(f"{start}{_apply_style(31, '✗')} {display_name}\n" + _messages(record.failures, 31))
 
 
 _BUSY = ("runnable", "starting", "ending", "computing")
@@ -194,11 +198,12 @@ def finish(me: Process) -> Generator[Any, Any, None]:
         is_whole = SETTINGS.chosen is None and not (SETTINGS.only or SETTINGS.only_first or _failed)
         keep(is_whole=is_whole)
     seconds = f"{monotonic() - SETTINGS.started:.2f}s"
+    rest = f", {_apply_style(33, f'{_inconclusive} inconclusive')}" if _inconclusive else ""
     if _failed:
         failed = _apply_style(31, f"{_failed} failed", bold=True)
-        _print(f"\n{failed}, {_passed} passed in {seconds}\n")
+        _print(f"\n{failed}, {_passed} passed{rest} in {seconds}\n")
     else:
-        _print(f"\n{_apply_style(32, str(_passed), bold=True)} passed in {seconds}\n")
+        _print(f"\n{_apply_style(32, str(_passed), bold=True)} passed{rest} in {seconds}\n")
     SETTINGS.on_finished(_passed, _failed)
 
 
@@ -241,9 +246,9 @@ def _print(text: str) -> None:
         print_text(text)
 
 
-def _messages(record: Record) -> str:
-    lines = (line for failure in record.failures for line in failure.split("\n"))
-    return "".join(f"    {_apply_style(31, escape_controls(line))}\n" for line in lines)
+def _messages(messages: list[str], style: int) -> str:
+    lines = (line for message in messages for line in message.split("\n"))
+    return "".join(f"    {_apply_style(style, escape_controls(line))}\n" for line in lines)
 
 
 def _apply_style(style: int, text: str, *, bold: bool = False) -> str:

@@ -17,6 +17,10 @@ import pytest
 
 from meshc.cli import main
 from meshc.cli.testing import sim_client
+from meshc.sim_options import SimOptions
+from meshrt.sim.protocol import Verdict
+from meshrt.sim.results import Truncation
+from meshrt.std import test
 from tests.simulator.running import Outcome, meshc_test, outcomes, project
 from tests.support import forking
 from tests.support.terminal import Terminal
@@ -28,9 +32,9 @@ SEEDS = "runner/seeds.test.mpl"
 ELECTION = "runner/election.test.mpl"
 
 
-def position(text: str, file: str = "verdicts.test.mpl") -> str:
+def position(text: str, file: str = "verdicts.test.mpl", program: str = VERDICTS) -> str:
     """Return the prefix of a failure on the line that contains `text`."""
-    lines = (project(VERDICTS) / file).read_text().splitlines()
+    lines = (project(program) / file).read_text().splitlines()
     (number,) = (number for number, line in enumerate(lines, 1) if text in line)
     return f"{file}:{number}: "
 
@@ -73,6 +77,55 @@ def test_endless_wait_fails_where_the_test_waits() -> None:
     (outcome,) = outcomes(ENDLESS, "-k", "waits", "--sim-limit", "1", "-j", "1").values()
     assert re.match(r"endless.test.mpl:\d+: the run exceeded .* has not returned", outcome.failure)
     assert re.search(r" on test in closure\w* at .*\n.* on a in ticker at ", outcome.failure)
+
+
+@pytest.mark.slow
+def test_livelock_fails_although_its_steps_take_virtual_time() -> None:
+    (outcome,) = outcomes(ENDLESS, "-k", "spins", "--sim-limit", "1", "-j", "1").values()
+    assert re.search(r"exceeded .* in a busy loop.*\n.*\n.* on a in spin at ", outcome.failure)
+
+
+@pytest.mark.slow
+def test_run_that_makes_progress_is_truncated(tmp_path: Path) -> None:
+    report = tmp_path / "junit.xml"
+    options = "-k", "truncated", "--sim-limit", "1", "-j", "2", "--junit", str(report)
+    done = meshc_test(ENDLESS, *options)
+    assert done.returncode == 0, done.stdout
+    place = position("1000 * 86400000", "endless.test.mpl", ENDLESS)
+    heading = f"{place}truncated: 1 seed reached the limit of 1 s"
+    assert f"? truncated in each seed (1 seed truncated)\n    {heading}" in done.stdout
+    assert f"of virtual time; 1 seed truncated)\n    {heading}" in done.stdout
+    assert "✓ truncated in one seed (1 seed, " in done.stdout
+    assert done.stdout.endswith("(2 tests, 1 inconclusive)\n")
+    cases = ElementTree.parse(report).iter("testcase")
+    assert [case.find("skipped") is not None for case in cases] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("passed", "held", "is_strict", "action"),
+    [
+        (5, True, False, "pass"),
+        (0, True, False, "inconclusive"),
+        (5, False, False, "inconclusive"),
+        (5, True, True, "fail"),
+    ],
+)
+def test_outcome_of_a_search_with_a_truncated_seed(
+    passed: int, held: bool, is_strict: bool, action: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    record = test.Record("long")
+    monkeypatch.setattr(test, "_running", record)
+    monkeypatch.setattr(test.SETTINGS, "strict", is_strict)
+    client = sim_client.SimClient({}, "", SimOptions(), "", "", frozenset(), 1, "", None, None, 0)
+    truncations = [Truncation(2, 90.0, ("a.test.mpl", 7))]
+    client._record(
+        Verdict(passed, sometimes={"x": (held, None)}, truncations=truncations), record, None
+    )
+    (text,) = record.failures if action == "fail" else record.warnings
+    assert text.startswith("a.test.mpl:7: truncated: 1 seed ")
+    assert "Seed 2 was waiting at this line after 90.0 s" in text
+    assert ('Sim.sometimes("x")' in text) != held
+    assert (bool(record.failures), record.is_inconclusive) == (is_strict, action == "inconclusive")
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ import pytest
 
 from meshrt.sim import search
 from meshrt.sim.protocol import Request, Verdict
-from meshrt.sim.results import Event, Failure, Fault, Options, Result
+from meshrt.sim.results import Event, Failure, Fault, Options, Result, Truncation
 from meshrt.sim.workers import Task
 
 REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "")
@@ -109,3 +109,43 @@ def test_shrinking_stops_after_100_runs() -> None:
 def test_run_that_exceeded_the_cpu_limit_is_not_repeated() -> None:
     verdict, runs = searched(lambda _: result("x", "CPU limit", range(3)))
     assert (verdict.result.failure.kind, runs) == ("CPU limit", [Options(0)])
+
+
+def truncated(run: Options, *notes: str) -> Result:
+    return result(notes=notes)._replace(truncation=Truncation(run.seed, 1.0, None))
+
+
+def test_truncated_seeds_do_not_count_as_passed() -> None:
+    def script(run: Options) -> Result:
+        if run.seed % 5:
+            return result("late" * (run.seed == 41))
+        return truncated(run)._replace(sometimes={"failover": (run.seed == 5, None)})
+
+    verdict, _ = searched(script)
+    assert (verdict.passed, verdict.time, verdict.options.seed) == (32, 32.0, 41)
+    assert [each.seed for each in verdict.truncations] == [*range(0, 41, 5)]
+    assert verdict.sometimes == {"failover": (True, None)}
+
+
+def test_search_stops_if_the_first_three_seeds_are_truncated() -> None:
+    verdict, runs = searched(truncated)
+    assert (verdict.passed, verdict.result, [run.seed for run in runs]) == (0, None, [0, 0, 1, 2])
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "kind"),
+    [("a", "ab", None), ("ab", "a", None), ("ab", "ac", "not reproducible")],
+)
+def test_truncated_runs_are_compared_by_their_common_prefix(
+    first: str, second: str, kind: str | None
+) -> None:
+    traces = iter([first, second])
+    verdict, _ = searched(lambda run: truncated(run, *next(traces)), seeds=range(1))
+    assert (verdict.result and verdict.result.failure.kind) == kind
+
+
+def test_truncated_rerun_or_candidate_does_not_replace_a_failure() -> None:
+    failed = result("x", faults=range(3), notes="ab")
+    results = iter([failed])
+    verdict, _ = searched(lambda run: next(results, truncated(run, "a")))
+    assert (verdict.options, verdict.result) == (Options(0), failed)

@@ -54,7 +54,7 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--strict",
         action="store_true",
-        help="fail tests that leave running processes or unread messages",
+        help="fail tests with leftover processes, unread messages or truncated seeds",
     )
     parser.add_argument(
         "--update", action="store_true", help="update the snapshots of `assert_snapshot`"

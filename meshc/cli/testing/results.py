@@ -18,6 +18,8 @@ class TestResult:
         number: The test's index in its file. All cases of a `for` share one index.
         line: The test's first line.
         summary: The number of seeds and the virtual time of the test's simulations.
+        warnings: A description of each simulation that has truncated seeds.
+        is_inconclusive: Whether the test has neither failed nor passed, because of truncation.
     """
 
     name: str
@@ -26,6 +28,8 @@ class TestResult:
     number: int = 0
     line: int = 0
     summary: str = ""
+    warnings: list[str] = field(default_factory=list)
+    is_inconclusive: bool = False
 
     def placed_failures(self, file: str) -> Iterator[tuple[str, int, str]]:
         """Yield the file, line and message of each failure.

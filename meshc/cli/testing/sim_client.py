@@ -13,7 +13,7 @@ import shutil
 import signal
 import subprocess
 import sys
-from collections.abc import Callable, Generator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from multiprocessing.connection import Connection, Pipe, wait
@@ -151,27 +151,61 @@ class SimClient:
         for name, (held, position) in verdict.sometimes.items():
             if position is not None:
                 verdict.sometimes[name] = held, (position[0].removeprefix(prefix), position[1])
+        for index, truncation in enumerate(verdict.truncations):
+            if (at := truncation.position) is not None:
+                at = at[0].removeprefix(prefix), at[1]
+                verdict.truncations[index] = truncation._replace(position=at)
 
     def _record(self, verdict: Verdict, record: test.Record, call_site: Position | None) -> None:
         """Record the failures or the summary. `call_site` is the position of `Sim.run`."""
         result = verdict.result
-        seeds_run = f"{verdict.passed} seed{'s' * (verdict.passed != 1)}"
+        seeds_run = _seeds(verdict.passed)
         if verdict.error:
             test.record_failed(verdict.error, None, call_site)
         elif result is not None and result.failure is not None:
             failure = result.failure._replace(position=result.failure.position or call_site)
             test.fail(self._describe(verdict, result._replace(failure=failure), record.name))
+        elif verdict.truncations:
+            self._record_truncations(verdict, record, call_site)
         elif result is not None and max(verdict.options.faults or [-1]) >= result.planned:
             message = f"--sim-seed: no such fault. The seed has {result.planned}, numbered from 0"
             test.record_failed(message, None, call_site)
         else:
-            record.summaries.append(f"{seeds_run}, {_duration(verdict.time)} of virtual time")
-            if verdict.has_unchecked_code:
-                record.summaries.append("C code was not checked, because seccomp is not available")
+            record.summaries += _summaries(verdict)
             for name, (held, position) in verdict.sometimes.items():
                 if not held:
                     message = f'Sim.sometimes("{name}") was never true in {seeds_run}'
                     test.record_failed(message, None, position or call_site)
+
+    def _record_truncations(
+        self, verdict: Verdict, record: test.Record, call_site: Position | None
+    ) -> None:
+        """Record the outcome of a search in which no seed failed, but some were truncated."""
+        seed, time, position = verdict.truncations[0]
+        lines = [
+            f"truncated: {_seeds(len(verdict.truncations))} reached the limit of "
+            f"{self.options.limit} s of CPU time before the function of `Sim.run` returned",
+            f"Seed {seed} was waiting at this line after {_duration(time)} of virtual time.",
+        ]
+        if verdict.passed:
+            lines.append(
+                f"A complete seed took {_duration(verdict.time / verdict.passed)} on average."
+            )
+        else:
+            lines.append("No seed ran to its end, so the test's later checks never ran.")
+        unmet = [name for name, (held, _) in verdict.sometimes.items() if not held]
+        lines += [f'Sim.sometimes("{name}") was never true up to the limit.' for name in unmet]
+        lines.append(
+            "Raise --sim-limit or shorten the test, and check that it does not wait forever."
+        )
+        place = position or call_site
+        text = ("{}:{}: ".format(*place) if place else "") + "\n  ".join(lines)
+        record.summaries += _summaries(verdict)
+        if test.SETTINGS.strict:
+            test.fail(text)
+        else:
+            record.warnings.append(text)
+            record.is_inconclusive |= bool(unmet) or not verdict.passed
 
     def _request(self, function: bytes, count: int) -> Request:
         options = self.options
@@ -303,6 +337,20 @@ class SimClient:
                 saved.write(to_text(result.trace))
             paths.append(os.path.relpath(path, self.directory))
         return paths
+
+
+def _seeds(count: int) -> str:
+    return f"{count} seed{'s' * (count != 1)}"
+
+
+def _summaries(verdict: Verdict) -> Iterator[str]:
+    """Yield the parts of the summary of a search in which no seed failed."""
+    if verdict.passed:
+        yield f"{_seeds(verdict.passed)}, {_duration(verdict.time)} of virtual time"
+    if verdict.truncations:
+        yield f"{_seeds(len(verdict.truncations))} truncated"
+    if verdict.has_unchecked_code:
+        yield "C code was not checked, because seccomp is not available"
 
 
 def _columns() -> int:
