@@ -2,7 +2,8 @@
 
 Observation adds no cost to sending until a tool enables it. `mailbox_watch` replaces the delivery
 of messages, and `message_trace` sees them before delivery. Both turn off the fast paths that bypass
-`Process.send`, and both are removed at the end of the run. A simulation observes all messages.
+`Process.send`, and both are removed at the end of the run. A simulation observes `send` too, and
+decides for each seed whether the fast paths stay on.
 """
 
 from __future__ import annotations
@@ -54,7 +55,10 @@ def set_tap(tap: Send | None) -> None:
 
 
 def set_observer(observer: Send) -> None:
-    """Call `observer(process, message)` before each delivery, in this run and all later ones."""
+    """Call `observer(process, message)` in each `send`, in this run and all later ones.
+
+    The fast paths stay on, and the observer does not see their messages.
+    """
     global _observer
     _observer = observer
     _apply()
@@ -72,10 +76,11 @@ def disable_fast_send() -> None:
 def _apply() -> None:
     tapped = _interceptors.tap is not None or _observer is not None
     send: Any = _tapped_send if tapped else _interceptors.deliver
-    send_all: Any = _PLAIN_SEND_ALL if send is _PLAIN_SEND else _send_each
+    is_fast = _interceptors.tap is None and _interceptors.deliver is _PLAIN_SEND and not _debugging
+    send_all: Any = _PLAIN_SEND_ALL if is_fast else _send_each
     Process.send = send  # type: ignore[method-assign]
     Process.send_all = send_all  # type: ignore[method-assign]
-    FAST_SEND[:] = [None] if send is _PLAIN_SEND and not _debugging else []
+    FAST_SEND[:] = [None] if is_fast else []
 
 
 def _tapped_send(process: Process, message: object) -> None:

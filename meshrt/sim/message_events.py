@@ -8,8 +8,10 @@ name its sender, and a message from the runtime, such as a timer's, has none.
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Iterable
 from functools import cache
+from importlib import import_module
 from typing import Any, Final
 
 from meshrt.sim import environment, patches, workflow_events
@@ -59,28 +61,37 @@ def _call_text(owner: str, function: str, arguments: Iterable[object]) -> str:
     return f"{owner}.{function}({_show(arguments)})".removeprefix("Main.")
 
 
+def record_send(process: object, message: object) -> None:
+    """Record a message or a request for a local process."""
+    service = sys.modules["meshrt.process.behaviours.service"]
+    sender = service.scheduler.running
+    if isinstance(message, service.Request):
+        text = _call_text(message.handler.service.name, message.handler.name, message.arguments)
+    else:
+        text = _show((message,))
+    _record(text, sender if sender.__class__ is process.__class__ else None, process)
+
+
+def record_reply(reply: object, service: object, caller: object) -> None:
+    """Record the reply of a service to a local caller."""
+    _record(f"reply {_show((reply,))}", service, caller)
+
+
 @patches.each_copy("meshrt.observe.interception")
 def _trace_sends(interception: Any) -> None:
-    from meshrt.process.behaviours.service import Request
-    from meshrt.process.core.scheduler import scheduler
-
-    def trace(process: object, message: object) -> None:
-        sender = scheduler.running
-        if isinstance(message, Request):
-            text = _call_text(message.handler.service.name, message.handler.name, message.arguments)
-        else:
-            text = _show((message,))
-        _record(text, sender if sender.__class__ is process.__class__ else None, process)
-
-    interception.set_observer(trace)
+    import_module("meshrt.process.behaviours.service")
+    interception.set_observer(record_send)
 
 
 @patches.each_copy("meshrt.process.behaviours.service")
 def _trace_local_replies(service: Any) -> None:
-    # Without the fast paths, this module calls `ready` only to hand a reply to its caller.
-    def ready(caller: Any) -> None:
-        _record(f"reply {_show((caller.resume_value,))}", service.scheduler.running, caller)
-        real(caller)
+    # This module calls `ready` to hand a request to an idle service, or a reply to its caller.
+    def ready(process: Any) -> None:
+        if isinstance(process.resume_value, service.Request):
+            record_send(process, process.resume_value)
+        else:
+            record_reply(process.resume_value, service.scheduler.running, process)
+        real(process)
 
     real = patches.replace(service, "ready", ready)
 

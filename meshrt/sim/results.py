@@ -22,6 +22,11 @@ class Options(NamedTuple):
     seed: int
     faults: frozenset[int] | None = None
 
+    @property
+    def uses_fast_paths(self) -> bool:
+        """Whether the run keeps the runtime's fast paths. Both kinds of scheduling get a share."""
+        return self.seed % 8 in (3, 6)
+
 
 class Event(NamedTuple):
     """An entry of the trace.

@@ -29,6 +29,7 @@ _SUBJECTS: Final = (
     "environment",
     "network",
     "message_events",
+    "fast_paths",
     "step_events",
     "guard",
     "seccomp",

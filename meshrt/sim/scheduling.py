@@ -32,6 +32,13 @@ _WINDOW: Final = 64
 # The maximum number of steps for which a demoted process is kept behind all others.
 _MAX_DELAY: Final = 200
 
+# The number of calls of `charge_step` after which the dispatcher's slice ends.
+_MAX_INLINE_STEPS: Final = 128
+
+# With the fast paths, this share of the turns has a budget of less than `_SHORT_TURN`.
+_SHORT_TURN_PROBABILITY: Final = 0.5
+_SHORT_TURN: Final = 4
+
 _DEMOTION_PROBABILITY: Final = 0.25
 _TRIO_PROBABILITY: Final = 0.9
 _PREEMPTION_PROBABILITY: Final = 0.3
@@ -54,6 +61,7 @@ class _RunQueue(deque[Any]):
         self.scheduler = scheduler
         self.priorities: dict[int, float] = {}
         self.demoted, self.delay_ends = 0, 0.0
+        self.inline_steps = 0
 
     @property
     def popleft(self) -> Callable[[], Any]:
@@ -64,6 +72,10 @@ class _RunQueue(deque[Any]):
             has_competitors = self.scheduler.starting or incarnation.inbox
             if has_competitors and incarnation.random.random() < _TRIO_PROBABILITY:
                 # End the dispatcher's slice, so that new processes and incoming data can compete.
+                return deque[Any]().popleft
+            if self.inline_steps >= _MAX_INLINE_STEPS:
+                # The dispatcher fires timers only between slices.
+                self.inline_steps = 0
                 return deque[Any]().popleft
             sim.steps += 1
             sim.now += _STEP
@@ -85,8 +97,12 @@ class _RunQueue(deque[Any]):
             process = self[index]
             del self[index]
             self.appendleft(process)
-        # Without a budget, each `receive` ends the turn.
-        self[0].budget = 0
+        if not sim.options.uses_fast_paths:
+            # Without a budget, each `receive` ends the turn.
+            self[0].budget = 0
+        elif (draw := sim.running.random.random()) < _SHORT_TURN_PROBABILITY:
+            # In production, earlier turns may have used up most of the budget.
+            self[0].budget = min(self[0].budget, int(draw / _SHORT_TURN_PROBABILITY * _SHORT_TURN))
 
     def _choose(self, numbers: list[int]) -> int:
         random, priorities = sim.running.random.random, self.priorities
@@ -116,13 +132,17 @@ def _disable_timer_signal(module: Any) -> None:
     patches.replace(module, "enabled", nullcontext)
 
 
-@patches.each_copy("meshrt.observe.interception")
-def _disable_fast_paths(module: Any) -> None:
-    module.disable_fast_send()
+def charge_step() -> None:
+    """Let the time of a step pass, for work that a fast path has done without one."""
+    sys.modules["meshrt.process.core.scheduler"].QUEUE.inline_steps += 1
+    sim.now += _STEP
+    sim.yield_to_due_events()
 
 
-def _preempt(frame: FrameType) -> None:
-    """Preempt the running process if the timer signal could do so at `frame`."""
+def maybe_preempt(frame: FrameType) -> None:
+    """Preempt the running process at random, if the timer signal could do so at `frame`."""
+    if sim.current is None or sim.current.random.random() >= _PREEMPTION_PROBABILITY:
+        return
     while frame.f_globals["__name__"] in _INTERCEPTORS and frame.f_back is not None:
         frame = frame.f_back
     preemption = sys.modules["meshrt.process.scheduling.preemption"]
@@ -138,8 +158,7 @@ def _add_preemption(owner: object, name: str) -> None:
     @wraps(function)
     def call(*arguments: Any, **keywords: Any) -> Any:
         result = function(*arguments, **keywords)
-        if sim.current is not None and sim.current.random.random() < _PREEMPTION_PROBABILITY:
-            _preempt(sys._getframe(1))
+        maybe_preempt(sys._getframe(1))
         return result
 
     setattr(owner, name, call)
