@@ -60,6 +60,9 @@ def _drivers() -> dict[Incarnation, Any]:
             drivers[incarnation] = None
         elif (runtime := _runtime(incarnation)) is not None and runtime.TYPES:
             driver = runtime.running_driver()
+            # An external machine opens its store only when it uses an entity.
+            if driver is None and incarnation.machine.is_external:
+                continue
             drivers[incarnation] = driver if driver and driver.admission.is_complete() else None
     return drivers
 
@@ -140,14 +143,14 @@ def _advance(me: Process, ms: int) -> Generator[Any, Any, None]:
 @patches.each_copy("meshrt.entities.testing")
 def _patch_test_clock(module: Any) -> None:
     def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
-        if len(sim.machines) == 1:
+        if not sim.has_own_machines:
             return plain_advance(me, ms)  # type: ignore[no-any-return]
         if sim.running.name != TEST:
             guard.reject("`Entity.advance` on a machine", "Call it in the function of `Sim.run`")
         return _advance(me, ms)
 
     def restart(me: Process) -> Any:
-        if len(sim.machines) > 1:
+        if sim.has_own_machines:
             guard.reject("`Entity.restart`", "Use `Sim.restart`")
         return plain_restart(me)
 

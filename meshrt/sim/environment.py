@@ -19,6 +19,7 @@ from meshrt.sim.results import TEST
 from meshrt.system import settings
 
 ANY_ADDRESS: Final = "0.0.0.0"
+LOOPBACK: Final = "127.0.0.1"
 
 _DEFAULT_SEED: Final = "cluster.sim"
 
@@ -58,6 +59,8 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
     if incarnation.name == TEST:
         return dict(_inherited)
     name, explicit = incarnation.name, incarnation.machine.environment
+    if incarnation.machine.is_external:
+        return {settings.STORE.name: "sqlite:store.db"} | explicit
     host = settings.NODE_HOST.text(explicit) or name
     port = settings.CLUSTER_PORT.text(explicit) or settings.CLUSTER_PORT.default
     defaults = {
@@ -77,7 +80,9 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
 def _replace_host() -> None:
     # The runtime's settings would make a trace depend on the shell that started the test.
     _inherited.update(
-        item for item in os.environ.items() if not item[0].startswith((settings.PREFIX, "OTEL_"))
+        (name, value)
+        for name, value in os.environ.items()
+        if not (name.startswith((settings.PREFIX, "OTEL_")) or name.lower().endswith("_proxy"))
     )
     patches.replace(os, "environb", _EncodedVariables())
     system, _, *versions = os.uname()
@@ -117,8 +122,8 @@ def locate(host: str) -> tuple[str, str]:
             return name, address_of(name)
     if host in (ANY_ADDRESS, "::"):
         return sim.running.name, ANY_ADDRESS
-    if host in ("localhost", "127.0.0.1", "::1"):
-        return sim.running.name, "127.0.0.1"
+    if host in ("localhost", LOOPBACK, "::1"):
+        return sim.running.name, LOOPBACK
     raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
 
 

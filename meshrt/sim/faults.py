@@ -24,9 +24,7 @@ def crash(name: str) -> None:
 def stop(name: str) -> None:
     """Send SIGTERM to the machine's program."""
     _record(f"stop {name}")
-    incarnation = sim.machines[name].incarnation
-    # The program replaces `terminate` when it starts, so the attribute is read late.
-    machines.post_when_started(incarnation, lambda: incarnation.terminate())
+    machines.terminate(sim.machines[name].incarnation)
 
 
 def restart(name: str) -> None:

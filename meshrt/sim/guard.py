@@ -56,9 +56,6 @@ _THREAD_STARTERS: Final = ("start_new", "start_new_thread", "start_joinable_thre
 # For each private module, the functions that are rejected, and the name of each in the failure.
 _FUNCTIONS: Final = {
     "meshrt.std.command": {"run_bytes": _PROGRAM, "run_bytes_now": _PROGRAM},
-    "meshrt.std.http_client": dict.fromkeys(("_send", "_stream", "download"), "the HTTP client"),
-    "meshrt.std.http_shortcuts": {"_fetch": "the HTTP client"},
-    "meshrt.std.ws_client": {"connect_with": "the WebSocket client"},
     "meshrt.std.test_snapshots": {"_load": "`Test.assert_snapshot`"},
     "meshrt.sql.postgres.lazy_open": {"_open": "PostgreSQL"},
     "meshrt.entities.store.opening": {"PostgresStore": "PostgreSQL, which MESH_STORE selects"},

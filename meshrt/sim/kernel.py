@@ -38,7 +38,7 @@ class Machine:
         name: The host name.
         function: The serialized `main` function.
         environment: The variables that `Sim.start` was given.
-        is_external: Whether the machine stands for another system. `Sim.chaos` keeps it running.
+        is_external: Whether the machine represents another system. `Sim.chaos` keeps it running.
         drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
         skew: The offset of the wall clock in seconds.
         incarnation: The latest incarnation, which may be dead.
@@ -210,6 +210,11 @@ class Simulation:
         """The running incarnation, for code that only a machine calls."""
         assert self.current is not None
         return self.current
+
+    @property
+    def has_own_machines(self) -> bool:
+        """Whether the test has started a machine that is not external."""
+        return sum(not machine.is_external for machine in self.machines.values()) > 1
 
     def stream(self, *purpose: str | int) -> Random:
         """Return a new generator that depends only on the seed and `purpose`."""

@@ -27,6 +27,9 @@ PROGRAM: Final[list[str]] = []
 SPARE: Final[list[Isolate]] = []
 """The isolates that were made in advance."""
 
+CALLERS: Final[dict[tuple[Incarnation, int], str]] = {}
+"""For each process that `Sim.on` has started, by incarnation and number, the calling machine."""
+
 # The modules that every machine needs.
 _RUNTIME: Final = (
     *("meshrt.program", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
@@ -112,6 +115,8 @@ def _run_program() -> None:
     from meshrt.program import check_program_settings, run
 
     incarnation = sim.running
+    # SIGTERM has its default effect until the runtime installs its handler.
+    incarnation.terminate = lambda: exit_program(128 + signal.SIGTERM)
     entity_hooks.is_testing = incarnation.name == TEST
     for hook in patches.START:
         hook(incarnation)
@@ -145,7 +150,7 @@ def _main(me: Process) -> Generator[Any, Any, None]:
             vars(sys.modules[name]).get("__mesh_init__", int)()
         EVALUATING_LETS.pop()
         for action in _starting.pop(incarnation):
-            post_when_started(incarnation, action)
+            _post_when_started(incarnation, action)
         function = unpack(incarnation.machine.function)
         check_end((yield from call(me, function)), code_of(function, ()), of_main=True)
     except (Exception, ExitSignal, SystemExit) as failure:
@@ -197,12 +202,18 @@ def _skip_preloading(module: Any) -> None:
     patches.replace(module, "preload", lambda: None)
 
 
-def post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:
+def _post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:
     """Post `action` to `incarnation` once it has evaluated its `let`s and begun its `main`."""
     if incarnation in _starting:
         _starting[incarnation].append(action)
     else:
         sim.at(sim.now + _CALL_DELAY, lambda: incarnation.post(action))
+
+
+def terminate(incarnation: Incarnation) -> None:
+    """Send SIGTERM to `incarnation`, even if it is still evaluating its `let`s."""
+    # The program replaces `terminate` when it starts, so the attribute is read late.
+    sim.at(sim.now + _CALL_DELAY, lambda: incarnation.post(lambda: incarnation.terminate()))
 
 
 def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any, Variant]:
@@ -211,12 +222,13 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
     if not target.alive:
         return Err("down")
     waiter = Waiter(me)
-    position = mesh_position(sys._getframe())
+    caller, position = sim.running.name, mesh_position(sys._getframe())
 
     @preemptible_in_callback
     def run(process: Process) -> Generator[Any, Any, None]:
         from meshrt.process.core.suspending import call
 
+        CALLERS[target, process.number] = caller
         result = yield from call(process, unpack(packed))
         try:
             waiter.wake(pack(Ok(result), "the result of `Sim.on`"))
@@ -233,7 +245,7 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
         if not scheduler.exiting:
             spawn(run).at_exit(on_exit)
 
-    post_when_started(target, start)
+    _post_when_started(target, start)
     target.resources.append(waiter)
     try:
         reply = yield from waiter.wait(_CALL_SECONDS)

@@ -1,8 +1,8 @@
 """The in-memory network: TCP between the machines.
 
 The objects here behave like non-blocking sockets, so everything above them is the real code: the
-listener, the handshake, the framing, the codec and the transport. TLS is reduced to one round trip.
-Bytes are never reordered or duplicated, and only a reset loses any.
+listener, the handshake, the framing, the codec, the transport and HTTP. TLS is reduced to one round
+trip. Bytes are never reordered or duplicated, and only a reset loses any.
 """
 
 from __future__ import annotations
@@ -14,7 +14,8 @@ import ssl
 from collections import deque
 from collections.abc import Awaitable, Callable
 from functools import cache
-from typing import Any, Final, NamedTuple
+from itertools import count
+from typing import Any, ClassVar, Final, NamedTuple, TypeVar
 
 import trio
 from trio.lowlevel import ParkingLot
@@ -40,12 +41,16 @@ class Cut(NamedTuple):
     function: str
     arguments: tuple[Any, ...]
 
-    def blocks(self, source: str, target: str) -> bool:
-        """Return whether data from the machine `source` to the machine `target` must wait."""
+    def blocks(self, source: str, target: str, spares_test: bool) -> bool:
+        """Return whether data from the machine `source` to the machine `target` must wait.
+
+        With `spares_test`, the test's machine is on both sides of a partition.
+        """
         if self.function == "cut":
             return self.arguments == (source, target)
         side = self.arguments[0]
-        return (source in side) != (target in side) and TEST not in (source, target)
+        is_spared = spares_test and TEST in (source, target)
+        return (source in side) != (target in side) and not is_spared
 
     def __str__(self) -> str:
         if self.function == "cut":
@@ -56,10 +61,11 @@ class Cut(NamedTuple):
 CUTS: Final[list[Cut]] = []
 """The cuts that are in effect. The data that they block waits for `retransmit`."""
 
-_listeners: Final[dict[tuple[str, int], _Listener]] = {}
+_listeners: Final[list[Listener]] = []
+_numbers: Final = count(3)
 # The open connected sockets, and the number of segments that cuts hold for each socket.
-_connected: Final[dict[_Socket, None]] = {}
-_held: Final[dict[_Socket, int]] = {}
+_connected: Final[dict[Socket, None]] = {}
+_held: Final[dict[Socket, int]] = {}
 
 
 def retransmit() -> None:
@@ -77,8 +83,8 @@ def break_connections(first: str, other: str) -> None:
             sock.break_connection()
 
 
-def _is_cut(source: str, target: str) -> bool:
-    return any(cut.blocks(source, target) for cut in CUTS) if CUTS else False
+def _is_cut(source: str, target: str, kind: type[Socket]) -> bool:
+    return any(cut.blocks(source, target, kind.spares_test) for cut in CUTS) if CUTS else False
 
 
 _stream: Final = cache(sim.stream)
@@ -93,6 +99,12 @@ def _error(number: int) -> OSError:
     return OSError(number, os.strerror(number))
 
 
+class FileNumber(int):
+    """A file descriptor number, which leads to its socket because the reactor waits by number."""
+
+    descriptor: _Descriptor
+
+
 class _Descriptor:
     """A socket of the incarnation `owner`, with the tasks that wait for it."""
 
@@ -100,13 +112,20 @@ class _Descriptor:
         self.owner = owner
         self.closed = False
         self.readers, self.writers = ParkingLot(), ParkingLot()
+        self._number = FileNumber(next(_numbers))
+        self._number.descriptor = self
         owner.resources.append(self)
 
     def is_readable(self) -> bool:
         raise NotImplementedError
 
     def fileno(self) -> int:
-        return -1 if self.closed else 0
+        return -1 if self.closed else self._number
+
+    def setsockopt(self, *_option: int) -> None:
+        """Do nothing. The socket never blocks and never delays a write."""
+
+    setblocking = setsockopt
 
     def wake(self, tasks: ParkingLot) -> None:
         if tasks:
@@ -125,10 +144,13 @@ class _Descriptor:
             raise trio.ClosedResourceError
 
 
-class _Socket(_Descriptor):
+class Socket(_Descriptor):
     """One end of a connection, with the methods of `ssl.SSLSocket` that `TlsStream` uses."""
 
-    peer: _Socket
+    peer: Socket
+
+    spares_test: ClassVar[bool] = True
+    """Whether partitions leave the connections of the test's machine alone."""
 
     def __init__(self, owner: Incarnation, *, is_client: bool) -> None:
         super().__init__(owner)
@@ -138,12 +160,19 @@ class _Socket(_Descriptor):
         self._last_arrival = 0.0
         self._unread = bytearray()
         self._must_greet = self._is_client = is_client
-        self._sent_fin = self._received_fin = self._is_reset = False
+        self._sent_fin = self._received_fin = self._is_reset = self._is_silent = False
         _connected[self] = None
 
     def _transmit(self, segment: bytes | None) -> None:
-        self._in_flight.append(segment)
-        self.schedule_arrival()
+        if not self._is_silent:
+            self._in_flight.append(segment)
+            self.schedule_arrival()
+
+    def silence(self, seconds: float) -> None:
+        """Lose all that either end sends from now on, and reset both ends after `seconds`."""
+        for end in (self, self.peer):
+            end._is_silent = True
+            sim.at(sim.now + seconds, end.break_connection)
 
     def schedule_arrival(self) -> None:
         due = sim.now + _delay(self.owner.name, self.peer.owner.name)
@@ -154,7 +183,7 @@ class _Socket(_Descriptor):
         peer = self.peer
         if not self._in_flight:
             return
-        if _is_cut(self.owner.name, peer.owner.name):
+        if _is_cut(self.owner.name, peer.owner.name, type(self)):
             _held[self] = _held.get(self, 0) + 1
             return
         segment = self._in_flight.popleft()
@@ -208,7 +237,7 @@ class _Socket(_Descriptor):
         if self._must_greet:
             self._must_greet = False
             self.send(_HELLO)
-        if not self.recv(1):
+        if self.recv(1) != _HELLO:
             raise _error(errno.ECONNRESET)
         if not self._is_client:
             self.send(_HELLO)
@@ -216,10 +245,9 @@ class _Socket(_Descriptor):
     def getpeercert(self, binary_form: bool) -> bytes:
         return _CERTIFICATE
 
-    def setsockopt(self, *_option: int) -> None:
-        """Do nothing. The socket never blocks and never delays a write."""
-
-    setblocking = setsockopt
+    def getpeername(self) -> tuple[str]:
+        is_local = self.peer.owner.name == self.owner.name
+        return (environment.LOOPBACK if is_local else environment.address_of(self.peer.owner.name),)
 
     def shutdown(self, _how: int) -> None:
         if not self._sent_fin:
@@ -238,14 +266,21 @@ class _Socket(_Descriptor):
         self.shutdown(socket.SHUT_WR)
 
 
-class _Listener(_Descriptor):
-    """A listening socket. Its backlog accepts connections even while its owner is paused."""
+class Listener(_Descriptor):
+    """A listening socket. Its backlog accepts connections even while its owner is paused.
+
+    Attributes:
+        scheme: `http` or `https` for the servers of the program, `admin` for the admin port, and
+            "" for the port of a node.
+    """
+
+    family, type = socket.AF_INET, socket.SOCK_STREAM
 
     def __init__(self, address: str, port: int) -> None:
         super().__init__(sim.running)
-        self.address, self.port = address, port
-        self.backlog: deque[_Socket] = deque()
-        _listeners[self.owner.name, port] = self
+        self.address, self.port, self.scheme = address, port, ""
+        self.backlog: deque[Socket] = deque()
+        _listeners.append(self)
 
     def getsockname(self) -> tuple[str, int]:
         return self.address, self.port
@@ -253,50 +288,82 @@ class _Listener(_Descriptor):
     def is_readable(self) -> bool:
         return bool(self.backlog)
 
-    def accept(self) -> tuple[_Socket, tuple[str]]:
+    def accept(self) -> tuple[Socket, tuple[str]]:
         if not self.backlog:
             raise _error(errno.EBADF) if self.closed else BlockingIOError
         sock = self.backlog.popleft()
         return sock, (environment.address_of(sock.peer.owner.name),)
 
+    _accept = accept
+
     def close(self) -> None:
         super().close()
-        del _listeners[self.owner.name, self.port]
+        _listeners.remove(self)
         while self.backlog:
             self.backlog.popleft().close()
 
 
-def _listen(host: str, port: int) -> _Listener:
+def listeners(name: str, address: str = environment.ANY_ADDRESS) -> list[Listener]:
+    """Return the listeners of the machine `name` that overlap with `address`, oldest first."""
+    return [
+        listener
+        for listener in _listeners
+        if listener.owner.name == name
+        if address == listener.address or environment.ANY_ADDRESS in (address, listener.address)
+    ]
+
+
+def find_listener(name: str, address: str, port: int) -> Listener | None:
+    """Return the listener of the machine `name` for this address and port, if there is one."""
+    return next((other for other in listeners(name, address) if other.port == port), None)
+
+
+def listen(host: str, port: int) -> Listener:
+    """Open a port of the running machine, or a free one if `port` is 0. Raises OSError."""
     name, address = environment.locate(host)
     if name != sim.running.name:
         raise _error(errno.EADDRNOTAVAIL)
-    if (name, port) in _listeners:
+    if find_listener(name, address, port):
         raise _error(errno.EADDRINUSE)
-    # A restarted program rarely gets the same port again.
-    return _Listener(address, port or _FIRST_EPHEMERAL_PORT + sim.running.random.randrange(28000))
+    while not port or find_listener(name, address, port):
+        # A restarted program rarely gets the same port again.
+        port = _FIRST_EPHEMERAL_PORT + sim.running.random.randrange(28000)
+    return Listener(address, port)
 
 
-async def _connect(host: str, port: int) -> _Socket:
-    me = sim.running
-    name, address = environment.locate(host)
-    await trio.sleep(_delay(me.name, name) + _delay(name, me.name))
-    while _is_cut(me.name, name) or _is_cut(name, me.name):
+async def round_trip(name: str, kind: type[Socket]) -> None:
+    """Wait until a SYN for a connection of this `kind` has reached a machine and been answered."""
+    me = sim.running.name
+    await trio.sleep(_delay(me, name) + _delay(name, me))
+    while _is_cut(me, name, kind) or _is_cut(name, me, kind):
         await trio.sleep(_SYN_RETRY)
-    listener = _listeners.get((name, port))
-    if listener is None or listener.address not in (address, environment.ANY_ADDRESS):
+
+
+_S = TypeVar("_S", bound=Socket)
+
+
+def establish(listener: Listener | None, kind: type[_S]) -> _S:
+    """Return the client's end of a new connection. Without a listener, raise OSError."""
+    if listener is None:
         raise _error(errno.ECONNREFUSED)
-    client, server = _Socket(me, is_client=True), _Socket(listener.owner, is_client=False)
+    client, server = kind(sim.running, is_client=True), kind(listener.owner, is_client=False)
     client.peer, server.peer = server, client
     listener.backlog.append(server)
     listener.wake(listener.readers)
     return client
 
 
-class _NoTls:
+async def _connect(host: str, port: int) -> Socket:
+    name, address = environment.locate(host)
+    await round_trip(name, Socket)
+    return establish(find_listener(name, address, port), Socket)
+
+
+class NoTls:
     """A replacement for `ssl.SSLContext`."""
 
     @staticmethod
-    def wrap_socket(sock: _Socket, **_options: object) -> _Socket:
+    def wrap_socket(sock: Socket, **_options: object) -> Socket:
         return sock
 
 
@@ -304,6 +371,8 @@ class _NoTls:
 def _wait_for_simulated_sockets() -> None:
     def divert(name: str, simulated: Callable[[Any], Awaitable[None] | None]) -> None:
         def choose(sock: object) -> object:
+            if isinstance(sock, FileNumber):
+                sock = sock.descriptor
             return (simulated if isinstance(sock, _Descriptor) else real)(sock)
 
         real = patches.replace(trio.lowlevel, name, choose)
@@ -316,8 +385,8 @@ def _wait_for_simulated_sockets() -> None:
 @patches.each_copy("meshrt.node.wire.dialling")
 def _use_simulated_sockets(dialling: Any) -> None:
     patches.replace(dialling, "_connect", _connect)
-    patches.replace(dialling, "client_context", lambda: _NoTls)
-    patches.replace(dialling, "bind", lambda name: dialling.Listener([_listen(*name.address)]))
+    patches.replace(dialling, "client_context", lambda: NoTls)
+    patches.replace(dialling, "bind", lambda name: dialling.Listener([listen(*name.address)]))
 
 
 @patches.each_copy("meshrt.node.wire.tls")
@@ -335,7 +404,7 @@ def _use_no_tls(driver: Any) -> None:
     def make_credentials() -> tuple[Any, None]:
         from meshrt.node.wire.self_signed import Credentials, hash_of
 
-        context: Any = _NoTls
+        context: Any = NoTls
         return (Credentials(context, hash_of(_CERTIFICATE)), context), None
 
     patches.replace(driver, "_make_credentials", make_credentials)

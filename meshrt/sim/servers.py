@@ -1,45 +1,74 @@
-"""HTTP and WebSocket servers, which open no port, and tracing, which exports nothing."""
+"""HTTP and WebSocket servers on the in-memory network, and tracing, which exports nothing."""
 
 from __future__ import annotations
 
-import errno
-import os
-from itertools import count
+import sys
 from types import SimpleNamespace
-from typing import Any, Final
+from typing import Any
 
-from meshrt.sim import patches
+import trio
 
-_FIRST_EPHEMERAL_PORT: Final = 49152
+from meshrt.sim import environment, network, patches
+from meshrt.sim.http_messages import HttpSocket, route_of
 
 
 @patches.each_copy("meshrt.sockets.listener")
-def _listen_nowhere(module: Any) -> None:
-    used: set[tuple[str, int]] = set()
-
-    def listen(port: int, address: str = "") -> SimpleNamespace:
+def _listen_in_memory(module: Any) -> None:
+    def listen(port: int, address: str = "") -> network.Listener:
         if not 0 <= port <= 65535:
             raise OverflowError("bind(): port must be 0-65535.")
-        taken = {number for other, number in used if other == address or "" in (other, address)}
-        if port in taken:
-            raise OSError(errno.EADDRINUSE, os.strerror(errno.EADDRINUSE))
-        name = address, port or next(n for n in count(_FIRST_EPHEMERAL_PORT) if n not in taken)
-        used.add(name)
-        return SimpleNamespace(getsockname=lambda: name, close=lambda: used.discard(name))
+        return network.listen(address or environment.ANY_ADDRESS, port)
 
-    def listener(_reactor: object, stream: Any, _connected: object, _tls: object) -> object:
-        return SimpleNamespace(
-            close=stream.close, close_when_empty=stream.close, handshakes={}, is_finished=True
-        )
+    def announce(kind: str, *arguments: Any, **options: Any) -> Any:
+        listener = real_announce(kind, *arguments, **options)
+        # The in-memory listener accepts sockets, and not their numbers.
+        listener._socket = lambda sock: sock
+        scheme = "http" if listener._tls is None else "https"
+        listener._stream.scheme = kind if kind == "admin" else scheme
+        return listener
 
     patches.replace(module, "listen", listen)
-    patches.replace(module, "Listener", listener)
+    real_announce = patches.replace(module, "announce", announce)
+    # The real limit depends on the shell that started the test.
+    patches.replace(module, "connection_limit", lambda: sys.maxsize)
+
+
+@patches.each_copy("meshrt.sockets.tls")
+def _load_no_certificate(module: Any) -> None:
+    context = SimpleNamespace(current=lambda: network.NoTls, watch=trio.lowlevel.checkpoint)
+    patches.replace(module, "context", lambda _certificate, _key: context)
+    patches.replace(module, "EncryptedSocket", lambda sock: sock)
 
 
 @patches.each_copy("meshrt.sockets.reactor")
-def _poll_nothing(module: Any) -> None:
-    # This backend does nothing until a socket is registered.
+def _wait_in_tasks(module: Any) -> None:
+    def sweep_later(reactor: Any) -> None:
+        # Listeners have no deadlines. Sweeping them would hide deadlocks and slow down long waits.
+        if any(isinstance(n.descriptor, network.Socket) for n in reactor.descriptors()):
+            real(reactor)
+
     patches.replace(module, "_Epoll", module._Tasks)
+    real = patches.replace(module.Reactor, "_sweep_later", sweep_later)
+
+
+@patches.each_copy("meshrt.sockets.connection")
+def _observe_responses(module: Any) -> None:
+    # The socket itself would not see the response to a client that has disconnected.
+    def send(connection: Any, data: bytes) -> None:
+        if isinstance(connection.socket, HttpSocket):
+            connection.socket.before_response(data)
+        real(connection, data)
+
+    real = patches.replace(module.Connection, "send", send)
+
+
+@patches.each_copy("meshrt.web.http.connection")
+def _observe_routes(module: Any) -> None:
+    def request(head: Any, connection: Any, secure: bool) -> object:
+        connection.socket.route = route_of(head)
+        return real(head, connection, secure)
+
+    real = patches.replace(module, "Request", request)
 
 
 @patches.each_copy("meshrt.system.tracing_switch")

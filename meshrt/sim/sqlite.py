@@ -335,7 +335,7 @@ def _reject_private_database(module: Any) -> None:
 def _reject_outside_machines(module: Any, function: str, subject: str) -> None:
     def checked() -> Any:
         # An assertion would otherwise read an empty store, and might pass.
-        if sim.running.name == TEST and len(sim.machines) > 1:
+        if sim.running.name == TEST and sim.has_own_machines:
             guard.reject(f"{subject} outside the machines", "Use it through `Sim.on`")
         return real()
 

@@ -94,6 +94,26 @@ def start_with(name: str, environment: Map, function: Callable[[], Any]) -> None
     machines.add(name, function, dict(environment.pairs()))
 
 
+@mesh("Sim.external", "(String, () -> T) -> ()", suspends=True)
+def external(me: Process, host: str, function: Callable[[], Any]) -> Generator[Any, Any, None]:
+    """Start a machine that represents another system, such as a payment provider.
+
+    Its `main` is a copy of `function`, which usually calls `HTTP.serve`. An `http` or `https` URL
+    with this host and no port reaches its first server. The call waits until that server listens,
+    for at most 1 virtual second. The machine is not part of the cluster, and `Sim.chaos` keeps it
+    running. Panics if `host` is taken or is not a host name, or if the function captures a pid or a
+    connection.
+
+    Example: Sim.run(1, fn -> [Sim.external("api.example.com", fn -> HTTP.serve(HTTP.router(), 80)
+        end), Test.assert(HTTP.get("https://api.example.com") == Err("http status: 404"))] end)
+        == ()
+    """
+    _simulation("external")
+    from meshrt.sim.external import start
+
+    yield from start(me, host, function)
+
+
 @mesh("Sim.on", "(String, () -> T) -> Result<T, String>", suspends=True)
 def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, Any, Variant]:
     """Call a copy of `function` in a new process on a machine, and return a copy of its result.
@@ -128,6 +148,7 @@ def crash(name: str) -> None:
 def stop(me: Process, name: str) -> Generator[Any, Any, None]:
     """Shut a machine's program down gracefully, like SIGTERM, and wait until it has exited.
 
+    Requests in flight finish first, including those of `HTTP.dispatch` inside `Sim.on`.
     A paused machine handles the signal when it is resumed, and the call does not wait for that.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.stop("a")] end) == ()
@@ -193,8 +214,14 @@ def skew(name: str, ms: int) -> None:
 # ---------------------------------------------------------------- the network
 
 
+def _endpoint(function: str, name: str) -> Machine:
+    """Return a machine like `_machine`, but also accept the test's own, which can send requests."""
+    test = next(iter(_simulation(function).machines.values()))
+    return test if name == test.name else _machine(function, name)
+
+
 def _check_link(function: str, one: str, other: str) -> None:
-    if _machine(function, one) is _machine(function, other):
+    if _endpoint(function, one) is _endpoint(function, other):
         raise Panic(f'Sim.{function} needs two different machines, but both are "{one}"')
 
 
@@ -202,7 +229,8 @@ def _check_link(function: str, one: str, other: str) -> None:
 def partition(names: List) -> None:
     """Cut the network between these machines and all others, in both directions.
 
-    Data waits until `Sim.heal`, as it does in TCP. Partitions and cuts add up.
+    Data waits until `Sim.heal`, as it does in TCP. Partitions and cuts add up. The HTTP requests of
+    the test come from the other side.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.partition(["a"]),
         Timer.sleep(10)] end) == ()
@@ -243,6 +271,20 @@ def reset(one: str, other: str) -> None:
     """
     _check_link("reset", one, other)
     _inject("reset", one, other)
+
+
+@mesh("Sim.drop", "(String, Int) -> ()", process=True)
+def drop(name: str, ms: int) -> None:
+    """Lose the next HTTP request or response that a machine sends. `name` may be `"test"`.
+
+    The connection is silent for `ms` virtual milliseconds, and is then reset. The client therefore
+    gets a timeout or a reset, whichever comes first. Each call loses one more message.
+
+    Example: Sim.run(1, fn -> Sim.drop("test", 100) end) == ()
+    """
+    _endpoint("drop", name)
+    _check_duration("drop", ms)
+    _inject("drop", name, ms)
 
 
 @mesh("Sim.chaos/1", "(Int) -> ()", suspends=True)

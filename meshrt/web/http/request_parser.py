@@ -113,7 +113,7 @@ class Head:
     Attributes:
         field_lines: The validated header fields, from the line break after the request line up to
             and including the empty line.
-        handler, parameters, upload: See `Target`.
+        handler, parameters, upload, route: See `Target`.
         length: The length of the body in bytes, or `CHUNKED`.
         old: Whether the client speaks HTTP/1.0.
         closing: Whether the client wants the connection closed after the response.
@@ -132,6 +132,7 @@ class Head:
         "parameters",
         "path",
         "query",
+        "route",
         "upload",
     )
 
@@ -149,7 +150,7 @@ class Head:
         self.query = query
         self.field_lines = field_lines
         self._fields: Mapping[str, str] | None = None
-        self.handler, self.parameters, self.upload, _, _ = target
+        self.handler, self.parameters, self.upload, _, self.route = target
         self.length, self.old, self.closing, self.expects = framing
 
     @property

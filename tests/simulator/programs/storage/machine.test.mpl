@@ -102,7 +102,7 @@ test("exit stops only its machine") do
   end)
 end
 
-test("servers open no port and wait") do
+test("servers wait without using CPU time") do
   Sim.run(1, fn ->
     let environment = %{"OTEL_EXPORTER_OTLP_ENDPOINT" => "http://localhost:9"}
     for name in ["a", "b"] do
@@ -162,11 +162,11 @@ test("jobs run on the machine, and file operations take time") do
   end)
 end
 
-test("the admin port is not opened") do
+test("the admin port responds") do
   Sim.run(1, fn ->
     Sim.start("a", %{"MESH_ADMIN" => "9464"}, idle)
     Timer.sleep(1000)
-    assert_eq(Sim.on("a", fn -> 1 end), Ok(1))
+    assert(Sim.on("a", fn -> HTTP.get("http://localhost:9464/healthz").is_ok() end) == Ok(true))
   end)
 end
 

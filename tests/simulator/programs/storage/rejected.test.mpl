@@ -26,23 +26,23 @@ test("Pool.open") do
 end
 
 test("HTTP.get") do
-  on_machine(fn -> HTTP.get("http://127.0.0.1:9") end)
+  on_machine(fn -> HTTP.get("http://nowhere") end)
 end
 
 test("Http.send") do
-  on_machine(fn -> Http.send(Http.build(:get, "http://127.0.0.1:9")) end)
+  on_machine(fn -> Http.send(Http.build(:get, "http://nowhere")) end)
 end
 
 test("Http.stream") do
-  on_machine(fn -> Http.stream(Http.build(:get, "http://127.0.0.1:9"), fn text -> text end) end)
+  on_machine(fn -> Http.stream(Http.build(:get, "http://nowhere"), fn text -> text end) end)
 end
 
 test("Http.download") do
-  on_machine(fn -> Http.download(Http.build(:get, "http://127.0.0.1:9"), "page") end)
+  on_machine(fn -> Http.download(Http.build(:get, "http://nowhere"), "page") end)
 end
 
 test("Ws.connect") do
-  on_machine(fn -> Ws.connect("ws://127.0.0.1:9", fn conn, text -> 1 end, fn conn -> 1 end) end)
+  on_machine(fn -> Ws.connect("ws://nowhere", fn conn, text -> 1 end, fn conn -> 1 end) end)
 end
 
 test("Command.run") do

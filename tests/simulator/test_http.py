@@ -1,0 +1,47 @@
+"""HTTP between simulated machines, external machines, and the graceful shutdown of `Sim.stop`."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from tests.simulator.running import outcomes
+
+HTTP = "http/http.test.mpl"
+
+ERRORS = {
+    "an unknown host": 'not simulated: the host "api.example.com". Start a fake with `Sim.external',
+    "a wrong port": 'not simulated: port 9000 of "bank.example". The machine listens on port 8080',
+    "a URL as the host": 'Sim.external: "https://bank.example" is not a valid host name',
+    "an idle server does not hide a deadlock": "deadlock: every process is waiting",
+}
+
+EVENTS = (
+    r"test lost .*POST /charge/7\?token=\*\*\* 1 \(Idempotency-Key: k1\)",
+    r"test failure POST https://bank.example/charge/7\?token=\*\*\* failed: Connection reset",
+    r"bank.example message test -> bank.example: POST /charge/7\?token=\*\*\* 2 ",
+    r"bank.example lost .*200 paid \(the response to POST /charge/7",
+    r"test failure .* failed: TIMEOUT: no response within 1000 ms",
+    r'message test -> bank.example: POST \S+ \{"password": \*\*\*\}',
+    r"test message bank.example -> test: 200 paid",
+    r"a message test -> a: GET /slow",
+    r"a lost .*200 done \(the response to GET /slow\)",
+)
+
+
+def test_requests_cross_the_simulated_network_and_appear_in_the_trace() -> None:
+    # One test, because each xdist worker would otherwise run the whole file.
+    results = outcomes(HTTP, "-j", "1", "--sim-seed", "0", HTTP_PROXY="http://proxy.example")
+    failures = {name: outcome.failure for name, outcome in results.items()}
+    for name, message in ERRORS.items():
+        assert re.match(rf"http.test.mpl:\d+: .*{re.escape(message)}", failures.pop(name))
+    assert set(failures.values()) == {""}, "\n".join(failures.values())
+    trace = re.sub(r" +", " ", results["requests and responses get lost"].output)
+    assert re.search("(?s:.*)".join(EVENTS), trace), trace
+
+
+@pytest.mark.slow
+def test_a_stop_has_the_effects_of_sigterm() -> None:
+    failures = [outcome.failure for outcome in outcomes("http/stop.test.mpl", "-j", "1").values()]
+    assert set(failures) == {""}, "\n".join(failures)
