@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, Final
 
-from meshrt.sim import patches
+from meshrt.sim import entity_events, patches
 from meshrt.sim.boundaries import reach
 from meshrt.sim.kernel import Incarnation, sim
 
@@ -32,8 +32,7 @@ def _reach_turns(position: str, batch: Any) -> None:
 def _committed(batch: Any) -> None:
     for _, turns in batch.turns:
         for turn in turns:
-            label = handler_label(turn.request.type, turn.request.handler)
-            sim.record(sim.running.name, "commit", f"commit {label}")
+            entity_events.record_commit(turn)
     _reach_turns("after", batch)
 
 
@@ -58,7 +57,7 @@ def _trace_commits(module: Any) -> None:
     def on_committed(host: object, *arguments: Any) -> None:
         # The turns have changed nothing, so the store was only read.
         if (batch := _uncommitted.pop(sim.running, None)) is not None:
-            _reach_turns("after", batch)
+            _committed(batch)
         real_on_committed(host, *arguments)
 
     real_collect = patches.replace(module.Host, "collect", collect)

@@ -1,196 +1,161 @@
-"""Sequence diagrams of a trace, for a terminal and in Mermaid syntax.
+"""Sequence diagrams of the selected events, for a terminal and in Mermaid syntax.
 
-A diagram has a column for each machine. If the program runs on one machine, it has a column for
+A diagram has a lifeline for each machine. If the program runs on one machine, it has a lifeline for
 each process instead. The text of an event comes from the program, so it is untrusted.
 """
 
 from __future__ import annotations
 
+import os
 import re
-from itertools import groupby
-from typing import Final, NamedTuple
+from collections.abc import Sequence
+from typing import Final
 
-from meshrt.sim.results import TEST, Event
+from meshrt.sim.results import TEST, Event, Failure
+from meshrt.sim.selection import PROBLEMS, Row, select
 from meshrt.system.terminal import cell_width, safe_line
 
-_RECENT: Final = 30
-"""The number of rows at the end of the trace that a diagram shows."""
-_EARLIER: Final = 20
-"""The maximum number of faults and notes that it shows from before those rows."""
-_CONTEXT: Final = 24
-"""The number of further rows that it shows around those faults, in equal shares."""
-_UNFOLDED: Final = 10
-"""The number of final events that are never folded, because their order may be the bug."""
-_REPEATING: Final = ("message", "note", "output")
-_REDUNDANT_LOG: Final = re.compile(
-    r"mesh node: (lost |partition:|discovery:|\S+ (joined|left)|.* closed during the handshake$)"
-    r"|Mesh panic at |  process: <|  in \S+ at \S+:\d+$"
-)
-"""The log lines that a diagram leaves out, because it shows peers and panics as events."""
-_NARROWEST, _WIDEST = 12, 36
-"""The limits of a column's width, in cells."""
-_MAX_TEXT: Final = 160
+_HEIGHT: Final = 46
+"""The maximum number of lines of a diagram, without its heading."""
+_TYPICAL_WIDTH: Final = 72
+"""The cells that the selection assumes for a line of text, so that no terminal changes it."""
+_MAX_LINES: Final = 4
+"""The maximum number of lines of one event."""
+_MAX_TEXT: Final = 220
 """The number of characters of an event's text that a diagram shows at most."""
-_ASCII: Final = str.maketrans("│─►◄●┆", "|-><*:")
+_LONG_ID: Final = re.compile(r"\b(?!\d+\b)([0-9a-f]{8})[0-9a-f]{24}\b")
+_ASCII: Final = str.maketrans("│─►◄●┆✗", "|-><*:x")
 
 
-class _Row(NamedTuple):
-    """A message (with a target), a local event (with a source only) or a fault (with neither).
+def rows_of(trace: Sequence[Event], failure: Failure) -> list[Row]:
+    """Return the rows of the diagram that explains `failure`."""
 
-    A row without a time summarizes events that are not shown. `events` is their number.
-    """
+    def height(row: Row) -> int:
+        return len(_wrap([*f"{row.event.machine}: {_text(row)}"], _TYPICAL_WIDTH))
 
-    time: float | None
-    text: str
-    source: str = ""
-    target: str = ""
-    events: int = 1
+    return select(trace, failure, height, _HEIGHT)
 
 
-def draw(trace: list[Event], width: int, ascii_only: bool = False) -> list[str]:
+def draw(rows: Sequence[Row], width: int, ascii_only: bool = False) -> list[str]:
     """Return the lines of a diagram, each at most `width` terminal cells wide (but at least 40).
 
-    If the columns do not fit, the diagram becomes a list that names the participants in each row.
+    The lifelines are on the left, and are left out if they would take more than a third of that.
     With `ascii_only`, it uses no box-drawing characters and escapes all other non-ASCII text.
     """
-    names, rows = _select(trace)
     if not rows:
         return []
-
-    def cells(text: str) -> list[str]:
-        return _cells(text, ascii_only)
-
-    def art(text: str) -> list[str]:
-        return list(text.translate(_ASCII) if ascii_only else text)
-
-    margin = max(len(f"{trace[-1].time:.3f}"), len("time"))
+    names, routes = _routes(rows)
+    margin = max(len(f"{rows[-1].event.time:.3f}"), len("time"))
     room = max(width, 40) - margin - 2
-    step = min(room // max(len(names), 1), _WIDEST)
-    is_list = step < _NARROWEST
-    left = {name: number * step for number, name in enumerate(names)}
-    lifelines = [" "] * room if is_list else art("│".ljust(step) * len(names))
+    step = max([2, *map(len, names)]) + 1
+    columns = {name: at * step for at, name in enumerate(names) if step * len(names) <= room // 3}
+    lifelines = "│".ljust(step) * len(columns)
     lines = []
 
-    def write(label: str, start: int, drawn: list[str]) -> None:
-        line = "".join([*lifelines[:start], *drawn, *lifelines[start + len(drawn) :]])
-        lines.append(f"{label:>{margin}}  {line}".rstrip())
+    def write(time: str, graph: str, text: str) -> None:
+        graph = graph.translate(_ASCII) if ascii_only else graph
+        lines.append(f"{time:>{margin}}  {graph}{text}".rstrip())
 
-    if not is_list:
-        titles = ([*_clip(cells(name), step - 1), *" " * step][:step] for name in names)
-        write("time", 0, [cell for title in titles for cell in title])
-    for row in rows:
-        time, text = "" if row.time is None else f"{row.time:.3f}", cells(row.text)
-        if row.time is None:
-            write("", 0, [*art("┆ "), *text, *" " * room][:room])
-        elif not row.source:
-            rule = room if is_list else max(step * (len(names) - 1) + 1, min(room, len(text) + 8))
-            write(time, 0, _centre_label(text, rule, *art("─")))
-        elif is_list:
-            route = f"{row.source} -> {row.target}" if row.target else row.source
-            write(time, 0, _clip(cells(f"{route}: {row.text}"), room))
-        elif row.target:
-            start, end = sorted((left[row.source], left[row.target]))
-            shaft = _centre_label(text, end - start - 2, *art("─"))
-            forward = start == left[row.source]
-            write(time, start + 1, shaft + art("►") if forward else art("◄") + shaft)
-        else:
-            for number, part in enumerate(_wrap(text, room - left[row.source] - 3)):
-                marker = art("│ " if number else "● ")
-                write("" if number else time, left[row.source], [*marker, *part, " "])
+    if columns:
+        write("time", "".join(name.ljust(step) for name in names), "")
+    for row, (source, target) in zip(rows, routes, strict=True):
+        if row.omitted:
+            write("", lifelines.replace("│", "┆"), _omission(row))
+        graph, text = [*lifelines], _text(row)
+        if source:
+            text = f"{_label(row.event, source, target)} {text}"
+        if not source:
+            graph = [*"─" * (len(lifelines) - 1 if columns else 2), " "]
+        elif columns and target:
+            start, end = sorted((columns[source], columns[target]))
+            graph[start:end] = "─" * (end - start)
+            head = "✗" if row.event.kind == "lost" else "►" if end == columns[target] else "◄"
+            graph[columns[source]], graph[columns[target]] = "●", head
+        elif columns:
+            graph[columns[source]] = "✗" if row.event.kind in PROBLEMS else "●"
+        first, *others = _wrap(_cells(text, ascii_only), room - len(graph) - 2)
+        write(f"{row.event.time:.3f}", "".join(graph), "".join(first))
+        for part in others:
+            write("", lifelines, "  " + "".join(part))
     return lines
 
 
-def mermaid(trace: list[Event]) -> str:
+def mermaid(rows: Sequence[Row]) -> str:
     """Return the diagram in Mermaid syntax (https://mermaid.js.org/syntax/sequenceDiagram.html)."""
-    names, rows = _select(trace)
+    names, routes = _routes(rows)
     ids = {name: f"p{number}" for number, name in enumerate(names or [TEST])}
     lines = [f"participant {alias} as {_entities(name)}" for name, alias in ids.items()]
     everyone = "p0" if len(ids) == 1 else f"p0,p{len(ids) - 1}"
-    for row in rows:
-        text = _entities(row.text if row.time is None else f"[{row.time:.3f}] {row.text}")
-        if row.target:
-            lines.append(f"{ids[row.source]}->>{ids[row.target]}: {text}")
+    for row, (source, target) in zip(rows, routes, strict=True):
+        if row.omitted:
+            lines.append(f"Note over {everyone}: {_omission(row)}")
+        text = _entities(f"[{row.event.time:.3f}] {_text(row)}")
+        if target:
+            arrow = "-x" if row.event.kind == "lost" else "->>"
+            lines.append(f"{ids[source]}{arrow}{ids[target]}: {text}")
         else:
-            lines.append(f"Note over {ids.get(row.source, everyone)}: {text}")
+            lines.append(f"Note over {ids.get(source, everyone)}: {text}")
     return "\n    ".join(["sequenceDiagram", *lines]) + "\n"
 
 
-def _select(trace: list[Event]) -> tuple[list[str], list[_Row]]:
-    """Return the names of the columns and the rows of the diagram."""
-    machines = list(dict.fromkeys(e.machine for e in trace if e.machine not in ("", TEST)))
-    only = "" if len(machines) > 1 else (machines or [TEST])[0]
-    event_rows = [(e, row) for e in trace if (row := _row(e, only))]
-    rows = _fold_repetitions(event_rows)
-    # Faults explain the recent events, and each machine's last notes describe its state.
-    notes = {(e.machine, e.source): row for e, row in event_rows if e.kind == "note"}
-    earlier, recent = rows[:-_RECENT], rows[-_RECENT:]
-    last_notes = set(notes.values())
-    pinned_notes = [row for row in earlier if row in last_notes][-_EARLIER // 2 :]
-    faults = [row for row in earlier if row.time is not None and not row.source]
-    pinned = {*pinned_notes, *faults[len(pinned_notes) - _EARLIER :]}
-    # A fault often does its damage at once, long before a check notices it.
-    centres = [at for at, row in enumerate(earlier) if row in pinned and not row.source]
-    reach = _CONTEXT // (2 * len(centres) or 1)
-    near = {at + offset for at in centres for offset in range(-reach, reach + 1)}
-    rows = []
-    for is_pinned, group in groupby(enumerate(earlier), lambda e: e[0] in near or e[1] in pinned):
-        run = [row for _, row in group]
-        count = sum(row.events for row in run)
-        rows += run if is_pinned or count == 1 else [_Row(None, f"{count} events not shown")]
-    rows += recent
-    used = {name for row in rows for name in (row.source, row.target) if name}
+def _routes(rows: Sequence[Row]) -> tuple[list[str], list[tuple[str, str]]]:
+    """Return the names of the lifelines, and for each row its own and that of its receiver."""
+    events = [row.event for row in rows]
+    ends = [_ends(event) for event in events]
+    machines = {end.partition(" ")[0] for pair in ends for end in pair} - {"", TEST}
+    only = "" if len(machines) > 1 else min(machines, default=TEST)
+
+    def lifeline(end: str) -> str:
+        machine, _, pid = end.partition(" ")
+        return pid if pid and machine == only else machine
+
+    routes = [(lifeline(source), lifeline(target)) for source, target in ends]
+    routes = [(source, "" if target == source else target) for source, target in routes]
     # Sorting by length first puts pids in numerical order.
-    names = sorted(sorted(used), key=len)
-    return names if only else list(dict.fromkeys(machines + names)), rows
+    names = sorted({name for route in routes for name in route} - {""})
+    return sorted(names, key=len), routes
 
 
-def _row(event: Event, only: str) -> _Row | None:
-    """Return the row of an event, or None if the diagram leaves it out.
+def _ends(event: Event) -> tuple[str, str]:
+    if event.target:
+        return event.source, event.target
+    return event.source if event.kind == "timeout" else event.machine, ""
 
-    `only` is the machine whose processes have their own columns, or an empty string.
-    """
-    if event.kind == "start" and event.machine in (TEST, only):
-        return None
-    if event.kind == "output" and _REDUNDANT_LOG.match(event.text):
-        return None
-    if event.kind == "panic":
-        return _Row(event.time, f"panic: {event.text}", event.machine)
+
+def _label(event: Event, source: str, target: str) -> str:
+    """Return the participants of a row, with the pids of a message that stays on one lifeline."""
+    if target:
+        return f"{source} -> {target}:"
     if event.kind != "message":
-        return _Row(event.time, event.text, event.machine)
-    ends = (end.partition(" ") for end in (event.source, event.target))
-    source, target = (pid if pid and machine == only else machine for machine, _, pid in ends)
-    if source != target:
-        return _Row(event.time, event.text, source, target)
-    if event.machine == only:
-        return _Row(event.time, f"to itself: {event.text}", source)
-    # An entity call has no arrow if the caller's machine owns the entity, or if the call is lost.
-    is_entity_call = event.source.endswith(")") or event.target.endswith(")")
-    return _Row(event.time, event.text, source) if is_entity_call and source != TEST else None
+        return f"{source}:"
+    sender, receiver = (end.partition(" ")[2] for end in _ends(event))
+    if source == receiver:
+        return f"{source}: to itself:"
+    return f"{source}: {sender} -> {receiver}:" if sender else f"{source}: {receiver} gets"
 
 
-def _fold_repetitions(event_rows: list[tuple[Event, _Row]]) -> list[_Row]:
-    """Fold repetitions, which are events that differ only in their numbers.
+def _omission(row: Row) -> str:
+    return f"({row.omitted} event{'s' * (row.omitted > 1)} not shown)"
 
-    Between two other events, such as faults, the first and the last of each series remain.
-    """
-    rows: list[_Row] = []
-    for _, group in groupby(
-        event_rows[:-_UNFOLDED], lambda pair: pair[0].kind in _REPEATING or pair
-    ):
-        series = [row for _, row in group]
-        shapes = [(row.source, row.target, re.sub(r"\d+", "", row.text)) for row in series]
-        numbered = list(zip(shapes, range(len(series)), strict=True))
-        endpoints = {*dict(numbered).values(), *dict(reversed(numbered)).values()}
-        for is_end, numbers in groupby(range(len(series)), endpoints.__contains__):
-            run = [series[number] for number in numbers]
-            summary = _Row(None, f"{len(run)} similar events", events=len(run))
-            rows += run if is_end or len(run) < 3 else [summary]
-    return rows + [row for _, row in event_rows[-_UNFOLDED:]]
+
+def _text(row: Row) -> str:
+    """Return the description of a row. A long text loses its middle, because errors come last."""
+    event = row.event
+    text = _LONG_ID.sub(r"\1…", safe_line(event.text, 20 * _MAX_TEXT))
+    if len(text) > _MAX_TEXT:
+        text = f"{text[: _MAX_TEXT // 2]}…{text[-_MAX_TEXT // 2 :]}"
+    verbs = {"note": "note ", "panic": "panic: ", "output": "prints ", "send": "sends "}
+    text = verbs.get(event.kind, "") + text
+    remarks = [f"in {event.subject}"] if event.subject not in event.text else []
+    if event.position and event.kind in (*PROBLEMS, "timeout"):
+        remarks.append(f"{os.path.basename(event.position[0])}:{event.position[1]}")
+    remarks += filter(None, [row.remark])
+    return text + (f" ({'; '.join(remarks)})" if remarks else "")
 
 
 def _cells(text: str, ascii_only: bool) -> list[str]:
     """Split text into terminal cells. The second cell of a wide character is an empty string."""
-    text = safe_line(text, _MAX_TEXT)
+    text = safe_line(text, 2 * _MAX_TEXT)
     if ascii_only:
         text = text.replace("…", "...").encode("ascii", "backslashreplace").decode()
     cells: list[str] = []
@@ -210,16 +175,10 @@ def _clip(cells: list[str], width: int) -> list[str]:
     return [*cells[: end if cells[end] else end - 1], *"..."]
 
 
-def _centre_label(cells: list[str], width: int, fill: str) -> list[str]:
-    label = [" ", *_clip(cells, width - 4), " "]
-    before = (width - len(label)) // 2
-    return [*fill * before, *label, *fill * (width - len(label) - before)]
-
-
 def _wrap(cells: list[str], width: int) -> list[list[str]]:
-    """Break text into at most three lines, at spaces where possible."""
+    """Break text into at most `_MAX_LINES` lines, at spaces where possible."""
     lines: list[list[str]] = []
-    while len(cells) > width and len(lines) < 2:
+    while len(cells) > width and len(lines) < _MAX_LINES - 1:
         spaces = (at for at in range(width, width // 2, -1) if cells[at] == " ")
         end = next(spaces, width if cells[width] else width - 1)
         lines.append(cells[:end])
@@ -229,4 +188,6 @@ def _wrap(cells: list[str], width: int) -> list[list[str]]:
 
 def _entities(text: str) -> str:
     """Replace the characters that have a meaning in Mermaid or HTML with entity codes."""
-    return re.sub(r"""[#;:%$&<>"`\\{}]""", lambda c: f"#{ord(c[0])};", safe_line(text, _MAX_TEXT))
+    return re.sub(
+        r"""[#;:%$&<>"`\\{}]""", lambda c: f"#{ord(c[0])};", safe_line(text, 2 * _MAX_TEXT)
+    )

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.sim import failures
 from meshrt.sim.boundaries import reach
 from meshrt.sim.kernel import Incarnation, Waiter, mesh_position, sim
+from meshrt.sim.recording import record
 from meshrt.sim.results import TEST, Position
 from meshrt.values import Panic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
@@ -32,7 +33,7 @@ def note(key: str, text: str) -> None:
     machine = sim.running.machine
     sim.notes.setdefault(key, {})[machine.name] = text
     HISTORY.setdefault(key, []).append((machine.name, text))
-    sim.record(machine.name, "note", f"{key} = {text}", key)
+    record("note", f"{key} = {text}", key)
     sim.notify_observers()
     sim.yield_to_due_events()
     reach(f"after note {_NUMBER.sub('#', key)}")
@@ -66,8 +67,11 @@ def always(name: str, condition: Callable[[], bool]) -> None:
         raise Panic(f'Sim.always was called on the machine "{owner.name}". Call it in `Sim.run`')
 
     def check() -> None:
+        # A failure names only the notes that its own check has read.
+        reads, sim.reads = sim.reads, {}
         if not _evaluate(owner, condition, position):
             sim.fail("always", f'the invariant "{name}" is violated', name=name, position=position)
+        sim.reads = reads
 
     sim.observers.append(check)
     sim.notify_observers()

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
 from greenlet import getcurrent, greenlet
 
+from meshrt.sim import patches
 from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result, Truncation
 from meshrt.values.preemption_marks import FOREIGN
 
@@ -22,6 +23,9 @@ if TYPE_CHECKING:
 
 # The wall-clock time at which every run begins: 2027-01-15 08:00:00 UTC.
 _EPOCH: Final = 1_800_000_000.0
+
+# The virtual time before a failure in which a read of notes counts as part of the failed check.
+_CHECK_SECONDS: Final = 0.001
 
 
 class Resource(Protocol):
@@ -133,6 +137,8 @@ class Incarnation:
         if not self.alive:
             return
         self.alive = False
+        for hook in patches.KILL:
+            hook(self)
         while self.resources:
             self.resources.pop(0).close()
         for notes in sim.notes.values():
@@ -174,6 +180,7 @@ class Simulation:
             while a private module is being imported.
         machines: The machines by name, in the order of their first start, including `TEST`.
         notes: For each key, the last note of each live machine.
+        reads: For each key, the time at which the test last read its notes.
         observers: The callbacks that run in the event loop after each note and each fault.
         waits: The number of times that the clock has jumped because all machines were waiting.
         interruption: The function that finishes the run at the next such jump, or None.
@@ -190,6 +197,7 @@ class Simulation:
         self.machines: dict[str, Machine] = {}
         self.incarnations: list[Incarnation] = []
         self.notes: dict[str, dict[str, str]] = {}
+        self.reads: dict[str, float] = {}
         self.observers: list[Callable[[], object]] = []
         self.trace: list[Event] = []
         self.faults: list[Fault] = []
@@ -251,10 +259,15 @@ class Simulation:
         return _EPOCH if machine is None else _EPOCH + self.now + self.jumped + machine.skew
 
     def record(
-        self, machine: str, kind: str, text: str, source: str = "", target: str = ""
-    ) -> None:
-        """Append an `Event` to the trace."""
-        self.trace.append(tuple.__new__(Event, (self.now, machine, kind, text, source, target)))
+        self, machine: str, kind: str, text: str, source: str = "", target: str = "", **fields: Any
+    ) -> int:
+        """Append an `Event` with these fields to the trace, and return its index."""
+        self.trace.append(Event(self.now, machine, kind, text, source, target, **fields))
+        return len(self.trace) - 1
+
+    def record_start(self, machine: str, kind: str, text: str, **fields: Any) -> int:
+        """Record the start of an operation, and return the `start` of its later events."""
+        return self.record(machine, kind, text, start=len(self.trace), is_detail=True, **fields)
 
     def notify_observers(self) -> None:
         """Run the observers before any other event."""
@@ -278,7 +291,8 @@ class Simulation:
         if position is None or not position[1]:
             position = mesh_position(sys._getframe())
         name = name or (f"{position[0]}:{position[1]}" if position else message)
-        self.failure = Failure(kind, name, message, position, self.now)
+        keys = tuple(key for key, time in self.reads.items() if self.now - time < _CHECK_SECONDS)
+        self.failure = Failure(kind, name, message, position, self.now, keys)
         self.finish()
 
     def result(self) -> Result:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import shlex
 import textwrap
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
-from meshrt.sim import diagram
-from meshrt.sim.results import Event, Fault, Result
+from meshrt.sim.explanation import explain
+from meshrt.sim.results import Event, Fault, Position, Result
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls, escape_lines
 from meshrt.values.printer import format_value
@@ -21,6 +21,7 @@ def describe(
     passed: int,
     replay: str,
     files: Sequence[str],
+    source_line: Callable[[Position], str] = lambda _position: "",
     width: int = 100,
     ascii_only: bool = False,
 ) -> str:
@@ -32,6 +33,7 @@ def describe(
         passed: The number of seeds that passed before this one.
         replay: The command that repeats the run. See `replay_command`.
         files: The paths of the files that hold the trace and the diagram.
+        source_line: A function that returns the code at a position, or "" if it is unknown.
         width: The available terminal cells. Code, commands and paths are never wrapped.
         ascii_only: Whether the terminal lacks box-drawing characters.
     """
@@ -53,7 +55,7 @@ def describe(
     paragraphs = [
         textwrap.wrap(summary, max(width, 40) - 2),
         [f"  {line}" for line in faults_as_mesh(result.faults)] if needed else [],
-        diagram.draw(result.trace, width - 2, ascii_only),
+        *explain(result.trace, failure, source_line, width - 2, ascii_only),
         [f"Replay: {replay}"]
         + [f"{'Diagram' if path.endswith('.mmd') else 'Trace'}: {path}" for path in files],
     ]
@@ -104,8 +106,8 @@ def trace_text(trace: Sequence[Event]) -> str:
     """Return one line for each event, with its virtual time in seconds, machine and kind."""
     width = max((len(event.machine) for event in trace), default=0)
     lines = []
-    for time, machine, kind, text, source, target in trace:
-        route = f"{source} -> {target}: " if kind == "message" else ""
+    for time, machine, kind, text, source, target, *_ in trace:
+        route = f"{source} -> {target}: " if target else ""
         line = f"{time:11.6f}  {machine:{width}}  {kind:7}  {route}{hide_passwords(text)}"
         lines.append(escape_controls(line) + "\n")
     return "".join(lines)

@@ -34,10 +34,16 @@ class Event(NamedTuple):
     Attributes:
         time: The virtual time in seconds.
         machine: The machine on which the event happened, or "" for a fault or a jump.
-        kind: `start`, `exit`, `fault`, `clock`, `note`, `panic`, `message`, `peer`, `output`,
-            `commit`, `step`, `sql` or `lost`.
+        kind: A word such as `fault`, `note`, `message`, `commit`, `lost` or `failure`.
+            docs/internals/simulation.md lists them.
         text: The description, such as `role = leader` for a note or `crash a` for a fault.
         source, target: The sender and the receiver of a message. A note has its key as `source`.
+        subject: The entity or the run that the event concerns, such as `Order(7)`, or "".
+        position: The position in the program that caused the event, if it is known.
+        start: The index of the event that began the same operation, such as a send or a call. That
+            event has its own index. It is -1 for an event that stands alone.
+        is_detail: Whether a report leaves the event out, because others say the same. It still
+            shows the start of an operation that is slow or never finishes.
     """
 
     time: float
@@ -46,6 +52,10 @@ class Event(NamedTuple):
     text: str
     source: str = ""
     target: str = ""
+    subject: str = ""
+    position: Position | None = None
+    start: int = -1
+    is_detail: bool = False
 
 
 class Fault(NamedTuple):
@@ -72,6 +82,7 @@ class Failure(NamedTuple):
         message: The complete description without the position. It may have several lines.
         position: The position in the program, if there is one.
         time: The virtual time in seconds.
+        keys: The keys of the notes that the failed check has read.
     """
 
     kind: str
@@ -79,6 +90,7 @@ class Failure(NamedTuple):
     message: str
     position: Position | None
     time: float
+    keys: tuple[str, ...] = ()
 
 
 class Truncation(NamedTuple):

@@ -24,6 +24,9 @@ from meshrt.system.recursion_limit import allow_recursion
 _SUBJECTS: Final = (
     "trio_loop",
     "clocks",
+    # A send must be recorded before a fault or a preemption can follow it.
+    "loss_events",
+    "entity_events",
     "boundary_hooks",
     "scheduling",
     "environment",

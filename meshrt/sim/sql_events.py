@@ -9,6 +9,8 @@ from typing import Final
 
 from meshrt.sim.boundaries import reach
 from meshrt.sim.kernel import sim
+from meshrt.sim.recording import show
+from meshrt.values import Err
 
 # These only name an event, so they need not understand every statement.
 _OPERATION: Final = re.compile(r"(?:\s|\(|--.*\n|/\*(?s:.*?)\*/)*([a-z]*)", re.IGNORECASE)
@@ -38,8 +40,20 @@ def before_statement(sql: str) -> None:
 
 def after_statement(sql: str, parameters: Sequence[str], result: object) -> None:
     """Announce that the database has run a statement. The machine has not seen its `result` yet."""
-    sim.record(sim.running.name, "sql", f"{sql} {[*parameters]}")
+    statement = " ".join(sql.split()) + (f" with [{show(parameters)}]" if parameters else "")
+    value = getattr(result, "_0", None)
+    if isinstance(result, Err):
+        sim.record(sim.running.name, "failure", f"{statement} failed: {value}")
+    else:
+        sim.record(sim.running.name, "sql", statement + _outcome_text(sql, value))
     reach(f"after sql {_label(sql)}")
+
+
+def _outcome_text(sql: str, value: object) -> str:
+    if not isinstance(value, int):
+        return f" returns {show((value,))}"
+    is_write = operation(sql) in ("INSERT", "UPDATE", "DELETE", "REPLACE", "WITH")
+    return f" changes {value} row{'s' * (value != 1)}" if is_write else ""
 
 
 def result_lost(sql: str) -> None:

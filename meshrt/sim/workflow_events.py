@@ -14,12 +14,21 @@ Show = Callable[[Iterable[object]], str]
 _READS: Final = ("status", "result", "await", "claim")
 
 
+def is_routine(handler: str) -> bool:
+    """Return whether a report can leave out the commits of a handler, which only serves others."""
+    return handler in ("claim", "subscribe", "notify", "grant", "forget_crashes")
+
+
 def request_text(handler: str, arguments: tuple[Any, ...], show: Show) -> str:
     """Describe a request. The result follows the name of the run, as in `.signal(approval, 1)`."""
     if handler == "start":
         return f".start({show(_decoded(arguments[2], is_sequence=True))})"
     if handler == "signal":
         return f".signal({arguments[0].rpartition(' :: ')[0]}, {show(_decoded(arguments[1]))})"
+    if handler == "lose":
+        return ": its executor is gone"
+    if handler == "wake":
+        return ": its timer fires"
     if handler != "advance":
         return f".{handler}()"
     from meshrt.workflows.rules.lifecycle import Progress

@@ -126,9 +126,10 @@ def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, An
         Test.assert(Sim.on("a", fn -> 1 + 1 end) == Ok(2))] end) == ()
     """
     machine = _machine("on", name)
-    from meshrt.sim import machines
+    from meshrt.sim import machines, message_events
 
-    return (yield from machines.call_on(me, machine, function))
+    call = machines.call_on(me, machine, function)
+    return (yield from message_events.trace_call_on(machine, call))
 
 
 @mesh("Sim.crash", "(String) -> ()", process=True)
@@ -360,6 +361,7 @@ def notes(key: str) -> Map:
     Example: Sim.run(1, fn -> Test.assert(Sim.notes("role").size() == 0) end) == ()
     """
     sim = _simulation("notes")
+    sim.reads[key] = sim.now
     last = sim.notes.get(key, {})
     return Map.from_pairs((name, last[name]) for name in sim.machines if name in last)
 
@@ -372,7 +374,8 @@ def history(key: str) -> List:
 
     Example: Sim.run(1, fn -> Test.assert(Sim.history("role") == []) end) == ()
     """
-    _simulation("history")
+    sim = _simulation("history")
+    sim.reads[key] = sim.now
     from meshrt.sim import invariants
 
     return List.adopt([*invariants.HISTORY.get(key, ())])

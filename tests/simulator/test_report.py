@@ -12,6 +12,7 @@ from meshc.cli.options.test import add_options
 from meshc.cli.parser import Parser
 from meshrt.sim import diagram, report
 from meshrt.sim.results import Event, Failure, Fault, Result
+from meshrt.sim.selection import Row
 from meshrt.system.terminal import cell_width
 from tests.support.hostile_text import HOSTILE, assert_harmless
 
@@ -34,6 +35,24 @@ def described(result: Result, width: int = 80, ascii_only: bool = False) -> str:
     return report.describe(
         result, seed=9, passed=9, replay=replay, files=files, width=width, ascii_only=ascii_only
     )
+
+
+def rows(result: Result) -> list[Row]:
+    assert result.failure is not None
+    return diagram.rows_of(result.trace, result.failure)
+
+
+def drawn(trace: list[Event], kind: str = "always", *keys: str) -> str:
+    failure = Failure(kind, "", "", None, trace[-1].time, keys)
+    return "\n".join(diagram.draw(diagram.rows_of(trace, failure), 200))
+
+
+def traffic(start: int, end: int) -> list[Event]:
+    """Return routine events of two machines, one for each second."""
+    return [
+        Event(n, "ab"[n % 2], "commit", f"commits Order({n}).pay()", subject=f"Order({n})")
+        for n in range(start, end)
+    ]
 
 
 def two_leaders() -> Result:
@@ -83,13 +102,13 @@ def long_run() -> Result:
 MARKUP = '<b>"x"</b>; #35; %% $$a$$ `c` wrap: end %%{init: {}}%% 漢字 e\u0301'
 SNAPSHOTS = {
     "two_leaders.txt": lambda: described(two_leaders()) + "\n",
-    "two_leaders.mmd": lambda: diagram.mermaid(two_leaders().trace),
+    "two_leaders.mmd": lambda: diagram.mermaid(rows(two_leaders())),
     "lost_update.txt": lambda: described(lost_update(), ascii_only=True) + "\n",
     "lost_update.trace.txt": lambda: report.trace_text(lost_update().trace),
     "many_machines.txt": lambda: described(ring(8)) + "\n",
     "long_run.txt": lambda: described(long_run()) + "\n",
     "markup.txt": lambda: described(ring(3, MARKUP)) + "\n",
-    "markup.mmd": lambda: diagram.mermaid(ring(2, MARKUP + HOSTILE).trace),
+    "markup.mmd": lambda: diagram.mermaid(rows(ring(2, MARKUP + HOSTILE))),
 }
 
 
@@ -104,25 +123,25 @@ def test_report_matches_its_snapshot(name: str) -> None:
 @pytest.mark.parametrize("text", ["", "x" * 9000, "漢" * 99, "a漢 e\u0301" * 40], ids=len)
 @pytest.mark.parametrize("machines", [2, 3, 6, 40])
 def test_diagram_fits_the_terminal(machines: int, text: str) -> None:
-    trace = ring(machines, text).trace
+    selected = rows(ring(machines, text))
     for width in (40, 41, 79, 80, 200):
-        for line in diagram.draw(trace, width):
+        for line in diagram.draw(selected, width):
             assert sum(map(cell_width, line)) <= width, line
-        for line in diagram.draw(trace, width, ascii_only=True):
+        for line in diagram.draw(selected, width, ascii_only=True):
             assert line.isascii() and len(line) <= width, line
 
 
 def test_text_of_the_program_cannot_control_the_terminal() -> None:
     result = ring(2, HOSTILE)
     assert_harmless(described(result, 200))
-    assert_harmless(diagram.mermaid(result.trace))
+    assert_harmless(diagram.mermaid(rows(result)))
     assert_harmless(report.trace_text(result.trace))
     assert "\x1b" not in described(failed([], HOSTILE))
 
 
 def test_passwords_in_urls_are_hidden() -> None:
     result = ring(2, "postgres://ann:secret@db")
-    texts = [described(result, 200), diagram.mermaid(result.trace), report.trace_text(result.trace)]
+    texts = [described(result, 200), diagram.mermaid(rows(result)), report.trace_text(result.trace)]
     assert "postgres" in texts[0] and "secret" not in "".join(texts)
 
 
@@ -131,21 +150,71 @@ def test_diagram_of_a_run_with_many_faults_and_notes_is_short() -> None:
     for second in range(500):
         trace.append(Event(second, "", "fault", "crash a"))
         trace.append(Event(second, "ab"[second % 2], "note", "x", f"key {second}"))
-    assert len(diagram.draw(trace, 80)) < 75
+    assert len(drawn(trace).splitlines()) < 50
 
 
 def test_processes_of_the_test_are_not_mistaken_for_those_of_the_only_machine() -> None:
     trace = [message(0, f"{name} <0.1>", f"{name} <0.2>", f"on {name}") for name in ("test", "a")]
-    heading, row = diagram.draw(trace, 80)
-    assert heading.split() == ["time", "<0.1>", "<0.2>"] and "on a" in row
+    heading, on_test, on_a = drawn(trace).splitlines()
+    assert heading.split() == ["time", "test", "<0.1>", "<0.2>"]
+    assert on_test.endswith("test: <0.1> -> <0.2>: on test") and on_a.endswith(
+        "<0.1> -> <0.2>: on a"
+    )
 
 
-def test_diagram_shows_local_entity_calls_and_each_panic_once() -> None:
-    trace = [message(0, "a <0.2>", "a C(1)", "C(1).add(2)"), message(0, "b <0.1>", "b <0.2>", "x")]
+def test_diagram_shows_each_panic_once() -> None:
     log = ["Mesh panic at a.mpl:1: boom", "  process: <0.2>, f", "  in f at a.mpl:1"]
-    trace += [*(Event(1, "b", "output", line) for line in log), Event(1, "b", "panic", "boom")]
-    rows = [line.split("● ")[1].rstrip("│ ") for line in diagram.draw(trace, 80)[1:]]
-    assert rows == ["C(1).add(2)", "panic: boom"]
+    trace = [*(Event(1, "b", "output", line) for line in log), Event(1, "b", "panic", "boom")]
+    assert drawn(trace).splitlines()[1:] == ["1.000  ✗  b: panic: boom"]
+
+
+def test_diagram_follows_interrupted_work_to_its_second_execution() -> None:
+    trace = [*traffic(100, 200), Event(200, "", "fault", "crash a")]
+    trace += [Event(200, "a", "lost", "never committed", subject="Till()"), *traffic(201, 300)]
+    trace += [Event(300, "b", "commit", "commits Order(x).pay()", subject="Till()")]
+    text = drawn([*trace, *traffic(301, 400)])
+    assert "Order(x)" in text and "Order(250)" not in text
+
+
+def test_diagram_shows_both_occurrences_of_a_repeated_note_and_what_preceded_them() -> None:
+    trace = []
+    for number, event in enumerate(traffic(100, 400)):
+        trace += [
+            event,
+            Event(event.time, event.machine, "note", f"invoice = n{number}", "invoice"),
+        ]
+    trace[501] = trace[501]._replace(text="invoice = n50")
+    text = drawn(trace, "assertion", "invoice")
+    assert text.count("invoice = n50\n") == 2 and "Order(150)" in text and "Order(350)" in text
+
+
+def test_diagram_shows_what_followed_the_last_occurrence_of_an_awaited_note() -> None:
+    polls = [Event(second, "a", "note", "polled = yes", "polled") for second in range(50)]
+    text = drawn([*polls, *traffic(50, 400)], "eventually", "polled")
+    assert "49.000" in text and "Order(50)" in text and "Order(200)" not in text
+
+
+def test_diagram_counts_the_losses_that_it_leaves_out() -> None:
+    losses = [Event(n, "a", "lost", f"{n} is lost", "a", "b") for n in range(200)]
+    text = drawn([*losses, *traffic(200, 300)])
+    assert "0 is lost (the first of 200 like this, until 199.000)" in text
+    assert text.count("is lost") < 5
+
+
+def test_diagram_shows_only_the_sends_that_are_slow_or_never_arrive() -> None:
+    trace = [
+        Event(0, "a", "send", text, "a", "b", start=index, is_detail=True)
+        for index, text in enumerate(["prompt", "slow", "held"])
+    ]
+    trace += [
+        Event(time, "b", "arrival", "", start=at, is_detail=True) for at, time in ((0, 0), (1, 9))
+    ]
+    texts = [line.partition("a -> b: ")[2] for line in drawn(trace).splitlines()[1:]]
+    assert texts == ["sends slow (arrives only at 9.000)", "sends held (never arrives)"]
+
+
+def test_long_text_keeps_its_end() -> None:
+    assert drawn([Event(0, "a", "failure", "long " * 99 + "the error")]).endswith("the error")
 
 
 def test_faults_are_printed_for_each_call_of_chaos() -> None:

@@ -19,6 +19,7 @@ ROOT = Path(__file__).parents[2]
 
 # These run in the simulator itself, and not on a machine.
 SIMULATOR = {"diagram", "protocol", "report", "run", "search", "simulator", "workers"}
+SIMULATOR |= {"explanation", "selection"}
 
 STATE = {
     "meshrt.calendar.format_codes._token_cache": "a cache of parsed formats",

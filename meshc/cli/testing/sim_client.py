@@ -6,6 +6,7 @@ verdict into the test's failures, its summary and the files in `target/sim`.
 
 from __future__ import annotations
 
+import linecache
 import marshal
 import os
 import re
@@ -316,6 +317,7 @@ class SimClient:
             passed=verdict.passed,
             replay=report.replay_command(self.file if in_project else "", name, *words),
             files=files,
+            source_line=lambda at: linecache.getline(os.path.join(self.directory, at[0]), at[1]),
             width=_columns() - 4 if test.SETTINGS.terminal else 100,
             ascii_only=not (sys.stdout.encoding or "utf").lower().startswith("utf"),
         )
@@ -330,11 +332,13 @@ class SimClient:
             stem += "+"
         self._saved.add(stem)
         paths = []
-        for suffix, to_text in (".txt", report.trace_text), (".mmd", diagram.mermaid):
+        assert result.failure is not None
+        mermaid = diagram.mermaid(diagram.rows_of(result.trace, result.failure))
+        for suffix, text in (".txt", report.trace_text(result.trace)), (".mmd", mermaid):
             path = writable(root, "target", "sim", stem + suffix)
             os.makedirs(os.path.dirname(path), exist_ok=True)
             with open(path, "w", encoding="utf-8") as saved:
-                saved.write(to_text(result.trace))
+                saved.write(text)
             paths.append(os.path.relpath(path, self.directory))
         return paths
 

@@ -1,0 +1,79 @@
+"""The part of a report that explains the failure: a diagram, notes and code. It is pure.
+
+Every sentence states a fact of the trace. None of them guesses at the cause.
+"""
+
+from __future__ import annotations
+
+import os
+import textwrap
+from collections.abc import Callable, Iterator, Sequence
+from typing import Final
+
+from meshrt.sim import diagram
+from meshrt.sim.results import Event, Failure, Position
+from meshrt.sim.selection import PROBLEMS, Row, repeated_notes
+from meshrt.system.terminal import safe_line
+
+_MAX_KEYS: Final = 3
+_MAX_NOTES: Final = 5
+_MAX_NOTE_TEXT: Final = 60
+_MAX_POSITIONS: Final = 5
+
+
+def explain(
+    trace: Sequence[Event],
+    failure: Failure,
+    source_line: Callable[[Position], str],
+    width: int,
+    ascii_only: bool,
+) -> list[list[str]]:
+    """Return paragraphs as lists of lines, which may be empty. See `report.describe`."""
+    rows = diagram.rows_of(trace, failure)
+    facts = [
+        line
+        for key in failure.keys[:_MAX_KEYS]
+        for fact in _facts_about(key, trace)
+        for line in textwrap.wrap(fact, max(width, 40), subsequent_indent="  ")
+    ]
+    return [diagram.draw(rows, width, ascii_only), facts, _code(rows, failure, source_line)]
+
+
+def _facts_about(key: str, trace: Sequence[Event]) -> Iterator[str]:
+    """Describe the notes with a key that the failed check has read."""
+    notes = [event for event in trace if event.kind == "note" and event.source == key]
+    prefix = f"{key} = "
+    heading = f'The check read the notes "{safe_line(key, _MAX_NOTE_TEXT)}".'
+
+    def listed(events: Sequence[Event]) -> str:
+        return ", ".join(
+            f'"{safe_line(note.text.removeprefix(prefix), _MAX_NOTE_TEXT)}"'
+            f" on {note.machine} at {note.time:.3f}"
+            for note in events[-_MAX_NOTES:]
+        )
+
+    if not notes:
+        yield f"{heading} There are none."
+    elif len(notes) <= _MAX_NOTES:
+        yield f"{heading} They are {listed(notes)}."
+    else:
+        latest = sorted({note.machine: note for note in notes}.values(), key=lambda note: note.time)
+        yield f"{heading} There are {len(notes)}, and each machine's last is {listed(latest)}."
+        if repeated := repeated_notes(notes):
+            yield f"A note is repeated: {listed([notes[index] for index in repeated])}."
+
+
+def _code(
+    rows: Sequence[Row], failure: Failure, source_line: Callable[[Position], str]
+) -> list[str]:
+    """Return the source lines of the failed check, of the problems, and of the check's notes."""
+    events = [row.event for row in rows]
+    positions = [failure.position]
+    positions += [event.position for event in events if event.kind in (*PROBLEMS, "timeout")]
+    positions += [e.position for e in events if e.kind == "note" and e.source in failure.keys]
+    lines = [
+        f"{os.path.basename(position[0])}:{position[1]}: {safe_line(code, 160)}"
+        for position in dict.fromkeys(positions)
+        if position is not None and (code := source_line(position).strip())
+    ]
+    return lines[:_MAX_POSITIONS]

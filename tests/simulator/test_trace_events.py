@@ -1,0 +1,41 @@
+"""Tests of the events that explain a failure, in real runs."""
+
+from __future__ import annotations
+
+import re
+
+from meshrt.sim.entity_events import _change_text
+from tests.simulator.running import outcomes
+
+
+def normalized(text: str) -> str:
+    text = re.sub(r"<\w\.\d+>", "<pid>", re.sub(r" +", " ", text))
+    return re.sub(r"[0-9a-f]{32}", "UID", re.sub(r"at \d+\.\d+", "at T", text))
+
+
+def test_report_names_lost_messages_failed_calls_and_the_notes_of_the_check() -> None:
+    (outcome,) = outcomes("reports/messages.test.mpl", "--sim-seed", "0").values()
+    trace, report = normalized(outcome.output), normalized(outcome.failure)
+    for event in (
+        'a name registers the global name "till" for <pid>',
+        "b failure Till.add(300) to <pid> failed: timeout",
+        "a lost a -> b: reply 300",
+        "is lost: the caller no longer waits for it",
+        'a lost the process <pid> died in sleeper with 1 unread message: "unread"',
+        'b lost b -> a: "in flight", sent at T, is lost: a has gone down',
+        'b lost b -> a: "stale" is lost: the pid <pid> is from before the restart of a',
+        'b lost b -> a: "reset" is lost: the ',
+        '"missed" in the group "news" is lost: a has members, but is not connected',
+        "b timeout `receive` in <pid> timed out after 50 ms",
+    ):
+        assert event in trace
+    assert '"sleep" is lost' not in trace and '"sleep", sent' not in trace
+    assert 'The check read the notes "result". They are "none" on b at T.' in report
+    assert 'notes "other"' not in report
+    assert re.search(r'messages.test.mpl:\d+: Sim.always\("has a result", fn', report)
+
+
+def test_change_of_a_long_state_shows_the_fields_that_differ() -> None:
+    state = "Cart { " + "note: 1, " * 9 + "total: TOTAL, " + "tag: 2, " * 9 + "end: 3 }"
+    change = _change_text(state.replace("TOTAL", "450"), state.replace("TOTAL", "900"))
+    assert change == "…total: 450… -> …total: 900…"
