@@ -14,13 +14,17 @@ DEFAULT_LIMIT = 10
 
 _NUMBER = "[0-9]{1,18}"
 _POSITIVE = "[1-9][0-9]{0,8}"
+_FAULT = rf"({_NUMBER})(?:@([0-9a-f]{{6}})\.({_POSITIVE}))?"
+
+Replay = tuple[int, frozenset[int] | None, tuple[tuple[int, str, int], ...]]
 
 
 class SimOptions(NamedTuple):
     """The options of each `Sim.run`.
 
     Attributes:
-        replay: The only seed to run, and the numbers of its enabled faults (None for all).
+        replay: The only seed to run, the numbers of its enabled faults (None for all), and the
+            events at which some of them strike. See `meshrt.sim.results.Options`.
         seeds: A number of seeds or a range of seeds, which overrides the test's own number.
         seconds: The minimum duration of the search, in seconds of real time.
         limit: The CPU time limit of one run, in seconds.
@@ -29,7 +33,7 @@ class SimOptions(NamedTuple):
         cores: The number of cores for all test files together, or 0 for all available cores.
     """
 
-    replay: tuple[int, frozenset[int] | None] | None = None
+    replay: Replay | None = None
     seeds: int | range | None = None
     seconds: int = 0
     limit: int = DEFAULT_LIMIT
@@ -84,11 +88,14 @@ def sim_options(parsed: Namespace, shuffle: int | None, cores: int = 0) -> SimOp
     )
 
 
-def _replay(text: str) -> tuple[int, frozenset[int] | None]:
-    if not re.fullmatch(f"{_NUMBER}(:none|:{_NUMBER}(,{_NUMBER})*)?", text):
+def _replay(text: str) -> Replay:
+    if not re.fullmatch(f"{_NUMBER}(:none|:{_FAULT}(,{_FAULT})*)?", text):
         raise ArgumentTypeError(f"not a seed such as 9, 9:2,4 or 9:none: '{text}'")
-    seed, *faults = map(int, re.findall(_NUMBER, text))
-    return seed, frozenset(faults) if ":" in text else None
+    seed, has_faults, listing = text.partition(":")
+    faults = re.findall(_FAULT, listing)
+    numbers = frozenset(int(number) for number, _, _ in faults)
+    anchors = tuple((int(number), digest, int(count)) for number, digest, count in faults if digest)
+    return int(seed), numbers if has_faults else None, anchors
 
 
 def _seconds(text: str) -> int:

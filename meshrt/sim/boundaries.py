@@ -2,8 +2,7 @@
 
 A crash matters only if it falls between two effects, such as a payment and its commit. That window
 is microseconds long, so a random time almost never hits it. The machines therefore announce each
-such point, and `Sim.chaos` and `Sim.at` strike there (Alvaro et al., "Lineage-driven Fault
-Injection", 2015, and FoundationDB's `BUGGIFY` use the same idea).
+such point, and `Sim.chaos` and `Sim.at` strike there.
 
 The name of an event, such as `before commit Order.pay`, has no data and no line number. A
 regression test refers to it, so it must survive edits of the program.
@@ -18,7 +17,7 @@ from typing import Final
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 
-COUNTS: Final[Counter[str]] = Counter()
+COUNTS: Final[Counter[str]] = sim.coverage.events
 """The number of times that any machine has reached each event."""
 
 LISTENERS: Final[list[Callable[[Incarnation, str], object]]] = []
@@ -43,6 +42,7 @@ def reach(event: str) -> None:
 
 
 def current_event(name: str) -> str:
-    """Return the event at which the machine `name` is standing, or "" if there is none."""
+    """Return the event that the machine `name` has just reached, or "" if there is none."""
     incarnation = sim.machines[name].incarnation
-    return _waiting_at.get(incarnation, "") if incarnation.alive else ""
+    is_up = incarnation.alive and not incarnation.paused
+    return _waiting_at.get(incarnation, "") if is_up else ""

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any, Final
 
+from meshrt.node.wire.messages import Send, SendMany
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
 from meshrt.values.preemption_marks import preemptible_passthrough
@@ -64,6 +65,8 @@ def _announce_remote_calls(driver: Any) -> None:
                 reach(f"before call {message.name.removeprefix('Main.')}")
             elif isinstance(message, driver.CallReply):
                 reach("after reply")
+            elif isinstance(message, Send | SendMany):
+                reach("before receive")
         real(node, connection, messages)
 
     real = patches.replace(driver, "receive", receive)

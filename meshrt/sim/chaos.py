@@ -1,181 +1,241 @@
 """Random fault injection for `Sim.chaos`.
 
-Each call uses a random subset of the kinds, because faults that are always mixed mask each other
-(Groce et al., "Swarm Testing", 2012). The whole plan is drawn first and depends only on the seed
-and the machines, so disabling one fault does not change the others. Each step is recorded as a
-call of a public `Sim` function, so that a report can print it as Mesh.
+The whole plan is drawn first and depends only on the seed and the machines, so disabling one fault
+does not change the plans of the others. `Options.anchors` also fixes the events where they strike.
 """
 
 from __future__ import annotations
 
+import sys
+from collections import Counter
 from collections.abc import Generator, Sequence
-from random import Random
-from typing import Any, Final, NamedTuple
+from functools import partial
+from math import inf
+from typing import Any, Final
 
-from meshrt.sim import faults, network
-from meshrt.sim.kernel import Machine, sim
-from meshrt.sim.results import TEST, Fault
+from meshrt.sim import boundaries, fault_plan, faults, network, outages, scripted_faults
+from meshrt.sim.fault_plan import KINDS, NETWORK_KINDS, PlannedFault
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import MACHINE, TEST, TIMEOUTS_FAULT, Fault, event_digest, with_machine
 from meshrt.values import Panic
 
-KINDS: Final = ("crash", "stop", "pause", "partition", "cut", "reset", "skew")
+# The kinds that take a machine down.
+_DOWNTIMES: Final = ("crash", "stop", "pause")
 
-# The kinds that take a machine down, with their repairs.
-_OUTAGES: Final = {"crash": "restart", "stop": "restart", "pause": "resume"}
-_NETWORK_KINDS: Final = ("partition", "cut", "reset")
+# The kinds that affect only a program that uses one of these modules.
+_REQUIREMENTS: Final = {
+    "outage": ("meshrt.entities.runtime", "meshrt.sql.sqlite.session"),
+    "drop": ("meshrt.web.client.exchange", "meshrt.web.http.server"),
+    "timeouts": ("meshrt.entities.runtime", "meshrt.node.driver"),
+}
 
-_MAX_FAULTS: Final = 10
-_MAX_DRAWS: Final = 100
-_SHORTEST: Final = 100
-_MAX_SKEW: Final = 60_000
-_TRIGGERED_SHARE: Final = 0.25
+# The events that directly precede an HTTP message.
+_BEFORE_HTTP_MESSAGE: Final = ("before request ", "before response ")
+
+# The seconds for which a stopped program may drain before it is killed and restarted.
+_GRACE_PERIOD: Final = 120.0
+_EXIT_POLL_INTERVAL: Final = 0.05
+
+_SHORT_TIMEOUTS_SHARE: Final = 0.5
+
+# The incarnations that a fault has asked to stop.
+_stopping: Final[set[Incarnation]] = set()
 
 
-class PlannedFault(NamedTuple):
-    """A call of `Sim.<kind>(*arguments)`. Times are milliseconds since the start of the chaos.
+def _is_up(name: str) -> bool:
+    incarnation = sim.machines[name].incarnation
+    return incarnation.alive and not incarnation.paused and incarnation not in _stopping
 
-    It strikes right after the victim's first note or commit from `earliest` on, but not later than
-    `latest`. It is repaired after `duration`.
+
+class _Chaos:
+    """One call of `Sim.chaos`, which affects the machines `names`.
+
+    Attributes:
+        counts: The number of times that each event has occurred since the call.
+        last_events: The last event of each machine, with its count.
     """
 
-    kind: str
-    victim: str
-    arguments: tuple[Any, ...]
-    earliest: int
-    latest: int
-    duration: int
+    def __init__(self, call: int, names: Sequence[str]) -> None:
+        self.call, self.names, self.start = call, names, sim.now
+        self.injections: list[_Injection] = []
+        self.counts: Counter[str] = Counter()
+        self.last_events: dict[str, tuple[str, int]] = {}
+        self._counts_before = boundaries.COUNTS.copy()
 
-    def overlaps(self, other: PlannedFault) -> bool:
-        """Return whether both faults can be in effect at once."""
-        return (
-            self.earliest <= other.latest + other.duration
-            and other.earliest <= self.latest + self.duration
-        )
+    @property
+    def elapsed(self) -> float:
+        """The milliseconds since the call."""
+        return (sim.now - self.start) * 1000
 
-
-def draw_plan(
-    random: Random, names: Sequence[str], kinds: Sequence[str], ms: int
-) -> list[PlannedFault]:
-    """Return 1 to 10 faults for the machines `names` that are all repaired within `ms`.
-
-    Outages of one machine never overlap. Of several machines, at least one is always up.
-    """
-    kinds = random.sample(kinds, random.randint(1, len(kinds)))
-    fault_count = random.randint(1, _MAX_FAULTS)
-    plan: list[PlannedFault] = []
-    for _ in range(_MAX_DRAWS):
-        fault = _draw_fault(random, names, random.choice(kinds), ms)
-        down = {
-            planned_fault.victim
-            for planned_fault in plan
-            if planned_fault.kind in _OUTAGES and planned_fault.overlaps(fault)
-        }
-        if (
-            fault.kind in _OUTAGES
-            and down
-            and (fault.victim in down or len(down) + 1 == len(names))
-        ):
-            continue
-        plan.append(fault)
-        if len(plan) == fault_count:
-            break
-    return sorted(plan, key=lambda fault: fault.earliest)
-
-
-def _draw_fault(random: Random, names: Sequence[str], kind: str, ms: int) -> PlannedFault:
-    victim, *others = random.sample(names, len(names))
-    arguments: tuple[Any, ...] = (victim,)
-    if kind == "partition":
-        arguments = (sorted([victim, *others[: random.randrange(len(names) // 2)]]),)
-    elif kind in _NETWORK_KINDS:
-        arguments = (victim, others[0])
-    elif kind == "skew":
-        arguments = (victim, random.choice((-1, 1)) * _log_uniform(random, _MAX_SKEW))
-    duration = 0 if kind == "reset" else _log_uniform(random, ms)
-    earliest = latest = random.randint(0, ms - duration)
-    if random.random() < _TRIGGERED_SHARE:
-        latest = random.randint(earliest, ms - duration)
-    return PlannedFault(kind, victim, arguments, earliest, latest, duration)
-
-
-def _log_uniform(random: Random, longest: int) -> int:
-    return min(longest, round(_SHORTEST * (longest / _SHORTEST) ** random.random()))
-
-
-def _is_up(machine: Machine) -> bool:
-    return machine.incarnation.alive and not machine.incarnation.paused
+    def on_boundary(self, incarnation: Incarnation, event: str) -> None:
+        """Let the first fault that aims at this event strike the running machine."""
+        count = self.counts[event] = boundaries.COUNTS[event] - self._counts_before[event]
+        self.last_events[incarnation.name] = event, count
+        for injection in self.injections:
+            if injection.is_pending and injection.aims_at(incarnation.name, event):
+                sim.at(-inf, partial(injection.strike, incarnation.name, is_aimed=True))
+                sim.yield_to_due_events()
+                return
 
 
 class _Injection:
     """The execution of the planned fault with the number `number`."""
 
-    def __init__(self, fault: PlannedFault, number: int, start: float) -> None:
-        self.fault, self.number = fault, number
-        self.victim = sim.machines[fault.victim]
-        self.has_struck = self.is_over = False
-        sim.at(start + fault.latest / 1000, self._strike)
+    def __init__(self, chaos: _Chaos, fault: PlannedFault, number: int, ms: int) -> None:
+        self._chaos, self._fault, self._number = chaos, fault, number
+        self.is_pending, self.is_active = True, False
+        self._random = sim.stream("aim", number)
+        self._repetitions: Counter[str] = Counter()
+        self._anchor = next(
+            (entry[1:] for entry in sim.options.anchors if entry[0] == number), None
+        )
+        self._latest = fault.latest if self._anchor is None else ms - fault.duration
+        if self._anchor is None and fault.kind != "drop":
+            strike = partial(self.strike, fault.victim, is_aimed=False)
+            sim.at(chaos.start + fault.latest / 1000, strike)
 
-    def _log(self, function: str, arguments: tuple[object, ...]) -> None:
-        sim.faults.append(Fault(sim.now, self.number, function, arguments))
+    def aims_at(self, name: str, event: str) -> bool:
+        """Decide whether to strike the machine `name`, which has reached `event`."""
+        chaos, fault = self._chaos, self._fault
+        if chaos.elapsed >= self._latest or not self._can_strike(name):
+            return False
+        if fault.kind == "drop" and not event.startswith(_BEFORE_HTTP_MESSAGE):
+            return False
+        if self._anchor is not None:
+            digest, count = self._anchor
+            return event_digest(event) == digest and chaos.counts[event] >= count
+        if chaos.elapsed < fault.earliest or fault.earliest == fault.latest:
+            return False
+        self._repetitions[event] += 1
+        rarity = chaos.counts.total() / len(chaos.counts) / chaos.counts[event]
+        return self._random.random() < fault.hazard(chaos.elapsed, self._repetitions[event], rarity)
 
-    def _apply(self, function: str, *arguments: object) -> None:
-        self._log(function, arguments)
-        getattr(faults, function)(*arguments)
+    def _can_strike(self, name: str) -> bool:
+        names, kind = self._chaos.names, self._fault.kind
+        if kind == "drop":
+            return name in names or sim.machines[name].is_external
+        if kind not in _DOWNTIMES:
+            return name in names
+        # The program may have exited, or the test may have taken it down. A repair would undo that.
+        is_last = len(names) > 1 and not any(_is_up(other) for other in names if other != name)
+        return name in names and _is_up(name) and not is_last
 
-    def _strike(self) -> None:
-        if self.has_struck:
+    def strike(self, name: str, *, is_aimed: bool) -> None:
+        """Inject the fault with the machine `name` as its victim, and schedule its repair."""
+        chaos, (kind, _, arguments, _, _, duration, _) = self._chaos, self._fault
+        if not (self.is_pending and self._can_strike(name)):
             return
-        self.has_struck = True
-        if self.fault.kind in _OUTAGES and not _is_up(self.victim):
-            # The program has exited, or the test has taken it down. A repair would undo that.
-            self.is_over = True
-            return
-        self._apply(self.fault.kind, *self.fault.arguments)
-        sim.at(sim.now + self.fault.duration / 1000, self._repair)
+        self.is_pending, self.is_active = False, kind not in ("reset", "drop")
+        # Only a fault that can strike any machine can move to an event.
+        is_movable = is_aimed or arguments != with_machine(arguments, name)
+        event = chaos.last_events.get(name, ("", 0)) if is_movable else ("", 0)
+        timing = round(chaos.elapsed), duration, *event, is_aimed
+        sim.faults.append(Fault(self._number, chaos.call, kind, arguments, name, *timing))
+        incarnation = sim.machines[name].incarnation
+        if kind == "stop":
+            _stopping.add(incarnation)
+        effect = getattr(faults, kind)(*with_machine(arguments, name))
+        if self.is_active:
+            repair = partial(self._repair, incarnation, effect, sim.now + _GRACE_PERIOD)
+            sim.at(sim.now + duration / 1000, repair)
 
-    def _repair(self) -> None:
-        self.is_over = True
-        kind, arguments = self.fault.kind, self.fault.arguments
+    def _repair(self, incarnation: Incarnation, effect: Any, deadline: float) -> None:
+        kind, name = self._fault.kind, incarnation.name
+        if kind == "stop" and incarnation.alive and sim.now < deadline:
+            repair = partial(self._repair, incarnation, effect, deadline)
+            sim.at(sim.now + _EXIT_POLL_INTERVAL, repair)
+            return
+        self.is_active = False
         if kind == "skew":
-            self._apply(kind, self.victim.name, -arguments[1])
-        elif kind in _OUTAGES:
-            self._apply(_OUTAGES[kind], self.victim.name)
-        elif (cut := network.Cut(kind, arguments)) in network.CUTS:
-            faults.heal(cut)
-            # `Sim.heal` repairs every cut, so the equivalent Mesh restores the others.
-            for call in (("heal", ()), *network.CUTS):
-                self._log(*call)
+            faults.skew(name, -self._fault.arguments[1])
+        elif kind not in _DOWNTIMES:
+            # The test may have called `Sim.heal`.
+            if effect in network.CUTS or effect in outages.ACTIVE:
+                faults.heal(effect)
+        elif incarnation is not incarnation.machine.incarnation:
+            # The test has restarted the machine in the meantime.
+            return
+        elif kind == "pause":
+            faults.resume(name)
+        else:
+            faults.restart(name)
 
 
-def run(me: Any, ms: int, kinds: Sequence[str]) -> Generator[Any, Any, None]:
-    """Inject faults into the machines that are up, and suspend `me` for `ms` milliseconds.
-
-    Panics if a kind is unknown, or if none of the kinds can affect these machines.
-    """
+def _usable_kinds(kinds: Sequence[str], machine_count: int) -> list[str]:
+    """Return the kinds that can affect the program. Panics if an argument is invalid."""
     kind_list = ", ".join(f":{kind}" for kind in KINDS)
     for kind in kinds:
         if kind not in KINDS:
             raise Panic(f"Sim.chaos: there is no kind of fault :{kind}. The kinds are {kind_list}")
     if not kinds:
         raise Panic(f"Sim.chaos: the list of kinds is empty. Choose from {kind_list}")
-    names = [name for name, machine in sim.machines.items() if name != TEST and _is_up(machine)]
-    if not names:
-        raise Panic("Sim.chaos: no machine is running. Start one with `Sim.start`")
     usable = [
-        candidate
-        for candidate in KINDS
-        if candidate in kinds and (names[1:] or candidate not in _NETWORK_KINDS)
+        kind for kind in KINDS if kind in kinds and (machine_count > 1 or kind not in NETWORK_KINDS)
     ]
     if not usable:
         raise Panic(f"Sim.chaos: :{kinds[0]} needs two running machines, but only one is running")
-    plan = draw_plan(sim.stream("chaos", sim.planned), names, usable, ms)
-    enabled = sim.options.faults
-    injections = [
-        _Injection(fault, number, sim.now)
+    return [kind for kind in usable if _is_relevant(kind)] or usable
+
+
+def _is_relevant(kind: str) -> bool:
+    return kind not in _REQUIREMENTS or any(name in sys.modules for name in _REQUIREMENTS[kind])
+
+
+def _is_enabled(number: int) -> bool:
+    return sim.options.faults is None or number in sim.options.faults
+
+
+def _vary_timeouts(ms: int) -> None:
+    """Let some seeds start again with timeouts that the faults of this chaos can outlast.
+
+    The machines have read their settings by now. A run that never calls `Sim.chaos` keeps the
+    defaults, because its faults have the durations that the test has chosen.
+    """
+    if sim.stream("timeouts").random() >= _SHORT_TIMEOUTS_SHARE:
+        return
+    sim.planned += 1
+    if sim.options.timeouts or not _is_enabled(TIMEOUTS_FAULT):
+        return
+    # All nodes of a cluster must agree on these settings.
+    explicit = {name for machine in sim.machines.values() for name in machine.environment}
+    timeouts = tuple(pair for pair in fault_plan.short_timeouts(ms) if pair[0] not in explicit)
+    if timeouts and _is_relevant("timeouts"):
+        sim.rerun = sim.options._replace(timeouts=timeouts)
+        sim.finish()
+
+
+def run(me: Any, ms: int, kinds: Sequence[str]) -> Generator[Any, Any, None]:
+    """Inject faults into the machines that are up, and suspend `me` until all are repaired.
+
+    That takes `ms` milliseconds, or longer if a stopped machine is still draining then. Panics if a
+    kind is unknown, or if none of the kinds can affect these machines.
+    """
+    running = [name for name in sim.machines if name != TEST and _is_up(name)]
+    external = [name for name in running if sim.machines[name].is_external]
+    names = [name for name in running if name not in external]
+    if not names:
+        raise Panic("Sim.chaos: no machine is running. Start one with `Sim.start`")
+    usable = _usable_kinds(kinds, len(running))
+    call = len(sim.chaos_calls)
+    sim.chaos_calls.append(ms)
+    if (script := sim.options.script) is not None:
+        yield from scripted_faults.perform(me, script[min(call, len(script) - 1)], MACHINE)
+        return
+    if not call:
+        _vary_timeouts(ms)
+    sim.coverage.offered.update(usable)
+    plan = fault_plan.draw_plan(sim.stream("chaos", call), names, external, usable, ms)
+    chaos = _Chaos(call, names)
+    chaos.injections = [
+        _Injection(chaos, fault, number, ms)
         for number, fault in enumerate(plan, sim.planned)
-        if enabled is None or number in enabled
+        if _is_enabled(number)
     ]
     sim.planned += len(plan)
-    sim.faults.append(Fault(sim.now, -1, "chaos", (ms,)))
-    yield from me.sleep(ms)
-    while not all(injection.is_over for injection in injections):
+    boundaries.LISTENERS.append(chaos.on_boundary)
+    try:
+        yield from me.sleep(ms)
+    finally:
+        boundaries.LISTENERS.remove(chaos.on_boundary)
+    while any(injection.is_active for injection in chaos.injections):
         yield from me.sleep(1)

@@ -73,7 +73,7 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
     }
     if settings.CLUSTER_COOKIE_FILE.name not in explicit:
         defaults[settings.CLUSTER_COOKIE.name] = "the cookie of a simulated cluster"
-    return defaults | explicit
+    return defaults | dict(sim.options.timeouts) | explicit
 
 
 @patches.once

@@ -9,7 +9,7 @@ from traceback import walk_stack
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any, Final, NoReturn
 
-from meshrt.sim import patches
+from meshrt.sim import outages, patches
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import CallPanic, Panic
@@ -53,6 +53,8 @@ def _examine(failure: BaseException) -> None:
     is_expected = isinstance(failure, CallPanic) and (
         failure.error.mesh_name in _FAULT_ERRORS or failure.crash_site or failure.by_shutdown
     )
+    # A supervisor may be the program's way to deal with an unreachable database.
+    is_expected = is_expected or outages.ERROR in message
     is_allowed = any(text in message for text in ALLOWED)
     if not (is_expected or is_allowed):
         fail_with(failure)

@@ -5,7 +5,9 @@ Each function has the name and the arguments of its function in `Sim`, which has
 
 from __future__ import annotations
 
-from meshrt.sim import machines, network
+from collections.abc import Sequence
+
+from meshrt.sim import boundaries, machines, network, outages
 from meshrt.sim.kernel import sim
 
 
@@ -15,15 +17,26 @@ def _record(text: str) -> None:
     sim.notify_observers()
 
 
+def _record_at_event(text: str, names: Sequence[str]) -> None:
+    """Record a fault, with the boundary at which one of the machines `names` is standing."""
+    event = next(filter(None, map(boundaries.current_event, names)), "")
+    _record(f"{text} ({event})" if event else text)
+
+
+def _record_strike(kind: str, text: str, *names: str) -> None:
+    sim.coverage.struck[kind] += 1
+    _record_at_event(text, names)
+
+
 def crash(name: str) -> None:
     """Kill the machine's program, if it is running."""
-    _record(f"crash {name}")
+    _record_strike("crash", f"crash {name}", name)
     sim.machines[name].incarnation.kill()
 
 
 def stop(name: str) -> None:
     """Send SIGTERM to the machine's program."""
-    _record(f"stop {name}")
+    _record_strike("stop", f"stop {name}", name)
     machines.terminate(sim.machines[name].incarnation)
 
 
@@ -36,7 +49,7 @@ def restart(name: str) -> None:
 
 def pause(name: str) -> None:
     """Freeze the machine's program."""
-    _record(f"pause {name}")
+    _record_strike("pause", f"pause {name}", name)
     sim.machines[name].incarnation.paused = True
 
 
@@ -50,42 +63,59 @@ def resume(name: str) -> None:
 
 def skew(name: str, ms: int) -> None:
     """Move the machine's wall clock by `ms` milliseconds."""
-    _record(f"skew {name} {ms:+} ms")
-    sim.machines[name].skew += ms / 1000
+    machine = sim.machines[name]
+    skew = round(machine.skew + ms / 1000, 3)
+    if abs(skew) > abs(machine.skew):
+        _record_strike("skew", f"skew {name} {ms:+} ms", name)
+    else:
+        _record(f"skew {name} {ms:+} ms")
+    machine.skew = skew
 
 
-def partition(names: list[str]) -> None:
+def partition(names: Sequence[str]) -> network.Cut:
     """Hold the data between these machines and all others."""
-    _add_cut(network.Cut("partition", (names,)))
+    return _add_cut(network.Cut("partition", (names,)), names)
 
 
-def cut(source: str, target: str) -> None:
+def cut(source: str, target: str) -> network.Cut:
     """Hold the data from `source` to `target`."""
-    _add_cut(network.Cut("cut", (source, target)))
+    return _add_cut(network.Cut("cut", (source, target)), (source, target))
 
 
-def _add_cut(added: network.Cut) -> None:
+def _add_cut(added: network.Cut, names: Sequence[str]) -> network.Cut:
     network.CUTS.append(added)
-    _record(str(added))
+    _record_strike(added.function, str(added), *names)
+    return added
 
 
-def heal(only: network.Cut | None = None) -> None:
-    """Repair all partitions and cuts. `Sim.chaos` repairs `only` one at a time."""
+def outage(names: Sequence[str]) -> outages.Outage:
+    """Fail the requests of these machines to the store and to the shared databases."""
+    outages.ACTIVE.append(added := outages.Outage([*names]))
+    _record_at_event(str(added), names)
+    return added
+
+
+def heal(only: network.Cut | outages.Outage | None = None) -> None:
+    """Repair all partitions, cuts and outages. `Sim.chaos` repairs `only` one at a time."""
     if only is None:
         network.CUTS.clear()
+        outages.ACTIVE.clear()
+    elif isinstance(only, outages.Outage):
+        outages.ACTIVE.remove(only)
     else:
         network.CUTS.remove(only)
     network.retransmit()
-    _record(f"heal {only}" if network.CUTS else "heal")
+    _record(f"heal {only}" if network.CUTS or outages.ACTIVE else "heal")
 
 
-def reset(first: str, other: str) -> None:
-    """Break all connections between two machines."""
-    network.break_connections(first, other)
-    _record(f"reset {first}, {other}")
+def reset(first: str, other: str = "") -> None:
+    """Break all connections between two machines, or those between `first` and any other."""
+    for name in [other] if other else [name for name in sim.machines if name != first]:
+        network.break_connections(first, name)
+    _record_strike("reset", f"reset {first}, {other}" if other else f"reset {first}", first)
 
 
 def drop(name: str, ms: int) -> None:
     """Lose the machine's next HTTP request or response, and reset its connection after `ms`."""
-    _record(f"drop the next HTTP message of {name}")
+    _record_strike("drop", f"drop the next HTTP message of {name}", name)
     sim.machines[name].drops.append(ms)

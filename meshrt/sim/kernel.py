@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-from collections import Counter
 from collections.abc import Callable, Generator
 from heapq import heappop, heappush
 from itertools import count
@@ -15,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 from greenlet import getcurrent, greenlet
 
 from meshrt.sim import patches
+from meshrt.sim.coverage import Coverage
 from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result, Truncation
 from meshrt.values.preemption_marks import FOREIGN
 
@@ -159,10 +159,12 @@ class Waiter:
     close = wake
 
     def wait(self, seconds: float) -> Generator[Any, Any, Any]:
-        """Return the argument of the first `wake`, or None after `seconds`."""
+        """Return the argument of the first `wake`, or None after `seconds`, which may be `inf`."""
         from meshrt.process import scheduler
 
         self._process.awaiting = self
+        if seconds == inf:
+            return (yield)
         timer = scheduler.timers.start(sim.now + seconds, lambda _: self.wake(), awaited=True)
         try:
             return (yield)
@@ -201,7 +203,9 @@ class Simulation:
         self.observers: list[Callable[[], object]] = []
         self.trace: list[Event] = []
         self.faults: list[Fault] = []
-        self.struck: Counter[str] = Counter()
+        self.chaos_calls: list[int] = []
+        self.coverage = Coverage()
+        self.rerun: Options | None = None
         self.sometimes: dict[str, tuple[bool, Position | None]] = {}
         self.planned = self.steps = 0
         self.failure: Failure | None = None
@@ -297,9 +301,22 @@ class Simulation:
 
     def result(self) -> Result:
         """Return the result so far. A watchdog in another thread may call this."""
-        counts = self.planned, {**self.sometimes}, self.now, self.steps, len(self.incarnations)
-        caveats = self.has_unchecked_code, self.truncation
-        return Result(self.failure, [*self.trace], [*self.faults], *counts, *caveats)
+        return Result(
+            self.failure,
+            [*self.trace],
+            [*self.faults],
+            self.planned,
+            {**self.sometimes},
+            self.now,
+            self.steps,
+            len(self.incarnations),
+            has_unchecked_code=self.has_unchecked_code,
+            truncation=self.truncation,
+            chaos_calls=tuple(self.chaos_calls),
+            timeouts=self.options.timeouts,
+            coverage=self.coverage,
+            rerun=self.rerun,
+        )
 
     def finish(self) -> NoReturn:
         """Finish the run, and continue in the greenlet that started the event loop."""

@@ -166,7 +166,7 @@ def _finish() -> None:
     """Finish the run, because the function of `Sim.run` has returned."""
     for incarnation in _starting:
         # `Sim.chaos` may have paused a machine from its start until now.
-        if incarnation.alive and not (incarnation.paused or incarnation.number or sim.faults):
+        if incarnation.alive and not (incarnation.paused or incarnation.number or sim.chaos_calls):
             message = (
                 f'the test returned before the machine "{incarnation.name}" could run. '
                 "Wait for it with `Sim.eventually`, `Sim.on` or `Timer.sleep`"

@@ -18,6 +18,9 @@ class Outage:
     names: list[str]
     has_struck: bool = False
 
+    def __str__(self) -> str:
+        return f"outage {', '.join(self.names)}"
+
 
 ACTIVE: Final[list[Outage]] = []
 
@@ -28,6 +31,6 @@ def fails_request(name: str) -> bool:
         if name in outage.names:
             if not outage.has_struck:
                 outage.has_struck = True
-                sim.struck["outage"] += 1
+                sim.coverage.struck["outage"] += 1
             return True
     return False

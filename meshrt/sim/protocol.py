@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from meshrt.sim.coverage import Coverage
 from meshrt.sim.results import Options, Position, Result, Truncation
 
 
@@ -55,6 +56,9 @@ class Verdict:
         error: The reason why the simulator could not perform the request, or "".
         has_unchecked_code: Whether that field of any `Result` is true.
         truncations: The seeds that were truncated, in order.
+        coverage: The coverage of the seeds that did not fail.
+        regression: The run with a script that has repeated the failure, or None.
+        has_sought_regression: Whether the search has looked for such a run.
     """
 
     passed: int = 0
@@ -66,3 +70,6 @@ class Verdict:
     error: str = ""
     has_unchecked_code: bool = False
     truncations: list[Truncation] = field(default_factory=list)
+    coverage: Coverage = field(default_factory=Coverage)
+    regression: Options | None = None
+    has_sought_regression: bool = False

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import shlex
 import textwrap
-from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 
 from meshrt.sim.explanation import explain
-from meshrt.sim.results import Event, Fault, Position, Result
+from meshrt.sim.regression import as_mesh
+from meshrt.sim.results import Event, Options, Position, Result, settings_text
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls, escape_lines
-from meshrt.values.printer import format_value
 
 
 def describe(
@@ -22,6 +21,8 @@ def describe(
     replay: str,
     files: Sequence[str],
     source_line: Callable[[Position], str] = lambda _position: "",
+    regression: Options | None = None,
+    has_sought_regression: bool = False,
     width: int = 100,
     ascii_only: bool = False,
 ) -> str:
@@ -34,6 +35,7 @@ def describe(
         replay: The command that repeats the run. See `replay_command`.
         files: The paths of the files that hold the trace and the diagram.
         source_line: A function that returns the code at a position, or "" if it is unknown.
+        regression, has_sought_regression: As in `Verdict`.
         width: The available terminal cells. Code, commands and paths are never wrapped.
         ascii_only: Whether the terminal lacks box-drawing characters.
     """
@@ -43,18 +45,18 @@ def describe(
     summary = f"Seed {seed} failed at {failure.time:.3f} s of virtual time"
     if passed:
         summary += f", after {passed} passing {'seed' if passed == 1 else 'seeds'}"
-    needed = len(result.injected_faults)
-    summary += "."
-    if needed:
+    summary += f".{_fault_summary(result)}"
+    script = regression.script if regression else None
+    if regression:
+        summary += _regression_advice(regression)
+    elif has_sought_regression:
         summary += (
-            f" The failure occurs with {needed} of the seed's {result.planned} random faults."
-            " For a regression test, replace `Sim.chaos` with:"
+            " No fixed sequence of these faults repeated the failure, so keep `Sim.chaos` as the"
+            " regression test."
         )
-    elif result.planned:
-        summary += " The failure occurs without any of the random faults."
     paragraphs = [
         textwrap.wrap(summary, max(width, 40) - 2),
-        [f"  {line}" for line in faults_as_mesh(result.faults)] if needed else [],
+        [f"  {line}" for line in as_mesh(script)] if script else [],
         *explain(result.trace, failure, source_line, width - 2, ascii_only),
         [f"Replay: {replay}"]
         + [f"{'Diagram' if path.endswith('.mmd') else 'Trace'}: {path}" for path in files],
@@ -64,32 +66,35 @@ def describe(
     return f"{heading}\n\n{textwrap.indent(body, '  ')}"
 
 
-def faults_as_mesh(faults: Sequence[Fault]) -> list[str]:
-    """Return the statements that inject the same faults at the same times as `Sim.chaos` did.
+def _fault_summary(result: Result) -> str:
+    """Return the sentence about the faults that the failure needs, with a leading space."""
+    summary = ""
+    if result.faults:
+        count = len(result.faults)
+        summary = f" The failure occurs with {count} of the seed's {result.planned} random faults"
+    elif result.planned:
+        summary = " The failure occurs without any of the random faults"
+    if result.timeouts:
+        start = f"{summary}, and with" if summary else " The seed has"
+        summary = f"{start} short timeouts ({settings_text(result.timeouts)})"
+    return summary and f"{summary}."
 
-    The statements take as long as the call that they replace, and they also repair all faults. If
-    there were several calls, a comment precedes the statements for each.
-    """
-    calls: list[list[Fault]] = []
-    for fault in faults:
-        if fault.function == "chaos":
-            calls.append([])
-        calls[-1].append(fault)
-    lines = []
-    for number, (call, *injected) in enumerate(calls, 1):
-        if len(calls) > 1:
-            lines.append(f"# In place of call {number} of Sim.chaos:")
-        elapsed = 0
-        for fault in injected:
-            # Rounding the offsets instead of the intervals keeps the errors from adding up.
-            if (delay := round((fault.time - call.time) * 1000) - elapsed) > 0:
-                lines.append(f"Timer.sleep({delay})")
-                elapsed += delay
-            lines.append(_statement(fault.function, *fault.arguments))
-        if (rest := int(str(call.arguments[0])) - elapsed) > 0:
-            lines.append(f"Timer.sleep({rest})")
-        lines += _missing_repairs(injected)
-    return lines
+
+def _regression_advice(run: Options) -> str:
+    """Return the sentences that introduce the statements of a regression test."""
+    action = "replace `Sim.chaos` with:"
+    if run.timeouts:
+        action = f"give each `Sim.start` these variables, and {action}"
+    return f" For a regression test, which has been seen to fail with seed {run.seed}, {action}"
+
+
+def seed_argument(options: Options) -> str:
+    """Return the argument of `--sim-seed` that selects a run."""
+    if options.faults is None:
+        return str(options.seed)
+    anchors = {number: f"@{digest}.{count}" for number, digest, count in options.anchors}
+    faults = ",".join(f"{number}{anchors.get(number, '')}" for number in sorted(options.faults))
+    return f"{options.seed}:{faults or 'none'}"
 
 
 def replay_command(file: str, test_name: str, *options: str) -> str:
@@ -111,29 +116,3 @@ def trace_text(trace: Sequence[Event]) -> str:
         line = f"{time:11.6f}  {machine:{width}}  {kind:7}  {route}{hide_passwords(text)}"
         lines.append(escape_controls(line) + "\n")
     return "".join(lines)
-
-
-def _missing_repairs(faults: Sequence[Fault]) -> Iterator[str]:
-    """Yield the repairs of the faults that were still in effect when the run failed."""
-    network = [fault.function for fault in faults if fault.function in ("partition", "cut", "heal")]
-    if network and network[-1] != "heal":
-        yield _statement("heal")
-    steps = Counter(fault.number for fault in faults)
-    for _, number, function, arguments in faults:
-        match function, arguments:
-            case "crash" | "stop" | "pause", [machine] if steps[number] == 1:
-                yield _statement("resume" if function == "pause" else "restart", machine)
-            case "skew", [machine, int(ms)] if steps[number] == 1:
-                yield _statement("skew", machine, -ms)
-
-
-def _statement(function: str, *arguments: object) -> str:
-    call = f"Sim.{function}({', '.join(map(_literal, arguments))})"
-    # `Sim.stop` waits for the shutdown, but `Sim.chaos` does not.
-    return f"Job.async(fn -> {call} end)" if function == "stop" else call
-
-
-def _literal(value: object) -> str:
-    if isinstance(value, tuple | list):
-        return f"[{', '.join(map(_literal, value))}]"
-    return format_value(value)

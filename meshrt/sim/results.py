@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
+from zlib import crc32
+
+from meshrt.sim.coverage import Coverage
 
 Position = tuple[str, int]
 """A file and a line of the Mesh program."""
@@ -11,16 +14,67 @@ TEST: Final = "test"
 """The name of the machine that runs the function of `Sim.run`. No fault affects it."""
 
 
+MACHINE: Final = "<machine>"
+"""In the arguments of a fault, the machine that it strikes."""
+
+TIMEOUTS_FAULT: Final = 0
+"""The number by which `Options.faults` selects the short timeouts of a seed that has them."""
+
+Variables = tuple[tuple[str, str], ...]
+"""The names and values of environment variables."""
+
+
+def with_machine(arguments: tuple[Any, ...], name: str) -> tuple[Any, ...]:
+    """Return the arguments of a fault with `name` in place of `MACHINE`."""
+    return tuple(
+        with_machine(value, name)
+        if isinstance(value, tuple)
+        else name
+        if value == MACHINE
+        else value
+        for value in arguments
+    )
+
+
+def settings_text(variables: Variables) -> str:
+    """Return variables as `NAME=value, NAME=value`."""
+    return ", ".join(f"{name}={value}" for name, value in variables)
+
+
+def event_digest(event: str) -> str:
+    """Return six hexadecimal digits that stand for the event of a boundary on a command line."""
+    return f"{crc32(event.encode(errors='replace')) & 0xFFFFFF:06x}"
+
+
+class Statement(NamedTuple):
+    """A call of `Sim.<function>` or `Timer.sleep`. `body` is the function that `Sim.at` takes."""
+
+    function: str
+    arguments: tuple[Any, ...]
+    body: tuple[Statement, ...] = ()
+
+
+Script = tuple[tuple[Statement, ...], ...]
+"""For each call of `Sim.chaos`, the statements that replace it."""
+
+
 class Options(NamedTuple):
     """The options of one run.
 
     Attributes:
         seed: The seed. Even seeds schedule processes uniformly, and odd seeds by priority.
         faults: The numbers of the faults of `Sim.chaos` that are injected, or None for all.
+        anchors: For the faults that must strike at a fixed event: the number of the fault, the
+            `event_digest`, and the event's count since the call of `Sim.chaos`.
+        script: The statements to run instead of `Sim.chaos`, or None.
+        timeouts: The variables that give all machines shorter timeouts than the defaults.
     """
 
     seed: int
     faults: frozenset[int] | None = None
+    anchors: tuple[tuple[int, str, int], ...] = ()
+    script: Script | None = None
+    timeouts: Variables = ()
 
     @property
     def uses_fast_paths(self) -> bool:
@@ -59,16 +113,28 @@ class Event(NamedTuple):
 
 
 class Fault(NamedTuple):
-    """A fault or a repair that `Sim.chaos` performed, as a call of `Sim.<function>(*arguments)`.
+    """A fault that `Sim.chaos` has injected as `Sim.<kind>(*arguments)`.
 
-    A fault and its repair have the same `number`, by which `Options.faults` selects them. The
-    faults of each call of `Sim.chaos` follow an entry for that call, which has the number -1.
+    Attributes:
+        number: The number by which `Options.faults` selects it.
+        call: The index of its call of `Sim.chaos`.
+        machine: The machine for which `MACHINE` stands in the arguments.
+        offset, duration: The milliseconds from that call to the fault, and from then to its repair.
+        event: The last event that the machine had reached, or "" if the fault is not tied to one.
+        occurrence: The count of that event since the call.
+        is_aimed: Whether the fault struck at the event, and not at a later time.
     """
 
-    time: float
     number: int
-    function: str
-    arguments: tuple[object, ...]
+    call: int
+    kind: str
+    arguments: tuple[Any, ...]
+    machine: str
+    offset: int
+    duration: int
+    event: str = ""
+    occurrence: int = 0
+    is_aimed: bool = False
 
 
 class Failure(NamedTuple):
@@ -113,7 +179,7 @@ class Result(NamedTuple):
     Attributes:
         failure: The first failure, or None if the run passed or was truncated.
         trace: The events in the order in which they happened.
-        faults: The faults and repairs that `Sim.chaos` performed, in order.
+        faults: The faults that `Sim.chaos` injected, in order.
         planned: The number of faults that `Sim.chaos` planned, including the disabled ones.
         sometimes: For each `Sim.sometimes` that was reached, whether it held, and its position.
         time: The virtual time at the end of the run, in seconds.
@@ -121,6 +187,10 @@ class Result(NamedTuple):
         incarnations: The number of times that a machine started, including the test's machine.
         has_unchecked_code: Whether the program loaded C code although seccomp is not available.
         truncation: The point at which the run was truncated, or None.
+        chaos_calls: The milliseconds of each call of `Sim.chaos`.
+        timeouts: As in `Options`.
+        coverage: The faults that struck and the events that occurred, or None if nothing ran.
+        rerun: The options with which the run has asked to start again, or None.
     """
 
     failure: Failure | None
@@ -133,11 +203,10 @@ class Result(NamedTuple):
     incarnations: int
     has_unchecked_code: bool = False
     truncation: Truncation | None = None
-
-    @property
-    def injected_faults(self) -> set[int]:
-        """The numbers of the faults that `Sim.chaos` injected."""
-        return {fault.number for fault in self.faults if fault.function != "chaos"}
+    chaos_calls: tuple[int, ...] = ()
+    timeouts: Variables = ()
+    coverage: Coverage | None = None
+    rerun: Options | None = None
 
     def replacing(self, old: str, new: str) -> Result:
         """Return the result with the path `new` in place of `old` in its trace and its failure."""

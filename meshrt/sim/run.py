@@ -17,7 +17,7 @@ from meshrt import loader, values
 from meshrt.sim import clocks, failures, files, machines, patches, stubs
 from meshrt.sim.isolates import IMPORTER
 from meshrt.sim.kernel import Machine, sim
-from meshrt.sim.results import TEST, Options, Result
+from meshrt.sim.results import TEST, Options, Result, settings_text
 from meshrt.system.recursion_limit import allow_recursion
 
 # The modules of this package that register patches, in the order in which they are applied.
@@ -92,6 +92,9 @@ def run_seed(function: bytes, fakes: Mapping[str, bytes], options: Options) -> R
     finalizing the interpreter, because that would run the `finally` blocks of the machines.
     """
     sim.options = options
+    if options.timeouts:
+        sim.coverage.short_timeouts = 1
+        sim.record("", "clock", f"short timeouts: {settings_text(options.timeouts)}")
     stubs.COPIES.update(fakes)
     random.seed(options.seed)
     # The scheduler collects garbage at fixed steps. Older garbage must not be finalized then.

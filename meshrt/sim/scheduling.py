@@ -50,6 +50,12 @@ _OBSERVABLE: Final = (
     *("sim", "timer"),
 )
 
+# These functions of `Sim` draw no random number, so a script and its Mesh source run alike.
+_FAULT_FUNCTIONS: Final = (
+    *("at", "at_within", "crash", "restart", "pause", "resume", "skew", "partition", "cut"),
+    *("outage", "heal", "reset", "reset_all", "drop"),
+)
+
 # The modules whose frames can lie between a `send` in the program and `Process.send`.
 _INTERCEPTORS: Final = ("meshrt.observe.interception", "meshrt.observe.mailbox_watch")
 
@@ -183,5 +189,7 @@ def _preempt_after_spawn(module: Any) -> None:
 @patches.each_copy(*(f"meshrt.std.{name}" for name in _OBSERVABLE))
 def _preempt_after_library_calls(module: Any) -> None:
     for entry in sys.modules["meshrt.library.functions"].LIBRARY.values():
-        if entry.python_module == module.__name__ and not (entry.suspends or entry.value):
+        if entry.python_module != module.__name__ or entry.suspends or entry.value:
+            continue
+        if module.__name__ != "meshrt.std.sim" or entry.python_name not in _FAULT_FUNCTIONS:
             _add_preemption(module, entry.python_name)

@@ -1,13 +1,14 @@
-"""The search for a failing seed: reproducibility checks, shrinking and `Sim.sometimes`."""
+"""The search for a failing seed: reproducibility checks, shrinking and regression tests."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from itertools import count, zip_longest
 from typing import Final
 
+from meshrt.sim import regression, shrinking
 from meshrt.sim.protocol import Request, Verdict
 from meshrt.sim.report import trace_text
 from meshrt.sim.results import Failure, Options, Result
@@ -60,6 +61,12 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
     if request.shrink and _is_repeatable(result):
         progress(f"seed {options.seed}, shrinking its failure")
         options, result = _shrunk(options, result, workers)
+        if result.faults:
+            progress(f"seed {options.seed}, verifying a regression test")
+            trials = [*regression.trials(result)]
+            if match := _first_alike(trials, result, workers, with_trace=False):
+                verdict.regression = trials[match[0]]
+            verdict.has_sought_regression = True
     verdict.options, verdict.result = options, result
     return verdict
 
@@ -81,6 +88,8 @@ def replay(options: Options, workers: Workers, *, debugs: bool) -> Verdict:
 
 def _count(result: Result, verdict: Verdict) -> None:
     """Add a seed that has not failed to the verdict."""
+    if result.coverage is not None:
+        verdict.coverage.add(result.coverage)
     if result.truncation is None:
         verdict.passed += 1
         verdict.time += result.time
@@ -151,24 +160,32 @@ def _line(result: Result, index: int) -> str:
     return f"{result.time:.6f} {outcome} ({result.steps} steps{sometimes})"
 
 
-def _shrunk(options: Options, result: Result, workers: Workers) -> tuple[Options, Result]:
-    """Remove one fault at a time while the run fails in the same way, and return the last such run.
+def _first_alike(
+    candidates: Sequence[Options], failed: Result, workers: Workers, *, with_trace: bool
+) -> tuple[int, Result] | None:
+    """Return the index and the result of the first candidate that fails like `failed`, or None.
 
     Candidates run in parallel, but are judged in order.
     """
-    assert result.failure is not None
-    kind, name = result.failure[:2]
-    faults = sorted(result.injected_faults, reverse=True)
-    runs = _SHRINKING_RUNS
-    while True:
-        candidates = [Options(options.seed, frozenset(faults) - {fault}) for fault in faults[:runs]]
-        with closing(workers.map(map(Task, candidates))) as results:
-            for index, tried in enumerate(results):
-                runs -= 1
-                if tried.failure is not None and tried.failure[:2] == (kind, name):
-                    options, result = candidates[index], tried
-                    # The faults that were needed so far are tried again last.
-                    faults = faults[index + 1 :] + faults[:index]
-                    break
-            else:
-                return options, result
+    assert failed.failure is not None
+    tasks = (Task(options, with_trace) for options in candidates)
+    with closing(workers.map(tasks)) as results:
+        for index, result in enumerate(results):
+            if result.failure is not None and result.failure[:2] == failed.failure[:2]:
+                return index, result
+    return None
+
+
+def _shrunk(options: Options, result: Result, workers: Workers) -> tuple[Options, Result]:
+    """Move to a simpler run for as long as one fails in the same way, and return the last one."""
+    tried: set[Options] = set()
+    while result.faults or result.timeouts:
+        simpler = dict.fromkeys(shrinking.simpler_runs(options.seed, result))
+        candidates = [run for run in simpler if run not in tried][: _SHRINKING_RUNS - len(tried)]
+        match = _first_alike(candidates, result, workers, with_trace=True)
+        if match is None:
+            break
+        index, result = match
+        options = candidates[index]
+        tried.update(candidates[: index + 1])
+    return options, result

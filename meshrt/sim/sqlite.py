@@ -190,6 +190,8 @@ def _patch_session(module: Any) -> None:
     class Worker(module._Worker):  # type: ignore[misc]
         """A worker without a thread. `_has_lock` is true once a transaction has used the file."""
 
+        database: Any
+
         def __init__(self, _token: object) -> None:
             self.database, self.waiting, self._has_lock = None, 0, False
             self._queue = _Queue(self._lock_timeout, self._connection)
@@ -210,7 +212,7 @@ def _patch_session(module: Any) -> None:
                 was_open = bool(sql) and self.database.in_transaction
                 result = self._outage_error(sql, was_open) or request.call(*request.arguments)
                 if sql:
-                    event = partial(sql_events.after_statement, *request.arguments, result)
+                    event = partial(sql_events.after_statement, sql, request.arguments[1], result)
                     self._queue.after_run = event
                 return result
 

@@ -101,27 +101,35 @@ class Workers:
         Closing the generator kills the unfinished runs. Raises EOFError if a lifeline is closed.
         """
         waiting = enumerate(tasks)
-        running: dict[Any, tuple[int, int]] = {}
+        running: dict[Any, tuple[int, Task, int]] = {}
         finished: dict[int, Result] = {}
+
+        def start(index: int, task: Task) -> None:
+            reading, writing = Pipe(duplex=False)
+            if not (pid := os.fork()):
+                self._child(task, writing)
+            writing.close()
+            running[reading] = index, task, pid
+
         try:
             for next_index in count():
                 while next_index not in finished:
                     for index, task in islice(waiting, self._request.cores - len(running)):
-                        reading, writing = Pipe(duplex=False)
-                        if not (pid := os.fork()):
-                            self._child(task, writing)
-                        writing.close()
-                        running[reading] = index, pid
+                        start(index, task)
                     if not running:
                         return
                     for ready in wait([*self._lifelines, *running]):
                         if ready not in running:
                             raise EOFError
-                        index, pid = running.pop(ready)
-                        finished[index] = self._collect(ready, pid)
+                        index, task, pid = running.pop(ready)
+                        result = self._collect(ready, pid)
+                        if result.rerun is None:
+                            finished[index] = result
+                        else:
+                            start(index, task._replace(options=result.rerun))
                 yield finished.pop(next_index)
         finally:
-            for reading, (_, pid) in running.items():
+            for reading, (_, _, pid) in running.items():
                 os.kill(pid, signal.SIGKILL)
                 self._reap(reading, pid)
 

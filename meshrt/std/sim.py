@@ -254,13 +254,41 @@ def cut(source: str, target: str) -> None:
     _inject("cut", source, target)
 
 
+@mesh("Sim.outage", "(List<String>) -> ()", process=True)
+def outage(names: List) -> None:
+    """Cut these machines off from the store and from the SQLite databases of `Sim.shared`.
+
+    Until `Sim.heal`, their queries and writes fail, and their open transactions roll back. A write
+    that is in flight may take effect although it fails. Opening a pool and changing a schema work.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.outage(["a"]),
+        Timer.sleep(10)] end) == ()
+    """
+    _simulation("outage")
+    machines = [_machine("outage", name).name for name in names]
+    if not machines:
+        raise Panic("Sim.outage: the list is empty. Name the machines that lose their databases")
+    _inject("outage", machines)
+
+
 @mesh("Sim.heal", "() -> ()", process=True)
 def heal() -> None:
-    """Repair all partitions and cuts.
+    """Repair all partitions, cuts and outages.
 
     Example: Sim.run(1, fn -> Sim.heal() end) == ()
     """
     _inject("heal")
+
+
+@mesh("Sim.reset/1", "(String) -> ()", process=True)
+def reset_all(name: str) -> None:
+    """Break the connections between a machine and all others. Data in flight is lost.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.reset("a"),
+        Timer.sleep(10)] end) == ()
+    """
+    _machine("reset", name)
+    _inject("reset", name)
 
 
 @mesh("Sim.reset", "(String, String) -> ()", process=True)
@@ -288,12 +316,50 @@ def drop(name: str, ms: int) -> None:
     _inject("drop", name, ms)
 
 
+@mesh("Sim.at/2", "(String, (String) -> T) -> ()", process=True)
+def at(event: str, action: Callable[[str], Any]) -> None:
+    """Call `action` with the name of the next machine that reaches `event`. Return at once.
+
+    An event is a boundary such as `"before commit Order.pay"`. The action runs in a new process.
+    The machine stands at the event for the action's first millisecond, so a fault strikes exactly
+    there. The test fails if no seed reaches the event, and lists the events that did occur.
+
+    Example: Sim.run(1, fn -> [Sim.at("after note up", Sim.crash),
+        Sim.start("a", fn -> Sim.note("up", "") end), Timer.sleep(10)] end) == ()
+    """
+    _at(event, 1, float("inf"), action)
+
+
+@mesh("Sim.at", "(String, Int, Int, (String) -> T) -> ()", process=True)
+def at_within(event: str, count: int, ms: int, action: Callable[[str], Any]) -> None:
+    """Call `action` when `event` occurs for the `count`-th time from now on, on any machine.
+
+    Nothing happens if that takes more than `ms` virtual milliseconds.
+
+    Example: Sim.run(1, fn -> [Sim.at("after note up", 1, 1000, Sim.crash),
+        Sim.start("a", fn -> Sim.note("up", "") end), Timer.sleep(10)] end) == ()
+    """
+    _check_duration("at", ms)
+    if count < 1:
+        raise Panic(f"Sim.at: the count must be at least 1, but is {count}")
+    _at(event, count, ms / 1000, action)
+
+
+def _at(event: str, count: int, seconds: float, action: Callable[[str], Any]) -> None:
+    _simulation("at")
+    from meshrt.sim import scripted_faults
+
+    scripted_faults.at(event, count, seconds, action)
+
+
 @mesh("Sim.chaos/1", "(Int) -> ()", suspends=True)
 def chaos(me: Process, ms: int) -> Generator[Any, Any, None]:
     """Inject random faults for `ms` virtual milliseconds, and return when all are repaired.
 
     Each seed selects some kinds of faults, and up to 10 faults on the machines that are running.
-    It never takes down all of several machines at once. Panics if no machine is running.
+    Most strike at an event of `Sim.at`. Half of the seeds shorten the heartbeat timeout and the
+    lease time to fit `ms`, unless the test sets them. It never takes down all of several machines
+    at once. Panics if no machine is running.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000)] end) == ()
     """
@@ -304,7 +370,8 @@ def chaos(me: Process, ms: int) -> Generator[Any, Any, None]:
 def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
     """Inject random faults of the given kinds only.
 
-    The kinds are `:crash`, `:stop`, `:pause`, `:partition`, `:cut`, `:reset` and `:skew`.
+    The kinds are `:crash`, `:stop`, `:pause`, `:partition`, `:cut`, `:reset`, `:skew`, `:outage`
+    and `:drop`.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000, [:skew])] end)
         == ()
@@ -315,7 +382,8 @@ def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
 def _chaos(me: Process, ms: int, kinds: list[str] | None) -> Generator[Any, Any, None]:
     _simulation("chaos")
     _check_duration("chaos", ms)
-    from meshrt.sim.chaos import KINDS, run
+    from meshrt.sim.chaos import run
+    from meshrt.sim.fault_plan import KINDS
 
     yield from run(me, ms, KINDS if kinds is None else kinds)
 

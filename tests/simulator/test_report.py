@@ -11,6 +11,7 @@ import pytest
 from meshc.cli.options.test import add_options
 from meshc.cli.parser import Parser
 from meshrt.sim import diagram, report
+from meshrt.sim.regression import trials
 from meshrt.sim.results import Event, Failure, Fault, Result
 from meshrt.sim.selection import Row
 from meshrt.system.terminal import cell_width
@@ -26,15 +27,17 @@ def message(time: float, source: str, target: str, text: str) -> Event:
 def failed(trace: list[Event], text: str, faults: list[Fault] | None = None) -> Result:
     time = trace[-1].time if trace else 0.0
     failure = Failure("always", text, text, ("a.test.mpl", 9), time)
-    return Result(failure, trace, faults or [], 10 if faults else 0, {}, time, 0, 0)
+    return Result(
+        failure, trace, faults or [], 10 if faults else 0, {}, time, 0, 0, chaos_calls=(180000,)
+    )
 
 
 def described(result: Result, width: int = 80, ascii_only: bool = False) -> str:
     replay = report.replay_command("a.test.mpl", "one leader", "--sim-seed", "9:4")
     files = ["target/sim/a-9.txt", "target/sim/a-9.mmd"]
-    return report.describe(
-        result, seed=9, passed=9, replay=replay, files=files, width=width, ascii_only=ascii_only
-    )
+    options = {"width": width, "ascii_only": ascii_only}
+    options["regression"] = next(trials(result)) if result.faults else None
+    return report.describe(result, seed=9, passed=9, replay=replay, files=files, **options)
 
 
 def rows(result: Result) -> list[Row]:
@@ -68,7 +71,7 @@ def two_leaders() -> Result:
     trace.append(Event(154, "c", "peer", "lost a: no data has arrived for 60 seconds"))
     trace.append(Event(154, "c", "output", "mesh node: a@a:4370 left: the connection was lost"))
     trace.append(Event(154.172, "c", "note", "role = leader", "role"))
-    faults = [Fault(5, -1, "chaos", (180000,)), Fault(94.1, 4, "partition", (("c",),))]
+    faults = [Fault(4, 0, "partition", (("c",),), "c", 89100, 90900)]
     return failed(trace, 'invariant "at most one leader" violated', faults)
 
 
@@ -215,41 +218,6 @@ def test_diagram_shows_only_the_sends_that_are_slow_or_never_arrive() -> None:
 
 def test_long_text_keeps_its_end() -> None:
     assert drawn([Event(0, "a", "failure", "long " * 99 + "the error")]).endswith("the error")
-
-
-def test_faults_are_printed_for_each_call_of_chaos() -> None:
-    faults = [
-        Fault(1, -1, "chaos", (1000,)),
-        Fault(1.2504, 0, "cut", ("a", 'b"${')),
-        Fault(1.5008, 0, "heal", ()),
-        Fault(1.5008, 1, "skew", ("a", -300)),
-        Fault(7, -1, "chaos", (50,)),
-    ]
-    assert report.faults_as_mesh(faults) == [
-        "# In place of call 1 of Sim.chaos:",
-        "Timer.sleep(250)",
-        r'Sim.cut("a", "b\"\${")',
-        "Timer.sleep(251)",
-        "Sim.heal()",
-        'Sim.skew("a", -300)',
-        "Timer.sleep(499)",
-        'Sim.skew("a", 300)',
-        "# In place of call 2 of Sim.chaos:",
-        "Timer.sleep(50)",
-    ]
-
-
-def test_printed_faults_are_repaired_although_the_run_failed_before_that() -> None:
-    calls = [(0, "crash", "a"), (0, "restart", "a"), (1, "stop", "a"), (2, "pause", "b")]
-    faults = [Fault(0, number, function, (name,)) for number, function, name in calls]
-    lines = report.faults_as_mesh([Fault(0, -1, "chaos", (9,)), *faults])
-    assert lines[2:] == [
-        'Job.async(fn -> Sim.stop("a") end)',
-        'Sim.pause("b")',
-        "Timer.sleep(9)",
-        'Sim.restart("a")',
-        'Sim.resume("b")',
-    ]
 
 
 @pytest.mark.parametrize("name", ['it\'s $HOME `id` "x" *!', "-1 is odd", "-k", "a\nlong\x1b", ""])

@@ -194,26 +194,22 @@ def test_lowest_failing_seed_is_reported_by_meshc_and_pytest() -> None:
 
 
 @pytest.mark.slow
-def test_shrunk_failure_recurs_in_the_replay_and_in_the_printed_mesh() -> None:
+def test_regression_test_for_a_failure_with_short_timeouts_keeps_the_defaults() -> None:
     name = "has one leader"
-    # The plan of this seed has ten faults, of which one is a long partition.
-    seed = 1061
-    failure = outcomes(ELECTION, "--sim-seeds", f"{seed}..{seed + 1}", "-j", "1")[name].failure
-    heading = failure.partition("\n")[0]
+    failure = outcomes(ELECTION, "-j", "1")[name].failure
+    heading, text = failure.partition("\n")[0], " ".join(failure.split())
     assert "at most one leader" in heading
-    assert "1 of the seed's 10 random faults" in " ".join(failure.split())
-    statements = re.findall(r"(?m)^    (?:Timer|Sim)\..*", failure)
-    assert [line for line in statements if "Sim.partition" in line]
+    assert re.search(r"with 1 of the seed's \d+ random faults, and with short timeouts", text)
+    assert "these variables" not in text
+    statements = re.search(r"with:\n\s*\n(.*?)\n\s*\n", failure, re.DOTALL)[1]
+    assert "Sim.partition" in statements
 
     _, _, _, *options = shlex.split(re.search("Replay: (.*)", failure)[1])
-    trace = (project(ELECTION) / re.search("Trace: (.*)", failure)[1]).read_text()
-    replayed = outcomes(ELECTION, *options)[name]
-    assert replayed.output == trace
-    assert replayed.failure.startswith(heading)
+    assert outcomes(ELECTION, *options)[name].failure.startswith(heading)
 
     file = project(ELECTION) / "election.test.mpl"
-    file.write_text(re.sub(r"    Sim\.chaos.*", "\n".join(statements), file.read_text()))
-    assert outcomes(ELECTION, "--sim-no-shrink", "-j", "1")[name].failure.startswith(heading)
+    file.write_text(re.sub(r"    Sim\.chaos.*", statements, file.read_text()))
+    assert outcomes(ELECTION, "--sim-seeds", "10", "-j", "1")[name].failure.startswith(heading)
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ import pytest
 
 from meshrt.sim import search
 from meshrt.sim.protocol import Request, Verdict
-from meshrt.sim.results import Event, Failure, Fault, Options, Result, Truncation
+from meshrt.sim.results import Event, Failure, Fault, Options, Result, Truncation, event_digest
 from meshrt.sim.workers import Task
 
 REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "")
@@ -46,8 +46,8 @@ def result(
     """Return a result that has failed if it has a `name`."""
     failure = Failure(kind, name, name, None, 1.0) if name else None
     trace = [Event(1.0, "a", "note", text) for text in notes]
-    injected = [Fault(1.0, number, "crash", ("a",)) for number in faults]
-    return Result(failure, trace, [Fault(0.0, -1, "chaos", (9,)), *injected], 10, {}, 1.0, 1, 1)
+    injected = [Fault(number, 0, "crash", ("a",), "a", 1, 1) for number in faults]
+    return Result(failure, trace, injected, 10, {}, 1.0, 1, 1, chaos_calls=(9,))
 
 
 def enabled(options: Options, planned: int = 10) -> set[int]:
@@ -101,9 +101,45 @@ def test_shrinking_retries_a_fault_that_was_needed_at_first() -> None:
 
 
 def test_shrinking_stops_after_100_runs() -> None:
-    verdict, runs = searched(lambda run: result("x", faults=enabled(run, 150)))
-    assert len(runs) == 2 + 100
-    assert verdict.options.faults == set(range(50))
+    def script(run: Options) -> Result:
+        return result("x" * (len(enabled(run, 150)) > 2), faults=enabled(run, 150))
+
+    _, runs = searched(script)
+    assert len([run for run in runs if run.script is None]) == 2 + 100
+
+
+def test_shrinking_finds_a_single_fault_whose_neighbours_mask_it() -> None:
+    def script(run: Options) -> Result:
+        return result("x" * (len(enabled(run)) == 10 or enabled(run) == {4}), faults=enabled(run))
+
+    assert searched(script)[0].options.faults == {4}
+
+
+def test_shrinking_anchors_a_fault_to_its_event_and_moves_it_to_the_first_occurrence() -> None:
+    def script(run: Options) -> Result:
+        counts = {number: count for number, _, count in run.anchors}
+        faults = [
+            Fault(
+                number, 0, "crash", ("a",), "a", 1, 1, "after note x", counts.get(number, 7), True
+            )
+            for number in sorted(enabled(run, 3))
+        ]
+        return result("x" * (run.faults is None or 1 in counts))._replace(faults=faults)
+
+    anchor = 1, event_digest("after note x"), 1
+    assert searched(script)[0].options == Options(0, frozenset({1}), (anchor,))
+
+
+@pytest.mark.parametrize(("failure", "seed"), [("x", 4), ("x", 25), ("other", 4), ("", 4)])
+def test_regression_test_is_suggested_only_if_it_fails_alike(failure: str, seed: int) -> None:
+    def script(run: Options) -> Result:
+        if run.script is not None:
+            return result(failure * (run.seed == seed))
+        return result("x" * (0 in enabled(run)), faults=enabled(run))
+
+    verdict, _ = searched(script)
+    assert verdict.has_sought_regression
+    assert (verdict.regression and verdict.regression.seed) == (seed if failure == "x" else None)
 
 
 def test_run_that_exceeded_the_cpu_limit_is_not_repeated() -> None:

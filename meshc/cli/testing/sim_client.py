@@ -152,6 +152,10 @@ class SimClient:
         for name, (held, position) in verdict.sometimes.items():
             if position is not None:
                 verdict.sometimes[name] = held, (position[0].removeprefix(prefix), position[1])
+        anchors = verdict.coverage.anchors
+        for anchor, (is_reached, position) in anchors.items():
+            if position is not None:
+                anchors[anchor] = is_reached, (position[0].removeprefix(prefix), position[1])
         for index, truncation in enumerate(verdict.truncations):
             if (at := truncation.position) is not None:
                 at = at[0].removeprefix(prefix), at[1]
@@ -177,6 +181,9 @@ class SimClient:
                 if not held:
                     message = f'Sim.sometimes("{name}") was never true in {seeds_run}'
                     test.record_failed(message, None, position or call_site)
+            # Like `Sim.sometimes`, this is a property of many seeds.
+            for message, position in verdict.coverage.missed_anchors() if result is None else ():
+                test.record_failed(message, None, position or call_site)
 
     def _record_truncations(
         self, verdict: Verdict, record: test.Record, call_site: Position | None
@@ -297,11 +304,8 @@ class SimClient:
 
     def _describe(self, verdict: Verdict, result: Result, name: str) -> str:
         """Save the trace and the diagram of a failed run, and return its report."""
-        seed, faults = verdict.options
-        fault_suffix = (
-            "" if faults is None else ":" + (",".join(map(str, sorted(faults))) or "none")
-        )
-        words = ["--sim-seed", f"{seed}{fault_suffix}"]
+        seed = verdict.options.seed
+        words = ["--sim-seed", report.seed_argument(verdict.options)]
         if self.options.limit != DEFAULT_LIMIT:
             words += ["--sim-limit", str(self.options.limit)]
         words += arguments_for(self.disabled_passes)
@@ -318,6 +322,8 @@ class SimClient:
             replay=report.replay_command(self.file if in_project else "", name, *words),
             files=files,
             source_line=lambda at: linecache.getline(os.path.join(self.directory, at[0]), at[1]),
+            regression=verdict.regression,
+            has_sought_regression=verdict.has_sought_regression,
             width=_columns() - 4 if test.SETTINGS.terminal else 100,
             ascii_only=not (sys.stdout.encoding or "utf").lower().startswith("utf"),
         )
@@ -353,6 +359,7 @@ def _summaries(verdict: Verdict) -> Iterator[str]:
         yield f"{_seeds(verdict.passed)}, {_duration(verdict.time)} of virtual time"
     if verdict.truncations:
         yield f"{_seeds(len(verdict.truncations))} truncated"
+    yield from verdict.coverage.summaries()
     if verdict.has_unchecked_code:
         yield "C code was not checked, because seccomp is not available"
 

@@ -8,7 +8,6 @@ test("faults") do
         end
       end)
     end
-    Sim.chaos(20000)
-    assert(false)
+    Sim.chaos(20000, [:cut])
   end)
 end

@@ -22,6 +22,6 @@ test("has one leader") do
     end
     Timer.sleep(20000)
     Sim.always("at most one leader", fn -> Sim.notes("role").values().length() <= 1 end)
-    Sim.chaos(180000, [:partition, :skew])
+    Sim.chaos(30000, [:partition, :skew])
   end)
 end

@@ -1,0 +1,128 @@
+"""The random plan of one call of `Sim.chaos`. All functions are pure, apart from their generator.
+
+Each plan uses a random subset of the kinds, because faults that are always mixed mask each other
+(Groce et al., "Swarm Testing", 2012).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from random import Random
+from typing import Any, Final, NamedTuple
+
+from meshrt.sim.results import MACHINE, Variables
+from meshrt.system import settings
+
+KINDS: Final = ("crash", "stop", "pause", "partition", "cut", "reset", "skew", "outage", "drop")
+
+NETWORK_KINDS: Final = ("partition", "cut", "reset")
+"""The kinds that need two machines."""
+
+# Crashes and pauses expose the most bugs, because they separate any two effects. The default is 1.
+_WEIGHTS: Final = {"crash": 3, "pause": 3, "drop": 3, "partition": 2, "outage": 2}
+
+# The other machines notice these kinds only if the fault outlasts a timeout.
+_LASTING_KINDS: Final = ("pause", "partition", "cut", "outage")
+_LONG_SHARE: Final = 0.35
+
+_AIMED_SHARE: Final = 0.75
+
+# This share of the aimed faults waits from the start, because some work happens only once.
+_EARLY_SHARE: Final = 0.3
+
+_MAX_FAULTS: Final = 10
+_SHORTEST: Final = 100
+_MAX_SKEW: Final = 60_000
+_MIN_TIMEOUT: Final = 1000
+
+
+class PlannedFault(NamedTuple):
+    """A call of `Sim.<kind>(*arguments)`. Times are milliseconds since the start of the chaos.
+
+    From `earliest` on, it may strike any machine at a boundary. That machine replaces `MACHINE` in
+    the arguments. Otherwise it strikes `victim` at `latest`. It is repaired after `duration`.
+
+    Attributes:
+        breadth: The typical number of different events that the fault lets pass.
+    """
+
+    kind: str
+    victim: str
+    arguments: tuple[Any, ...]
+    earliest: int
+    latest: int
+    duration: int
+    breadth: float
+
+    def hazard(self, elapsed: float, repetitions: int, rarity: float) -> float:
+        """Return the probability that the fault strikes at a boundary.
+
+        Each kind of event gets a similar chance, however often it occurs. The probability rises
+        towards `latest`, so that few faults have to fall back on a random time.
+
+        Args:
+            elapsed: The time since the start of the chaos.
+            repetitions: The number of times that this event has occurred since `earliest`.
+            rarity: The average number of occurrences of an event, divided by that of this one.
+        """
+        remaining = (self.latest - elapsed) / (self.latest - self.earliest)
+        return min(0.5, rarity / (self.breadth * repetitions * max(remaining, 0.01) ** 2))
+
+
+def draw_plan(
+    random: Random, names: Sequence[str], external: Sequence[str], kinds: Sequence[str], ms: int
+) -> list[PlannedFault]:
+    """Return 1 to 10 faults for the machines `names` that are all repaired within `ms`.
+
+    The machines `external` are only the far end of network faults.
+    """
+    subset = list(kinds)
+    for _ in range(random.randrange(len(kinds))):
+        subset.remove(random.choices(subset, [1 / _WEIGHTS.get(kind, 1) for kind in subset])[0])
+    weights = [_WEIGHTS.get(kind, 1) for kind in subset]
+    chosen = random.choices(subset, weights, k=random.randint(1, _MAX_FAULTS))
+    plan = [_draw_fault(random, names, external, kind, ms) for kind in chosen]
+    return sorted(plan, key=lambda fault: fault.earliest)
+
+
+def _draw_fault(
+    random: Random, names: Sequence[str], external: Sequence[str], kind: str, ms: int
+) -> PlannedFault:
+    victim, *others = random.sample(names, len(names))
+    is_aimed = kind == "drop" or (kind != "cut" and random.random() < _AIMED_SHARE)
+    duration = 0 if kind == "reset" else _log_uniform(random, _SHORTEST, ms)
+    if kind in _LASTING_KINDS and random.random() < _LONG_SHARE:
+        duration = round(ms * random.uniform(0.55, 0.8))
+    arguments: tuple[Any, ...] = (MACHINE,)
+    if kind == "partition":
+        allies = [] if is_aimed else others[: random.randrange(max(len(names) // 2, 1))]
+        arguments = (tuple(sorted([victim, *allies])) if allies else (MACHINE,),)
+    elif kind == "cut" or (kind == "reset" and not is_aimed):
+        arguments = tuple(random.sample([victim, random.choice([*others, *external])], 2))
+    elif kind == "skew":
+        arguments = (MACHINE, random.choice((-1, 1)) * _log_uniform(random, _SHORTEST, _MAX_SKEW))
+    elif kind == "outage":
+        arguments = (random.choice([(MACHINE,), tuple(names)]),)
+    elif kind == "drop":
+        arguments = (MACHINE, duration)
+    last = ms - duration
+    earliest = latest = random.randint(0, last)
+    if is_aimed:
+        earliest = 0 if random.random() < _EARLY_SHARE else earliest
+        latest = random.randint((earliest + last) // 2, last)
+    breadth = 4 * 10 ** random.random()
+    return PlannedFault(kind, victim, arguments, earliest, latest, duration, breadth)
+
+
+def _log_uniform(random: Random, shortest: int, longest: int) -> int:
+    return min(longest, round(shortest * (longest / shortest) ** random.random()))
+
+
+def short_timeouts(ms: int) -> Variables:
+    """Return the settings with which a long fault within `ms` of chaos causes a failover."""
+    shortened = (settings.NET_TICKTIME_MS, ms // 6), (settings.LEASE_MS, ms // 4)
+    return tuple(
+        (setting.name, str(max(value, _MIN_TIMEOUT)))
+        for setting, value in shortened
+        if value < setting.default
+    )

@@ -1,0 +1,119 @@
+fn open(file :: String) = Pool.open("sqlite:${file}", 1, 1, 5000).unwrap()
+
+fn rows(db :: PoolHandle) = Pool.query(db, "SELECT n FROM t", []).map(fn rows -> rows.length() end)
+
+fn insert(file :: String) = Pool.execute(open(file), "INSERT INTO t VALUES (1)", [])
+
+fn serve() do
+  Node.start_from_env().unwrap()
+  Timer.sleep(100000)
+end
+
+fn prepare() -> PoolHandle do
+  let db = open(Sim.shared("db"))
+  Pool.execute(db, "CREATE TABLE t (n BIGINT)", []).unwrap()
+  for name in ["a", "b"] do
+    Sim.start(name, fn -> Timer.sleep(100000) end)
+  end
+  db
+end
+
+let lost = "the connection to the database was lost"
+
+test("an outage fails only the shared databases of its machines") do
+  Sim.run(1, fn ->
+    let db = prepare()
+    Sim.outage(["a"])
+    assert_eq(Sim.on("a", fn -> insert(Sim.shared("db")) end), Ok(Err(lost)))
+    assert_eq(Sim.on("b", fn -> insert(Sim.shared("db")) end), Ok(Ok(1)))
+    Sim.on("a", fn -> Pool.execute(open("local"), "CREATE TABLE t (n BIGINT)", []) end).unwrap()
+    assert_eq(Sim.on("a", fn -> insert("local") end), Ok(Ok(1)))
+    # The panic does not fail the run.
+    assert(Sim.on("a", fn -> insert(Sim.shared("db")).unwrap() end).is_err())
+    Sim.heal()
+    assert_eq(Sim.on("a", fn -> insert(Sim.shared("db")) end), Ok(Ok(1)))
+    assert_eq(rows(db), Ok(2))
+  end)
+end
+
+test("a write can take effect although it fails") do
+  Sim.run(1, fn ->
+    let db = prepare()
+    Sim.at("after sql INSERT t", fn machine -> Sim.outage([machine]) end)
+    assert_eq(Sim.on("a", fn -> insert(Sim.shared("db")) end), Ok(Err(lost)))
+    assert_eq(rows(db), Ok(1))
+  end)
+end
+
+fn insert_three_times() do
+  let db = open(Sim.shared("db"))
+  let result = Repo.transaction(db, fn connection ->
+    for _ in 0..3 do
+      println("${Pool.execute(connection, "INSERT INTO t VALUES (1)", [])}")
+      Timer.sleep(100)
+    end
+    Ok(())
+  end)
+  (result.is_err(), rows(db))
+end
+
+test("a brief outage rolls back a whole transaction") do
+  Sim.run(1, fn ->
+    prepare()
+    Sim.at("before sql INSERT t", 2, 1000, fn machine ->
+      Sim.outage([machine])
+      Timer.sleep(50)
+      Sim.heal()
+    end)
+    assert_eq(Sim.on("a", insert_three_times), Ok((true, Ok(0))))
+  end)
+end
+
+@entity service Till do
+  fn init() = 0
+
+  call Pay() :: Int do |count|
+    (count + 1, count + 1)
+  end
+end
+
+test("a commit whose result is lost takes effect once") do
+  Sim.run(1, fn ->
+    Sim.start("a", serve)
+    Sim.at("after commit Till.pay", fn machine ->
+      Sim.outage([machine])
+      Timer.sleep(500)
+      Sim.heal()
+    end)
+    let start = Timer.now_ms()
+    assert_eq(Sim.on("a", fn -> Till.pay() end), Ok(1))
+    assert(Timer.now_ms() - start >= 500)
+    assert_eq(Sim.on("a", fn -> Till.pay() end), Ok(2))
+  end)
+end
+
+fn report_timeouts() do
+  Sim.note("timeouts", "${Env.get("MESH_NET_TICKTIME_MS", "-")} ${Env.get("MESH_LEASE_MS", "-")}")
+  Timer.sleep(100000)
+end
+
+fn timeouts() = Sim.notes("timeouts").get("a")
+
+test("some seeds shorten the timeouts that the test has not set") do
+  Sim.run(4, fn ->
+    Sim.start("a", report_timeouts)
+    Sim.start("b", %{"MESH_LEASE_MS" => "7000"}, report_timeouts)
+    Sim.chaos(12000, [:skew])
+    assert(["- -", "2000 -"].contains(timeouts()))
+    Sim.sometimes("short", timeouts() == "2000 -")
+    Sim.sometimes("default", timeouts() == "- -")
+  end)
+end
+
+test("a test without chaos keeps the default timeouts") do
+  Sim.run(4, fn ->
+    Sim.start("a", report_timeouts)
+    Timer.sleep(10)
+    assert_eq(timeouts(), "- -")
+  end)
+end

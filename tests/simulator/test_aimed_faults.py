@@ -1,0 +1,65 @@
+"""Faults at boundaries, outages, short timeouts, and the regression tests of reports."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from pathlib import Path
+
+from tests.simulator.running import PROGRAMS, outcomes, project
+from tests.support.forking import meshc
+
+AIMED = "faults/aimed.test.mpl"
+WINDOW = "faults/window.test.mpl"
+
+
+def test_sim_at_and_the_rules_of_chaos() -> None:
+    results = dict(outcomes(AIMED, "-j", "1"))
+    assert re.match(
+        r'aimed.test.mpl:\d+: Sim.at had no effect: no machine reached "after note frist". '
+        r'These events occurred:\n  "after note first"\n  "after note second"',
+        results.pop("Sim.at with an unknown event").failure,
+    )
+    late = results.pop("Sim.at does nothing after its limit").failure
+    assert re.fullmatch(r'\S+ Sim.at had no effect: "after note first" occurred at most 5 .*', late)
+    assert "Call it in `Sim.run`" in results.pop("Sim.at on a machine").failure
+    assert [result.failure for result in results.values()] == [""] * 3
+    assert results["Sim.at strikes exactly at the event"].summary.endswith("; faults: 3 crash")
+
+
+def test_outages_and_short_timeouts() -> None:
+    results = outcomes("faults/databases.test.mpl", "-j", "1")
+    assert [result.failure for result in results.values()] == [""] * 6
+    assert results["a write can take effect although it fails"].summary.endswith("faults: 1 outage")
+    summary = results["some seeds shorten the timeouts that the test has not set"].summary
+    assert re.search(r"; faults: \d+ skew; [1-3] with short timeouts$", summary)
+
+
+def test_narrow_window_is_found_shrunk_replayed_and_kept_by_a_regression_test(
+    tmp_path: Path,
+) -> None:
+    (outcome,) = outcomes(WINDOW, "-j", "1").values()
+    heading, text = outcome.failure.partition("\n")[0], " ".join(outcome.failure.split())
+    assert "assert_eq failed" in heading
+    assert "with 1 of the seed's" in text
+    statements = re.search(r"with:\n\s*\n(.*?)\n\s*\n", outcome.failure, re.DOTALL)[1]
+    assert re.match(
+        r' *Sim.at\("after note charged", 1, \d+, fn machine ->\n *Sim.crash', statements
+    )
+
+    _, _, _, *options = shlex.split(re.search("Replay: (.*)", outcome.failure)[1])
+    (replayed,) = outcomes(WINDOW, *options).values()
+    trace = project(WINDOW) / re.search("Trace: (.*)", outcome.failure)[1]
+    assert replayed.output == trace.read_text()
+    assert "crash" in re.search(r"fault +(.*) \(after note charged\)\n", replayed.output)[1]
+    # A replay verifies no statements, so it must not suggest any.
+    assert "Sim.at(" not in replayed.failure
+
+    source = (PROGRAMS / WINDOW).read_text().replace("Sim.chaos(5000)", statements)
+    (tmp_path / "kept.test.mpl").write_text(source)
+    done = meshc(["test", "-j", "1"], tmp_path, {**os.environ})
+    seed = re.search(r"seen to fail with seed (\d+)", text)[1]
+    assert "assert_eq failed" in done.stdout
+    assert f"Seed {seed} failed" in done.stdout
+    assert "Warning" not in done.stdout + done.stderr
