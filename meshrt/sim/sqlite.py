@@ -11,7 +11,7 @@ from __future__ import annotations
 import sqlite3
 import sys
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from functools import cache, partial
 from types import SimpleNamespace
@@ -21,7 +21,7 @@ from urllib.parse import unquote, urlsplit
 import outcome
 import trio
 
-from meshrt.sim import commit_events, files, guard, outages, patches, sql_events
+from meshrt.sim import commit_events, files, guard, outages, patches, scheduling, sql_events
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.results import TEST
 from meshrt.sim.threads import delay
@@ -31,6 +31,9 @@ _DATE_FUNCTIONS: Final = {
     **dict.fromkeys(("date", "time", "datetime", "julianday", "unixepoch", "timediff"), 0),
     "strftime": 1,
 }
+
+# The virtual seconds for which an inline query blocks its machine.
+_INLINE_QUERY: Final = 0.0002
 
 # The longest interval between two attempts to get a lock, in seconds, as in SQLite's busy handler.
 _MAX_RETRY_INTERVAL: Final = 0.1
@@ -182,7 +185,24 @@ def _reject_other_connections() -> None:
 @patches.each_copy("meshrt.sql.sqlite.database")
 def _patch_database(module: Any) -> None:
     patches.replace(module, "sqlite3", _SQLITE3)
-    patches.replace(module.Database, "select_inline", lambda *_: None)
+
+    def select_inline(database: Any, sql: str, parameters: Sequence[str]) -> Any:
+        connection = database._connection
+        if not sim.options.uses_fast_paths or database.closed or database.in_transaction:
+            return None
+        scanned = module.statement(sql, database.strict)
+        # A shared file stands for a database server, which no query reaches inline.
+        if files.is_shared(connection.file) or not scanned.selects or scanned.calls:
+            return None
+        sql_events.before_statement(sql)
+        if (result := real(database, sql, parameters)) is not None:
+            sql_events.after_statement(sql, parameters, result)
+            # A loop that polls the database waits, as it does without this fast path.
+            sim.running.suspend(sim.now + _INLINE_QUERY)
+            scheduling.charge_step()
+        return result
+
+    real = patches.replace(module.Database, "select_inline", select_inline)
 
 
 @patches.each_copy("meshrt.sql.sqlite.session")

@@ -4,6 +4,8 @@
 
 @python("sabotage.negate_in_send") fn negate_in_send() -> ()
 
+@python("sabotage.lose_inline_rows") fn lose_inline_rows() -> ()
+
 @python("sabotage.seed") fn seed() -> Int
 
 @python("sabotage.traced") fn traced(prefix :: String) -> Int
@@ -62,6 +64,9 @@ test("only the seeds with fast paths see their bugs") do
     assert_eq(Sim.history("received").all(fn ((_, n)) -> n.starts_with("-") end), is_slow)
     assert_eq(["Counter.add", "Counter.echo", "reply"].map(traced), [2, 2, 4])
     assert_eq(traced("7") + traced("-7"), 20)
+    let db = Sqlite.open(":memory:").unwrap()
+    lose_inline_rows()
+    assert_eq(Sqlite.query(db, "SELECT 1", []).unwrap().length() == 1, is_slow)
   end)
 end
 

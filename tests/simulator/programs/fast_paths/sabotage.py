@@ -40,6 +40,18 @@ def negate_in_send() -> None:
     process.send = lambda self, value: send(self, -value if isinstance(value, int) else value)
 
 
+def lose_inline_rows() -> None:
+    """Drop the rows of a query that runs in the scheduler's thread."""
+    database = sys.modules["meshrt.sql.sqlite.database"].Database
+    rows = database._rows
+
+    def read(*arguments: Any) -> Any:
+        columns, values = rows(*arguments)
+        return columns, [] if sys._getframe(1).f_code.co_name == "select_inline" else values
+
+    database._rows = read
+
+
 def seed() -> int:
     return sim.options.seed
 
