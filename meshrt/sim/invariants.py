@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Callable, Generator
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NoReturn
 
 from meshrt.sim import failures
 from meshrt.sim.boundaries import reach
@@ -91,18 +91,33 @@ def eventually(me: Process, name: str, ms: int, condition: Any) -> Generator[Any
         elif owner.alive and not owner.paused and _evaluate(owner, condition, position):
             waiter.wake(True)
 
-    # A condition that waits must answer within one interval of the deadline.
-    while not (yield from call(me, condition)) or sim.now > deadline + _INTERVAL:
-        if sim.now >= deadline:
-            message = f'"{name}" did not become true within {ms} ms'
-            sim.fail("eventually", message, name=name, position=position)
-        waiter = Waiter(me)
-        sim.observers.append(check)
-        try:
-            if (yield from waiter.wait(min(_INTERVAL, deadline - sim.now))):
+    def fail(detail: str = "") -> NoReturn:
+        message = f'"{name}" did not become true within {ms} ms{detail}'
+        sim.fail("eventually", message, name=name, position=position)
+
+    def give_up() -> None:
+        # A fault may have delayed or killed a caller on any other machine.
+        if owner.name == TEST:
+            fail(". Its condition was still waiting one second later")
+
+    timeout = sim.at(deadline + _INTERVAL, give_up)
+    try:
+        while True:
+            # A false answer may be out of date if the condition was called before the deadline.
+            is_last = sim.now >= deadline
+            if (yield from call(me, condition)):
                 return
-        finally:
-            sim.observers.remove(check)
+            if is_last:
+                fail()
+            waiter = Waiter(me)
+            sim.observers.append(check)
+            try:
+                if (yield from waiter.wait(min(_INTERVAL, deadline - sim.now))):
+                    return
+            finally:
+                sim.observers.remove(check)
+    finally:
+        timeout[-1] = None
 
 
 def sometimes(name: str, condition: bool) -> None:

@@ -29,6 +29,7 @@ MESSAGES = {
     "always on a machine": 'Sim.always was called on the machine "a"',
     "eventually": '"never" did not become true within 2500 ms',
     "late answer": '"soon" did not become true within 100 ms',
+    "no answer": "Its condition was still waiting one second later Seed 0 failed at 1.1",
     "swallowed assertion": "assert failed: 2 > 3",
     "negative duration": "the duration must not be negative, but is -1 ms",
     "deadlock": "in idle at failures.test.mpl:3",

@@ -126,6 +126,10 @@ test("late answer") do
   run(fn -> Sim.eventually("soon", 100, fn -> serve() == () end) end)  # late answer
 end
 
+test("no answer") do
+  run(fn -> Sim.eventually("soon", 100, fn -> Timer.sleep(1000000000) != () end) end)  # no answer
+end
+
 test("swallowed assertion") do
   run(fn -> swallow(fn -> assert(2 > 3) end) end)  # swallowed assertion
 end

@@ -220,3 +220,15 @@ test("a loop that waits for the clock terminates") do
     end
   end)
 end
+
+test("Sim.eventually repeats a condition whose answer is out of date at the deadline") do
+  Sim.run(1, fn ->
+    let start = Timer.now_ms()
+    Sim.eventually("later", 100, fn ->
+      let is_later = Timer.now_ms() > start + 50
+      Timer.sleep(200)
+      is_later
+    end)
+    Timer.sleep(2000)
+  end)
+end
