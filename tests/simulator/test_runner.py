@@ -96,7 +96,7 @@ def test_run_that_makes_progress_is_truncated(tmp_path: Path) -> None:
     assert f"? truncated in each seed (1 seed truncated)\n    {heading}" in done.stdout
     assert f"of virtual time; 1 seed truncated)\n    {heading}" in done.stdout
     assert "✓ truncated in one seed (1 seed, " in done.stdout
-    assert done.stdout.endswith("(2 tests, 1 inconclusive)\n")
+    assert re.search(r"0 passed, 1 inconclusive in .* \(2 tests, 2 with truncated", done.stdout)
     cases = ElementTree.parse(report).iter("testcase")
     assert [case.find("skipped") is not None for case in cases] == [True, False]
 

@@ -172,14 +172,18 @@ def _annotate(result: FileResult, reporter: Reporter) -> None:
 
 def _summarize(run: Runner, results: list[FileResult], seconds: float) -> None:
     """Print the summary line and, with `--slowest`, the slowest tests."""
-    good = sum(result.passed for result in results)
-    passed = run.style_text("1;32", str(good)) + " passed"
-    bad = len(results) - good
+    bad = sum(not result.passed for result in results)
+    inconclusive = sum(
+        result.passed and any(test.is_inconclusive for test in result.tests) for result in results
+    )
+    passed = run.style_text("1;32", str(len(results) - bad - inconclusive)) + " passed"
+    if inconclusive:
+        passed += ", " + run.style_text("1;33", f"{inconclusive} inconclusive")
     failed = run.style_text("1;31", f"{bad} failed") + ", " if bad else ""
     count = sum(len(result.tests) for result in results)
     tests = f"{count} test" + ("" if count == 1 else "s")
-    if inconclusive := sum(test.is_inconclusive for result in results for test in result.tests):
-        tests += ", " + run.style_text("1;33", f"{inconclusive} inconclusive")
+    if truncated := sum(bool(test.warnings) for result in results for test in result.tests):
+        tests += f", {truncated} with truncated seeds"
     write_stdout(f"\n{failed}{passed} in {seconds:.2f}s ({tests})\n")
     if run.options.slowest:
         longest = sorted(
