@@ -1,4 +1,4 @@
-"""Faults that a test aims itself: `Sim.at`, and the statements of a suggested regression test."""
+"""The faults that a test injects itself, and those of a suggested regression test."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from collections.abc import Generator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.sim import boundaries
+from meshrt.sim import boundaries, faults
 from meshrt.sim.kernel import Incarnation, Waiter, mesh_position, sim
 from meshrt.sim.results import TEST, Statement, with_machine
-from meshrt.values import List, Panic
+from meshrt.values import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
@@ -21,6 +21,23 @@ _HOLD: Final = 0.001
 
 # The seconds for which it waits for that function to begin, in case its process has been killed.
 _MAX_HOLD: Final = 1.0
+
+
+def inject(function: str, *arguments: object) -> None:
+    """Call the function of `faults` with this name, and let the invariants be checked."""
+    getattr(faults, function)(*arguments)
+    # This also suspends a machine that has crashed or paused itself.
+    sim.running.suspend(sim.now)
+
+
+def stop(me: Process, name: str) -> Generator[Any, Any, None]:
+    """Stop a machine's program, and wait until it has exited or is paused."""
+    incarnation = sim.machines[name].incarnation
+    inject("stop", name)
+    while incarnation.alive and not incarnation.paused:
+        waiter = Waiter(me)
+        incarnation.resources.append(waiter)
+        yield from waiter.wait(1.0)
 
 
 def at(event: str, count: int, seconds: float, action: Any) -> None:
@@ -67,22 +84,16 @@ def perform(
 ) -> Generator[Any, Any, None]:
     """Run statements exactly as their Mesh source would. `machine` replaces `MACHINE` in them."""
     from meshrt.process.core.suspending import Suspending
-    from meshrt.std import sim as library
 
     for function, template, body in statements:
-        arguments: list[Any] = [
-            List.adopt([*value]) if isinstance(value, tuple) else value
-            for value in with_machine(template, machine)
-        ]
+        arguments = with_machine(template, machine)
         if function == "sleep":
             yield from me.sleep(*arguments)
         elif function == "stop":
-            yield from library.stop(me, *arguments)
+            yield from stop(me, *arguments)
         elif function == "at":
-            action = Suspending(lambda process, name, body=body: perform(process, body, name))
             event, count, ms = arguments
-            library.at_within(event, count, ms, action)
-        elif function == "reset" and len(arguments) == 1:
-            library.reset_all(*arguments)
+            action = Suspending(lambda process, name, body=body: perform(process, body, name))
+            at(event, count, ms / 1000, action)
         else:
-            getattr(library, function)(*arguments)
+            inject(function, *arguments)

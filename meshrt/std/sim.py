@@ -52,12 +52,10 @@ def _machine(function: str, name: str) -> Machine:
 
 def _inject(function: str, *arguments: object) -> None:
     """Call the function of `meshrt.sim.faults` with this name, and check the invariants."""
-    sim = _simulation(function)
-    from meshrt.sim import faults
+    _simulation(function)
+    from meshrt.sim import scripted_faults
 
-    getattr(faults, function)(*arguments)
-    # This also suspends a machine that has crashed or paused itself.
-    sim.running.suspend(sim.now)
+    scripted_faults.inject(function, *arguments)
 
 
 def _check_duration(function: str, ms: int) -> None:
@@ -154,14 +152,10 @@ def stop(me: Process, name: str) -> Generator[Any, Any, None]:
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.stop("a")] end) == ()
     """
-    incarnation = _machine("stop", name).incarnation
-    _inject("stop", name)
-    from meshrt.sim.kernel import Waiter
+    _machine("stop", name)
+    from meshrt.sim import scripted_faults
 
-    while incarnation.alive and not incarnation.paused:
-        waiter = Waiter(me)
-        incarnation.resources.append(waiter)
-        yield from waiter.wait(1.0)
+    yield from scripted_faults.stop(me, name)
 
 
 @mesh("Sim.restart", "(String) -> ()", process=True)

@@ -48,10 +48,10 @@ end
 actor drainer() do
   Sim.note("life", "begun")
   Timer.sleep(100000)
-terminate do
-  Timer.sleep(900)
-  Sim.note("life", "drained")
-end
+  terminate do
+    Timer.sleep(900)
+    Sim.note("life", "drained")
+  end
 end
 
 test("chaos lets a stopped machine drain") do
