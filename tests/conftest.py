@@ -80,6 +80,8 @@ def pytest_collection(session: pytest.Session) -> Generator[None, object, object
         assertion_cache.fill_share(session.config)
         return (yield)
     finally:
+        # Each full collection would otherwise traverse all test items, which takes 0.2 seconds.
+        gc.freeze()
         gc.enable()
 
 
@@ -95,12 +97,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     items[:] = selected
 
 
-def pytest_collection_finish() -> None:
-    # Each full collection would otherwise traverse all test items, which takes 0.2 seconds. The
-    # compiler allocates many objects, so collections should also be rarer than by default.
-    gc.collect()
-    gc.freeze()
-    gc.set_threshold(20_000)
+def pytest_runtest_logstart() -> None:
+    # Commands such as `check` and `run` disable or tune the garbage collector for the rest of their
+    # OS process. In a test worker, the garbage of all later tests would then accumulate.
+    gc.enable()
+    # The compiler allocates many objects, so collections should be rarer than by default.
+    gc.set_threshold(20_000, 10, 10)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

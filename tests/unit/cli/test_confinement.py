@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import os
 import subprocess
 import sys
@@ -43,8 +42,6 @@ def app(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("DATABASE_URL", "sqlite::memory:")
     yield project
-    # Some commands disable the garbage collector.
-    gc.enable()
     assert [(path.name, path.read_text()) for path in outside.iterdir()] == [("file.mpl", PRECIOUS)]
 
 

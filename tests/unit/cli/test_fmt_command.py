@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import os
 import stat
 import subprocess
@@ -181,12 +180,7 @@ def test_long_run_shows_progress_on_a_terminal(
     monkeypatch.setenv("XDG_CACHE_HOME", str(project / "cache"))
     monkeypatch.setattr(command, "_PROGRESS_DELAY", -1.0)
     monkeypatch.setattr(sys, "stderr", Terminal())
-    enabled = gc.isenabled()
-    try:
-        assert command.format_paths([str(project / "lib")], command.Options(check=True)) == 0
-    finally:
-        if enabled:
-            gc.enable()
+    assert command.format_paths([str(project / "lib")], command.Options(check=True)) == 0
     assert sys.stderr.getvalue() == "0 of 1 files\x1b[K\r\x1b[K"
 
 
