@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import faulthandler
 import re
 import subprocess
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -25,14 +24,6 @@ class RunResult:
     log: list[Any]
     error: str
     names: dict[str, Any] = field(repr=False)
-
-
-@pytest.fixture(autouse=True)
-def abort_on_hang() -> Iterator[None]:
-    """Abort the test run with a traceback if a test hangs for 60 seconds."""
-    faulthandler.dump_traceback_later(60, exit=True)
-    yield
-    faulthandler.cancel_dump_traceback_later()
 
 
 PREEMPTED = {

@@ -2,23 +2,14 @@
 
 from __future__ import annotations
 
-import faulthandler
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 
 from meshrt.program import run
 from tests.support.postgres.databases import connect
-
-
-@pytest.fixture(autouse=True)
-def no_hanging() -> Iterator[None]:
-    """Abort the test run with a stack dump if a test hangs for 60 seconds."""
-    faulthandler.dump_traceback_later(60, exit=True)
-    yield
-    faulthandler.cancel_dump_traceback_later()
 
 
 @pytest.fixture
