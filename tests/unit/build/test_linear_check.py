@@ -12,6 +12,7 @@ import pytest
 from meshc.build.pipeline import analyse_program, compile_program
 from meshc.discovery import discover
 from scripts.benchmarks.check import program
+from tests.support.tiers import slow
 
 
 def calls(lines: int, folder: Path) -> int:
@@ -54,7 +55,7 @@ def _lets(size: int) -> str:
     return f"fn f() do\n{'  let x = 1' + chr(10)}{('  let x = x + 1' + chr(10)) * size}  x\nend\n"
 
 
-@pytest.mark.parametrize("make", [_variants, _tuples, _clauses, _and, _lets])
+@pytest.mark.parametrize("make", [_and, *slow(_variants, _tuples, _clauses, _lets)])
 def test_compilation_cost_is_linear_in_the_size_of_a_definition(
     make: Callable[[int], str], tmp_path: Path
 ) -> None:
