@@ -50,6 +50,11 @@ _PRELOADED = (
     *("meshc.manifest.schema", "meshc.manifest.toml_spans", "meshrt.testing.assertions"),
     *("meshrt.entities.store.tables", "meshrt.entities.rules.turn"),
     *("packaging.requirements", "importlib.metadata", "sqlite3", "urllib.request"),
+    *("meshrt.entities.rules.inbox", "meshrt.entities.rules.activation"),
+    *("meshrt.workflows.rules.record", "meshrt.workflows.rules.lifecycle"),
+    *("meshrt.entities.store.opening", "meshrt.entities.schemas.check"),
+    *("meshrt.node.client.requests", "meshrt.web.http.request_parser"),
+    *("cryptography.hazmat.backends.openssl.backend", "re2", "difflib", "encodings.idna", "shlex"),
 )
 _INT = struct.Struct("i")
 
