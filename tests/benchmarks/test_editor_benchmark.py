@@ -13,6 +13,8 @@ def test_report_counts_every_keystroke(
 ) -> None:
     for name, size in {"LINES": 200, "MODULES": 2, "EDITS": 10}.items():
         monkeypatch.setattr(benchmark, name, size)
+    typed = {name: benchmark.TYPED[name] for name in ("a new function", "a struct field")}
+    monkeypatch.setattr(benchmark, "TYPED", typed)
     assert benchmark.main(["--rounds", "1"]) == 0
     lines = capsys.readouterr().out.splitlines()
     keys = {

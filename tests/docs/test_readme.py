@@ -114,11 +114,12 @@ def test_invalid_program_reports_the_documented_error(
     done = forking.run(
         command(Path("main.mpl")),
         cwd=tmp_path,
+        env=os.environ | forking.NO_CACHE,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         timeout=TIMEOUT,
-        check=False,
+        finalize=False,
         late_preemption=True,
     )
     assert report.text in re.sub(r" +$", "", done.stdout, flags=re.MULTILINE)

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 from random import Random
 
 import pytest
 
+from meshc.build.cache import source_files
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
 from meshc.build.pipeline import CompilationFailed, analyse_program
@@ -199,6 +201,8 @@ class EditedProject:
 @pytest.fixture(autouse=True)
 def private_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    # Each build would otherwise read the modification times of all files of the compiler.
+    monkeypatch.setattr("meshc.build.cache.source_files", cache(source_files))
 
 
 @pytest.mark.parametrize("seed", tiers.sampled(range(8), every=8))

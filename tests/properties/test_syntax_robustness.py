@@ -370,8 +370,11 @@ def check_item(kinds: str) -> bool:
     return actual is not None
 
 
+# The everyday programs are long and add no syntax.
 @pytest.mark.parametrize(
-    "path", sampled(PROGRAMS, 20), ids=lambda path: str(path.relative_to(ROOT))
+    "path",
+    sampled((path for path in PROGRAMS if path.parent.name != "everyday"), 20),
+    ids=lambda path: str(path.relative_to(ROOT)),
 )
 def test_lean_engine_agrees_on_programs(path: Path) -> None:
     check_engines(text_of(path))

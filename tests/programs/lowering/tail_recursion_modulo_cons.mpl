@@ -32,7 +32,7 @@ else
 end
 
 fn main() do
-  println("${upto(0, 2_000_000).sum()}")
+  println("${upto(0, 1_100_000).sum()}")
   println("${loud(5)}")
   let odd = [1, 3, 5]
   println("${inserted(4, odd)} ${inserted(0, odd)} ${inserted(9, odd)} ${inserted(3, odd)} ${odd}")

@@ -120,7 +120,8 @@ from meshrt.values import List, Map, display
 from meshrt.std import list as List_
 
 items = List.adopt([n * 7919 % 1_000_003 for n in range(300_000)])
-entries, others = (Map.from_pairs(zip(range(n, n + 300_000), items)) for n in (0, 150_000))
+if {name == "merging maps"}:
+    entries, others = (Map.from_pairs(zip(range(n, n + 300_000), items)) for n in (0, 150_000))
 
 def main(me):
     {LONG[name]}

@@ -123,9 +123,14 @@ def main(me):
 
 @pytest.mark.parametrize("name", sampled(OVERFLOWS, 7))
 def test_infinite_recursion_panics_with_stack_overflow(in_own_process: Start, name: str) -> None:
+    # Plain calls use no C stack, so their result does not depend on the size of the limit.
+    depth = "60_000" if name in ("non-suspending", "in a greenlet") else "lifecycle._DEPTH"
     ran = in_own_process(
         PROGRAMS
         + f"""
+from meshrt.process import lifecycle
+lifecycle._DEPTH = min(lifecycle._DEPTH, {depth})
+
 def actor(me):
     {OVERFLOWS[name]}
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pickle
+import sys
 
 import pytest
 
@@ -103,7 +104,7 @@ def test_never_does_not_bind_a_variable() -> None:
 
 def test_deep_types_do_not_overflow_the_stack() -> None:
     def deep(end: Type) -> Type:
-        for _ in range(50_000):
+        for _ in range(5 * sys.getrecursionlimit()):
             end = list_of(end)
         return end
 

@@ -14,12 +14,13 @@ from meshrt.values.collections.chunked import (
     list_in_chunks,
     sorted_in_chunks,
 )
+from tests.support.tiers import slow
 
 LENGTHS = (0, 1, 2 * CHUNK_SIZE, 2 * CHUNK_SIZE + 1, 7 * CHUNK_SIZE + 123)
 
 
 @pytest.mark.parametrize("length", LENGTHS)
-@pytest.mark.parametrize("different", [1, 3, 1000, 10**9])
+@pytest.mark.parametrize("different", [3, 10**9, *slow(1, 1000)])
 def test_chunked_sort_is_correct_and_stable(length: int, different: int) -> None:
     rng = random.Random(length + different)
     values = [rng.randrange(different) for _ in range(length)]

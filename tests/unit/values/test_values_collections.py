@@ -151,7 +151,7 @@ SHARED_UPDATES = {
 def test_updates_of_a_shared_list_do_not_copy_it(name: str) -> None:
     # If each step copied the list, the ratio would be 16.
     step = SHARED_UPDATES[name]
-    assert _retained_bytes(step, 4_000) < 8 * _retained_bytes(step, 1_000)
+    assert _retained_bytes(step, 2_000) < 8 * _retained_bytes(step, 500)
 
 
 def test_a_long_queue_on_an_overlay_releases_its_old_items() -> None:

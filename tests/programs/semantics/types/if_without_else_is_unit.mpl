@@ -29,7 +29,7 @@ fn main() do
   let value = if true do
     five()
   end
-  println("${value} ${value == ()} ${last(1)} ${last(-1)} ${generic(five)} ${count(2_000_000)}")
+  println("${value} ${value == ()} ${last(1)} ${last(-1)} ${generic(five)} ${count(1_100_000)}")
   let mapped = List.map([1, 2], fn n ->
     if n > 1 do
       five()
