@@ -103,7 +103,9 @@ def program_of(project: Inputs, file: str) -> Inputs:
 
 
 def _below(directory: str, suffix: str) -> list[str]:
-    relative_paths = find_files(directory, suffix, root=project_root(directory))
+    root = project_root(directory)
+    # The tests of a nested project, such as an earlier release, need that project's modules.
+    relative_paths = find_files(directory, suffix, root=root, nested_projects=root is None)
     return [os.path.join(directory, *parts) for parts in relative_paths]
 
 
