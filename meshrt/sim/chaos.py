@@ -6,14 +6,13 @@ does not change the plans of the others. `Options.anchors` also fixes the events
 
 from __future__ import annotations
 
-import sys
 from collections import Counter
 from collections.abc import Generator, Sequence
 from functools import partial
 from math import inf
 from typing import Any, Final
 
-from meshrt.sim import boundaries, fault_plan, faults, network, outages, scripted_faults
+from meshrt.sim import boundaries, fault_plan, faults, machines, network, outages, scripted_faults
 from meshrt.sim.fault_plan import KINDS, NETWORK_KINDS, PlannedFault
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import MACHINE, TEST, TIMEOUTS_FAULT, Fault, event_digest, with_machine
@@ -178,7 +177,7 @@ def _usable_kinds(kinds: Sequence[str], machine_count: int) -> list[str]:
 
 
 def _is_relevant(kind: str) -> bool:
-    return kind not in _REQUIREMENTS or any(name in sys.modules for name in _REQUIREMENTS[kind])
+    return kind not in _REQUIREMENTS or any(map(machines.uses_module, _REQUIREMENTS[kind]))
 
 
 def _is_enabled(number: int) -> bool:

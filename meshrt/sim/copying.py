@@ -34,6 +34,9 @@ class _Pickler(pickle.Pickler):
             return value.__class__, tuple(value)
         if value.__class__ is not FunctionType:
             return self.values.reduce_value(value)
+        if value.__globals__.__class__ is not dict:
+            # `linking` has created it, so its module has other definitions on this machine.
+            raise self.values.NotPortable("a function from another build")
         if getattr(sys.modules.get(value.__module__), value.__qualname__, None) is value:
             return NotImplemented
         self.closures.append(value)

@@ -7,7 +7,6 @@ from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import environment, guard, machines, network, patches
-from meshrt.sim.copying import pack
 from meshrt.sim.kernel import Incarnation, Machine, sim
 from meshrt.sim.results import TEST
 from meshrt.values import Panic
@@ -33,8 +32,9 @@ def start(me: Process, host: str, function: Callable[[], Any]) -> Generator[Any,
         )
     if host in sim.machines:
         raise Panic(f'Sim.external: the machine "{host}" already exists. Use `Sim.restart`')
-    machine = Machine(host, pack(function), {})
+    machine = Machine(host, {})
     machine.is_external = True
+    machines.install(machine, function)
     machines.boot(machine)
     deadline = sim.now + _START_SECONDS
     while machine.incarnation.alive and not _servers(host) and sim.now < deadline:

@@ -10,12 +10,14 @@ from __future__ import annotations
 import marshal
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any, Final
 
 from meshrt.sim import patches
+from meshrt.sim.builds import PACKAGE, Build
 from meshrt.sim.kernel import sim
 from meshrt.values.adt import TYPES
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
@@ -33,7 +35,7 @@ SHARED: Final = (
 """The packages and modules without the state of a node. All others are private."""
 
 # `logging` is private because the runtime stores its handlers and levels there.
-_ROOTS: Final = ("mesh", "meshrt", "logging")
+_ROOTS: Final = (PACKAGE, "meshrt", "logging")
 
 
 def is_private(name: str) -> bool:
@@ -46,11 +48,13 @@ class Isolate:
     """The private modules and the types of one incarnation, or of the simulator itself.
 
     Attributes:
-        is_preloaded: Whether the isolate has all of `Importer.preloaded`.
+        build: The program whose modules it has.
+        is_preloaded: Whether the isolate has all of `Build.preloaded`.
         imported: The names of its other modules, in the order in which their imports began.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, build: Build) -> None:
+        self.build = build
         self.modules: dict[str, ModuleType] = {}
         self.is_preloaded = False
         self.imported: list[str] = []
@@ -64,12 +68,26 @@ class Isolate:
         if old is not self:
             old.types, old.calls_in_place = TYPES.copy(), CALLS_IN_PLACE.copy()
             CALLS_IN_PLACE[:] = self.calls_in_place
-            for name in old.imported if self.is_preloaded else old.modules:
+            is_same_build = old.build is self.build
+            for name in old.imported if self.is_preloaded and is_same_build else old.modules:
                 sys.modules.pop(name, None)
+            if not is_same_build:
+                old.build.leave()
+                self.build.enter()
             sys.modules.update(self.modules)
             TYPES.clear()
             TYPES.update(self.types)
             IMPORTER.active = self
+
+    @contextmanager
+    def entered(self) -> Iterator[None]:
+        """Make this the active isolate for the duration of a `with` block."""
+        previous = IMPORTER.active
+        self.enter()
+        try:
+            yield
+        finally:
+            previous.enter()
 
 
 class Importer:
@@ -77,7 +95,6 @@ class Importer:
 
     Attributes:
         host: The isolate of the simulator itself, whose modules are not patched.
-        preloaded: The modules that every incarnation's isolate starts with, in import order.
         depth: The number of private modules that are being executed.
     """
 
@@ -86,17 +103,16 @@ class Importer:
 
     def __init__(self) -> None:
         self.shared_types: dict[str, Any] = {}
-        self.preloaded: list[str] = []
         self.depth = 0
         self._code_cache: dict[str, tuple[ModuleSpec, bytes]] = {}
 
-    def install(self) -> None:
+    def install(self, test_build: Build) -> None:
         """Start to load private modules. All shared modules that define types must be loaded."""
         for name, entry in TYPES.items():
             cls = next(iter(entry.values())) if isinstance(entry, dict) else entry
             if not is_private(cls.__module__):
                 self.shared_types[name] = entry
-        self.active = self.host = Isolate()
+        self.active = self.host = Isolate(test_build)
         self.host.modules = {
             name: module for name, module in sys.modules.items() if is_private(name)
         }
@@ -107,23 +123,29 @@ class Importer:
         self, name: str, path: Sequence[str] | None = None, _target: ModuleType | None = None
     ) -> ModuleSpec | None:
         """Return the spec for a copy of a private module, or None for any other module."""
-        if name not in self._code_cache:
+        cache, build = self._cache_of(name), self.active.build
+        if name not in cache:
             if not is_private(name):
+                build.python_imports.append(name)
                 return None
-            others = (
-                finder.find_spec(name, path) for finder in sys.meta_path if finder is not self
-            )
+            finders: Sequence[Any] = sys.meta_path if cache is self._code_cache else [build.finder]
+            others = (finder.find_spec(name, path) for finder in finders if finder is not self)
             real_spec: Any = next(filter(None, others), None)
             if real_spec is None:
                 return None
             # Each machine has its own working directory.
             real_spec.origin = real_spec.origin and os.path.abspath(real_spec.origin)
-            self._code_cache[name] = real_spec, marshal.dumps(real_spec.loader.get_code(name))
-        original = self._code_cache[name][0]
+            cache[name] = real_spec, marshal.dumps(real_spec.loader.get_code(name))
+        original = cache[name][0]
         spec = ModuleSpec(name, self, origin=original.origin)  # type: ignore[arg-type]
         spec.submodule_search_locations = original.submodule_search_locations
         spec.has_location = original.has_location
         return spec
+
+    def _cache_of(self, name: str) -> dict[str, tuple[ModuleSpec, bytes]]:
+        """Return the cache for a module. All builds have the same runtime."""
+        is_program = name.partition(".")[0] == PACKAGE
+        return self.active.build.code_cache if is_program else self._code_cache
 
     def create_module(self, _spec: ModuleSpec) -> None:
         """Request the default module object."""
@@ -136,7 +158,7 @@ class Importer:
         """
         name = module.__name__
         # The interpreter specializes code for its globals, so each copy gets its own code.
-        code = marshal.loads(self._code_cache[name][1])
+        code = marshal.loads(self._cache_of(name)[name][1])
         running, sim.current = sim.current, None
         self.active.imported.append(name)
         self.depth += 1

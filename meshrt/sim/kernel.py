@@ -40,7 +40,6 @@ class Machine:
 
     Attributes:
         name: The host name.
-        function: The serialized `main` function.
         environment: The variables that `Sim.start` was given.
         is_external: Whether the machine represents another system. `Sim.chaos` keeps it running.
         drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
@@ -50,9 +49,8 @@ class Machine:
 
     incarnation: Incarnation
 
-    def __init__(self, name: str, function: bytes, environment: dict[str, str]) -> None:
+    def __init__(self, name: str, environment: dict[str, str]) -> None:
         self.name = name
-        self.function = function
         self.environment = environment
         self.is_external = False
         self.drops: list[int] = []

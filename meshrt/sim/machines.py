@@ -1,4 +1,4 @@
-"""The program of a machine: its start, its exit, and the calls of `Sim.on`."""
+"""The program of a machine: its start, its replacement, its exit, and the calls of `Sim.on`."""
 
 from __future__ import annotations
 
@@ -8,12 +8,14 @@ import sys
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, nullcontext
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.sim import failures, patches
-from meshrt.sim.copying import pack, unpack
+from meshrt.sim.build_entry import BuildEntry
+from meshrt.sim.builds import BUILDS, TEST_BUILD, Build, build_at
 from meshrt.sim.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import Incarnation, Machine, Waiter, mesh_position, sim
+from meshrt.sim.linking import ENTRY_MODULE, Copy, copy_of
 from meshrt.sim.results import TEST
 from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -21,10 +23,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from meshrt.process import Process
 
-PROGRAM: Final[list[str]] = []
-"""The Python names of the program's modules, in the order in which their `let`s are evaluated."""
-
-SPARE: Final[list[Isolate]] = []
+SPARE: Final[dict[Build, list[Isolate]]] = {}
 """The isolates that were made in advance."""
 
 CALLERS: Final[dict[tuple[Incarnation, int], str]] = {}
@@ -49,27 +48,57 @@ _starting: Final[dict[Incarnation, list[Callable[[], object]]]] = {}
 _exit_causes: Final[dict[Incarnation, BaseException]] = {}
 
 
-def new_isolate() -> Isolate:
-    """Create an isolate with the program and the parts of the runtime that it will need.
+class _Program(NamedTuple):
+    """A build and the function that a machine runs on it. None stands for the build's `main`."""
+
+    build: Build
+    function: Copy | None
+
+
+# The program that each machine runs at its next start.
+_programs: Final[dict[Machine, _Program]] = {}
+
+# The function of each incarnation. A deployment may replace the machine's program before it runs.
+_functions: Final[dict[Incarnation, Copy | None]] = {}
+
+
+def new_isolate(build: Build) -> Isolate:
+    """Create an isolate with a program and the parts of the runtime that it will need.
 
     These parts depend only on the program, and never on earlier runs, because the runtime behaves
     differently once certain modules are loaded.
     """
-    previous, isolate = IMPORTER.active, Isolate()
-    isolate.enter()
-    try:
-        for name in IMPORTER.preloaded or (*PROGRAM, *_RUNTIME):
+    isolate = Isolate(build)
+    with isolate.entered():
+        for name in build.preloaded or (*build.modules, *_RUNTIME):
             import_module(name)
-        if not IMPORTER.preloaded:
+        if not build.preloaded:
             from meshrt.node.preload import preload, preload_library
 
             preload_library()
             if "meshrt.node.driver" in sys.modules:
                 preload()
-            IMPORTER.preloaded = [name for name in isolate.imported if name in isolate.modules]
+            build.preloaded = [name for name in isolate.imported if name in isolate.modules]
         isolate.is_preloaded, isolate.imported = True, []
-    finally:
-        previous.enter()
+    return isolate
+
+
+def _take_isolate(build: Build) -> Isolate:
+    return SPARE[build].pop() if SPARE.get(build) else new_isolate(build)
+
+
+def _program_of(function: Any) -> _Program:
+    """Return the program for an argument of `Sim.start` or `Sim.deploy`."""
+    if not isinstance(function, BuildEntry):
+        return _Program(IMPORTER.active.build, copy_of(function))
+    return _Program(build_at(function.path), function.function and copy_of(function.function))
+
+
+def start_test(function: bytes) -> Isolate:
+    """Start the test's machine with a function from the test process, and return its isolate."""
+    machine, isolate = Machine(TEST, {}), _take_isolate(BUILDS[TEST_BUILD])
+    _programs[machine] = _Program(isolate.build, Copy(function, isolate))
+    _boot_in(isolate, machine)
     return isolate
 
 
@@ -88,13 +117,28 @@ def add(name: str, function: Callable[[], Any], environment: dict[str, str]) -> 
                 f"Sim.start: invalid environment variable {variable!r}. A name must not be empty "
                 "or contain `=`, and neither a name nor a value may contain a NUL character"
             )
-    boot(Machine(name, pack(function), environment))
+    machine = Machine(name, environment)
+    install(machine, function)
+    boot(machine)
+
+
+def install(machine: Machine, function: Callable[[], Any]) -> str:
+    """Set the program for the next starts of `machine`, and return the title of its build."""
+    _programs[machine] = _program_of(function)
+    return _programs[machine].build.title
+
+
+def uses_module(name: str) -> bool:
+    """Return whether the caller has loaded a module of the runtime, or a machine's build does."""
+    return name in sys.modules or any(name in build.preloaded for build, _ in _programs.values())
 
 
 def boot(machine: Machine) -> None:
     """Start a new incarnation of `machine`."""
-    isolate = SPARE.pop() if SPARE else new_isolate()
+    _boot_in(_take_isolate(_programs[machine].build), machine)
 
+
+def _boot_in(isolate: Isolate, machine: Machine) -> None:
     def enter() -> None:
         if IMPORTER.active is not isolate:
             isolate.enter()
@@ -103,9 +147,11 @@ def boot(machine: Machine) -> None:
 
     sim.machines[machine.name] = machine
     incarnation = Incarnation(machine, _run_program, enter)
+    _functions[incarnation] = _programs[machine].function
     _starting[incarnation] = []
     if machine.name != TEST:
-        sim.record(machine.name, "start", "started")
+        build = "" if isolate.build.name == TEST_BUILD else f" {isolate.build.title}"
+        sim.record(machine.name, "start", f"started{build}")
 
 
 def _run_program() -> None:
@@ -146,12 +192,16 @@ def _main(me: Process) -> Generator[Any, Any, None]:
     incarnation = sim.running
     try:
         EVALUATING_LETS.append(None)
-        for name in PROGRAM:
-            vars(sys.modules[name]).get("__mesh_init__", int)()
+        for name in IMPORTER.active.build.modules:
+            names = vars(sys.modules[name])
+            # `__mesh_main__` would evaluate the `let`s again.
+            initialize, names["__mesh_init__"] = names.get("__mesh_init__", int), int
+            initialize()
         EVALUATING_LETS.pop()
         for action in _starting.pop(incarnation):
             _post_when_started(incarnation, action)
-        function = unpack(incarnation.machine.function)
+        copy = _functions[incarnation]
+        function = _main_of_build() if copy is None else copy.load()
         check_end((yield from call(me, function)), code_of(function, ()), of_main=True)
     except (Exception, ExitSignal, SystemExit) as failure:
         if incarnation.name == TEST:
@@ -160,6 +210,13 @@ def _main(me: Process) -> Generator[Any, Any, None]:
         raise
     if incarnation.name == TEST:
         _finish()
+
+
+def _main_of_build() -> Any:
+    from meshrt.process import Suspending
+
+    main = vars(sys.modules[ENTRY_MODULE])["__mesh_main__"]
+    return Suspending(main) if main.__code__.co_argcount else main
 
 
 def _finish() -> None:
@@ -218,7 +275,7 @@ def terminate(incarnation: Incarnation) -> None:
 
 def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any, Variant]:
     """Call `function` in a new process on `machine`, as `Sim.on` describes."""
-    packed, target = pack(function), machine.incarnation
+    copy, target = copy_of(function), machine.incarnation
     if not target.alive:
         return Err("down")
     waiter = Waiter(me)
@@ -229,9 +286,9 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
         from meshrt.process.core.suspending import call
 
         CALLERS[target, process.number] = caller
-        result = yield from call(process, unpack(packed))
+        result = yield from call(process, copy.load())
         try:
-            waiter.wake(pack(Ok(result), "the result of `Sim.on`"))
+            waiter.wake(copy_of(Ok(result), "the result of `Sim.on`"))
         except Panic as failure:
             sim.fail("panic", f"panic: {failure.message}", position=position)
 
@@ -240,7 +297,7 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
 
         def on_exit(process: Any) -> None:
             if not scheduler.exiting:
-                waiter.wake(pack(Err(str(process.exit_reason.text))))
+                waiter.wake(copy_of(Err(str(process.exit_reason.text))))
 
         if not scheduler.exiting:
             spawn(run).at_exit(on_exit)
@@ -254,5 +311,5 @@ def call_on(me: Process, machine: Machine, function: Any) -> Generator[Any, Any,
             target.resources.remove(waiter)
     if reply is None:
         return Err("timeout" if target.alive else "down")
-    result: Variant = unpack(reply)
+    result: Variant = reply.load()
     return result

@@ -1,6 +1,6 @@
 """The messages between a test process and its simulator process.
 
-The test process first sends the marshalled code of the program, and then one `Request` at a time.
+The test process first sends the test's `CompiledBuild`, and then one `Request` at a time.
 The simulator answers with any number of progress strings, followed by a `Verdict`.
 """
 
@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from meshrt.sim.coverage import Coverage
-from meshrt.sim.results import Options, Position, Result, Truncation
+from meshrt.sim.results import CompiledBuild, Options, Position, Result, Truncation
 
 
 class Request(NamedTuple):
@@ -28,6 +28,7 @@ class Request(NamedTuple):
         measures: Whether to record the lines that run.
         debugs: Whether a replay stops at `Debug.break`.
         traces: The directory in which the trace of every seed is saved, or "".
+        builds: The builds that earlier runs have requested, each with its name.
     """
 
     function: bytes
@@ -41,6 +42,7 @@ class Request(NamedTuple):
     measures: bool
     debugs: bool
     traces: str
+    builds: tuple[tuple[str, CompiledBuild], ...] = ()
 
 
 @dataclass

@@ -13,6 +13,23 @@ Position = tuple[str, int]
 TEST: Final = "test"
 """The name of the machine that runs the function of `Sim.run`. No fault affects it."""
 
+MISSING_BUILD: Final = "missing build"
+"""The kind of the `Failure` by which a run requests the build that has the failure's `name`."""
+
+
+class CompiledBuild(NamedTuple):
+    """A program that machines can run.
+
+    Attributes:
+        codes: The marshalled code of each module by Python name, with dependencies first.
+        path: The absolute path of the test file, or of the directory of another build.
+        directories: The roots of the project and its packages, which may have Python modules.
+    """
+
+    codes: bytes
+    path: str
+    directories: frozenset[str]
+
 
 MACHINE: Final = "<machine>"
 """In the arguments of a fault, the machine that it strikes."""

@@ -8,17 +8,19 @@ import threading
 from collections.abc import Mapping
 from importlib import import_module
 from pkgutil import walk_packages
-from types import CodeType
 from typing import Final
 
 from greenlet import greenlet
 
-from meshrt import loader, values
+from meshrt import values
 from meshrt.sim import clocks, failures, files, machines, patches, stubs
+from meshrt.sim.builds import BUILDS, TEST_BUILD, Build
 from meshrt.sim.isolates import IMPORTER
-from meshrt.sim.kernel import Machine, sim
-from meshrt.sim.results import TEST, Options, Result, settings_text
+from meshrt.sim.kernel import sim
+from meshrt.sim.linking import Copy
+from meshrt.sim.results import CompiledBuild, Failure, Options, Result, settings_text
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.values import Panic
 
 # The modules of this package that register patches, in the order in which they are applied.
 _SUBJECTS: Final = (
@@ -53,8 +55,8 @@ _DEPTH: Final = 150_000
 _STACK_BYTES: Final = 640 << 20
 
 
-def prepare(codes: Mapping[str, CodeType]) -> None:
-    """Patch this OS process, and load a program (Python name to code, dependencies first).
+def prepare(test_build: CompiledBuild) -> None:
+    """Patch this OS process, and load the test's own build.
 
     Raises `trio_loop.UnsupportedTrio`, or any exception from importing the program.
     """
@@ -64,22 +66,44 @@ def prepare(codes: Mapping[str, CodeType]) -> None:
     # Each run would otherwise import `chaos` and `invariants` again.
     for subject in (*_SUBJECTS, "chaos", "invariants"):
         import_module(f"meshrt.sim.{subject}")
-    loader.install(codes)
-    IMPORTER.install()
+    BUILDS[TEST_BUILD] = Build(TEST_BUILD, test_build)
+    IMPORTER.install(BUILDS[TEST_BUILD])
     for patch in patches.PROCESS:
         patch()
     clocks.rebind_imported_names()
-    machines.PROGRAM.extend(name for name in codes if name.startswith(f"{loader.PACKAGE}."))
     threading.stack_size(_STACK_BYTES)
     # This is enough for the test's machine and three others.
     reserve(4)
 
 
+def load(name: str, compiled: CompiledBuild) -> None:
+    """Load another build, unless it is loaded. A failure affects only the runs that use it."""
+    if name in BUILDS:
+        return
+    build = BUILDS[name] = Build(name, compiled)
+    inherited, sim.failure = sim.failure, None
+    try:
+        _reserve(build, 1)
+    except Panic as panic:
+        message = f"{build.title} cannot be loaded: {panic.message}"
+        sim.failure = Failure("panic", message, message, None, 0.0)
+    build.failure, sim.failure = sim.failure, inherited
+
+
 def reserve(count: int) -> None:
-    """Have at least `count` isolates ready, so that the forks do not each have to create them."""
+    """Have about `count` isolates ready, so that the forks do not each have to create them."""
+    builds = [build for build in BUILDS.values() if build.failure is None]
+    # A test that names several builds runs few machines on its own.
+    share = count // max(1, len(builds) - 1)
+    for build in builds:
+        _reserve(build, share if build.name != TEST_BUILD or len(builds) < 3 else 1)
+
+
+def _reserve(build: Build, count: int) -> None:
+    spare = machines.SPARE.setdefault(build, [])
     gc.disable()
-    while len(machines.SPARE) < count:
-        machines.SPARE.append(machines.new_isolate())
+    while len(spare) < count:
+        spare.append(machines.new_isolate(build))
     # A collection in a fork would otherwise copy every page that has an object.
     gc.freeze()
     gc.enable()
@@ -95,14 +119,14 @@ def run_seed(function: bytes, fakes: Mapping[str, bytes], options: Options) -> R
     if options.timeouts:
         sim.coverage.short_timeouts = 1
         sim.record("", "clock", f"short timeouts: {settings_text(options.timeouts)}")
-    stubs.COPIES.update(fakes)
     random.seed(options.seed)
     # The scheduler collects garbage at fixed steps. Older garbage must not be finalized then.
     gc.disable()
     gc.freeze()
     allow_recursion(_DEPTH, least=_DEPTH)
     sim.loop = greenlet(_run_events)
-    machines.boot(Machine(TEST, function, {}))
+    isolate = machines.start_test(function)
+    stubs.COPIES.update((step, Copy(fake, isolate)) for step, fake in fakes.items())
     try:
         sim.loop.switch()
     finally:

@@ -22,6 +22,7 @@ from functools import cache
 from typing import Final
 
 from meshrt.sim import guard, patches
+from meshrt.sim.builds import BUILDS
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
 
@@ -94,7 +95,8 @@ def _watch_c_code() -> None:
 @patches.on_start
 def _install(incarnation: Incarnation) -> None:
     # The filter takes about a millisecond to install, and only Python code can call foreign C code.
-    if incarnation.name != TEST or "meshrt.python" not in sys.modules or not is_available():
+    uses_python = any("meshrt.python" in build.preloaded for build in BUILDS.values())
+    if incarnation.name != TEST or not uses_python or not is_available():
         return
     program = [(_LOAD, 0, 0, 0)]
     for number in SYSTEM_CALLS:

@@ -149,7 +149,8 @@ class _Events:
         """Return the ranks that an event loses because its kind seldom matters."""
         event = self.events[index]
         is_local = event.kind == "message" and event.source.partition(" ")[0] == event.machine
-        is_routine = event.kind == "start" or (event.kind == "peer" and "joined" in event.text)
+        # A start that names its build is not routine.
+        is_routine = event.text == "started" or (event.kind == "peer" and "joined" in event.text)
         series = self.by_shape[self.shapes[index]]
         # The first problem of a series counts the others.
         if event.kind in PROBLEMS and len(series) > 3 and index != series[0]:

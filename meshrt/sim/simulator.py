@@ -6,14 +6,13 @@ session, so it outlives a signal to the test's process group for long enough to 
 
 from __future__ import annotations
 
-import marshal
 import os
 import shutil
 from contextlib import suppress
 from multiprocessing.connection import Connection, wait
 
 from meshrt.sim.protocol import Request, Verdict
-from meshrt.sim.run import prepare
+from meshrt.sim.run import load, prepare
 from meshrt.sim.search import replay, search
 from meshrt.sim.trio_loop import UnsupportedTrio
 from meshrt.sim.workers import Workers, describe_defect
@@ -45,11 +44,13 @@ def main(connection: int, lifeline: int, directory: str) -> None:
 
 
 def _serve(client: Connection, runner: Connection, directory: str) -> None:
-    codes = marshal.loads(client.recv())
+    test_build = client.recv()
     request: Request = client.recv()
     os.mkdir(directory, 0o700)
-    prepare(codes)
+    prepare(test_build)
     while True:
+        for name, compiled in request.builds:
+            load(name, compiled)
         workers = Workers(request, directory, [client, runner])
         if request.replay is None:
             verdict = search(request, workers, client.send)

@@ -7,12 +7,14 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from meshrt.sim import patches
-from meshrt.sim.copying import pack_stub, unpack
+from meshrt.sim.copying import pack_stub
+from meshrt.sim.isolates import IMPORTER
 from meshrt.sim.kernel import Incarnation, mesh_position, sim
+from meshrt.sim.linking import Copy
 from meshrt.sim.results import Position
 from meshrt.values import Panic
 
-COPIES: Final[dict[str, bytes]] = {}
+COPIES: Final[dict[str, Copy]] = {}
 """The serialized fakes, by the name of the step."""
 
 # The fakes that cannot be copied, each with its incarnation, the reason and its position.
@@ -24,13 +26,16 @@ def _share_stubs(module: Any) -> None:
     def stub(step: Any, fake: Callable[..., Any]) -> None:
         _local.pop(step.name, None)
         try:
-            COPIES[step.name] = pack_stub(step.name, fake)
+            COPIES[step.name] = Copy(pack_stub(step.name, fake), IMPORTER.active)
         except Panic as failure:
             _local[step.name] = sim.running, fake, failure.message, mesh_position(sys._getframe())
 
     def fake_of(step: Any) -> Any:
         if step.name not in _local:
-            return unpack(COPIES[step.name]) if step.name in COPIES else None
+            if step.name not in COPIES:
+                return None
+            COPIES[step.name].check_step(step)
+            return COPIES[step.name].load()
         incarnation, fake, obstacle, position = _local[step.name]
         if incarnation is not sim.running:
             sim.fail("panic", f"panic on {sim.running.name}: {obstacle}", position=position)

@@ -31,11 +31,11 @@ from meshrt.crash.report import is_part, title
 from meshrt.sim.failures import fail_with_processes, truncate
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.protocol import Request
-from meshrt.sim.results import Failure, Options, Position, Result
+from meshrt.sim.results import MISSING_BUILD, Failure, Options, Position, Result
 from meshrt.sim.run import run_seed
 from meshrt.system.crash_mode import shows_tracebacks
 
-INCOMPLETE: Final = ("CPU limit", "blocked", "killed")
+INCOMPLETE: Final = ("CPU limit", "blocked", "killed", MISSING_BUILD)
 """The kinds of failure that interrupt a run at an arbitrary point, which no rerun can match."""
 
 # The CPU seconds beyond the limit after which the OS kills a run whose C code blocks the watchdog.

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Process
+    from meshrt.sim.build_entry import BuildEntry
     from meshrt.sim.kernel import Machine, Simulation
     from meshrt.values import Variant
 
@@ -120,6 +121,9 @@ def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, An
     `Err("timeout")` after 60 virtual seconds, and `Err(reason)` if the process exits early without
     failing the run.
 
+    On a machine with another build, the function uses that build's version of each definition of
+    the project. The run fails if that version is missing or has other types.
+
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
         Test.assert(Sim.on("a", fn -> 1 + 1 end) == Ok(2))] end) == ()
     """
@@ -204,6 +208,60 @@ def skew(name: str, ms: int) -> None:
     """
     _machine("skew", name)
     _inject("skew", name, ms)
+
+
+# ---------------------------------------------------------------- builds
+
+
+@mesh("Sim.build/1", "(String) -> (() -> ())", process=True)
+def build(path: str) -> BuildEntry:
+    """Return the `main` of the project in the directory `path`, for `Sim.start` and `Sim.deploy`.
+
+    The machine then has the modules, types and Python files of that build. `path` is relative to
+    the root of the test's project, so `"."` is the current build. The test fails if the directory
+    is missing or does not compile. The result panics if it is called.
+
+    Example: Sim.run(1, fn -> [Sim.build(".")] end) == ()
+    """
+    return build_with(path, None)
+
+
+@mesh("Sim.build", "(String, () -> T) -> (() -> T)", process=True)
+def build_with(path: str, function: Callable[[], Any] | None) -> BuildEntry:
+    """Return `function` as the `main` of a machine that runs the build in `path`.
+
+    The function uses that build's version of each definition of the project, as with `Sim.on`.
+
+    Example: Sim.run(1, fn -> [Sim.build(".", Node.start_from_env)] end) == ()
+    """
+    from meshrt.sim.build_entry import BuildEntry
+
+    if not path or "\0" in path:
+        raise Panic(f'Sim.build: {path!r} is not a path. The current build is "."')
+    if isinstance(function, BuildEntry):
+        raise Panic("Sim.build: the function is already the result of `Sim.build`")
+    if active_simulation() is not None:
+        from meshrt.sim.builds import build_at
+
+        build_at(path)
+    return BuildEntry(path, function)
+
+
+@mesh("Sim.deploy", "(String, () -> T) -> ()", suspends=True)
+def deploy(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, Any, None]:
+    """Stop a machine gracefully, and start it with `function`, usually a result of `Sim.build`.
+
+    The machine keeps its files and its environment, and every later restart runs the new program.
+    A machine that is down only starts. One that has not exited after 60 virtual seconds, for
+    example because it is paused, is killed. The call does not wait until the new program is ready.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env),
+        Sim.deploy("a", Node.start_from_env)] end) == ()
+    """
+    machine = _machine("deploy", name)
+    from meshrt.sim import deployment
+
+    yield from deployment.deploy(me, machine, function)
 
 
 # ---------------------------------------------------------------- the network

@@ -36,7 +36,7 @@ class Outcome:
 def project(file: str) -> Path:
     """Return a temporary project with the test file `file`, and the files that it may import.
 
-    These are the other files in its directory, except for test files.
+    These are the other files in its directory except for test files, and its subdirectories.
     """
     directory = Path(tempfile.mkdtemp(prefix="mesh-sim-tests-"))
     atexit.register(shutil.rmtree, directory)
@@ -46,6 +46,8 @@ def project(file: str) -> Path:
     for other in source.parent.iterdir():
         if other.is_file() and not other.name.endswith(".test.mpl"):
             shutil.copy(other, directory)
+        elif other.is_dir():
+            shutil.copytree(other, directory / other.name)
     return directory
 
 

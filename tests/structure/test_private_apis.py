@@ -142,7 +142,7 @@ async def main():
 def start(name):
     def enter():
         patches.SWITCH[0](incarnation)
-    incarnation = Incarnation(Machine(name, b"", {}), lambda: trio.run(main), enter)
+    incarnation = Incarnation(Machine(name, {}), lambda: trio.run(main), enter)
 
 patches.PROCESS[0]()
 sim.loop = greenlet(sim.run)

@@ -11,6 +11,7 @@ junit             JUnit XML reports
 last_failed       the cache of failed tests
 watch             finds the tests that depend on changed files
 sim_client        `Sim.run`: starts the simulator process and reports its verdicts
+sim_builds        compiles the builds of `Sim.build`
 coverage_run      collects and reports coverage
 coverage_plugin   the file reporter plug-in for coverage.py
 """

@@ -7,7 +7,6 @@ verdict into the test's failures, its summary and the files in `target/sim`.
 from __future__ import annotations
 
 import linecache
-import marshal
 import os
 import re
 import shutil
@@ -28,6 +27,7 @@ import trio
 
 import meshrt
 from meshc.cli.optimizer_options import arguments_for
+from meshc.cli.testing.sim_builds import compile_build, compiled_build
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, project_root
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
@@ -37,7 +37,7 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.sim import diagram, report
 from meshrt.sim.copying import pack, pack_stub
 from meshrt.sim.protocol import Request, Verdict
-from meshrt.sim.results import Options, Position, Result
+from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Options, Position, Result
 from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.system import settings
@@ -118,6 +118,7 @@ class SimClient:
     _simulator: tuple[subprocess.Popen[bytes], Connection, str] | None = None
     _lock: trio.Lock = field(default_factory=trio.Lock)
     _saved: set[str] = field(default_factory=set)
+    _builds: dict[str, CompiledBuild] = field(default_factory=dict)
 
     def run(
         self, me: Process, record: test.Record, seeds: int, function: Callable[[], Any]
@@ -129,23 +130,54 @@ class SimClient:
         # A replay has no progress, and leaves the terminal to the debugger.
         progress = Progress(self.file, record.name, self.log, is_hidden=request.replay is not None)
         try:
-            verdict: Verdict = yield from me.trio(self._request_verdict, request, progress.update)
+            verdict = yield from self._simulate(me, request, progress, call_site)
         finally:
             _replace_line("")
             if record.is_aborted and progress.state:
                 record.failures.append(f"Sim.run was interrupted at {progress.state}")
+        if verdict is None:
+            return
         if verdict.lines:
             from meshc.cli.testing.coverage_run import add_lines
 
-            add_lines(self.coverage_directory, verdict.lines)
+            # The files of other builds are not part of the project.
+            files = {code.co_filename for code in self.codes.values()}
+            add_lines(self.coverage_directory, {line for line in verdict.lines if line[0] in files})
         self._shorten_paths(verdict)
         if verdict.result is not None and request.replay is not None:
             print_text(report.trace_text(verdict.result.trace))
         self._record(verdict, record, call_site)
 
+    def _simulate(
+        self, me: Process, request: Request, progress: Progress, call_site: Position | None
+    ) -> Generator[Any, Any, Verdict | None]:
+        """Repeat a request until the simulator has every build that the function names.
+
+        Records a failure and returns None if a build cannot be compiled.
+        """
+        root = os.path.abspath(os.path.join(self.directory, self.root))
+        while True:
+            request = request._replace(builds=tuple(self._builds.items()))
+            verdict: Verdict = yield from me.trio(self._request_verdict, request, progress.update)
+            failure = verdict.result and verdict.result.failure
+            if not failure or failure.kind != MISSING_BUILD:
+                return verdict
+            name = failure.name
+            try:
+                self._builds[name] = compile_build(name, root, self.codes, self.disabled_passes)
+            except ProjectError as error:
+                message = f'Sim.build("{name}"): {error}'
+                test.record_failed(message, None, failure.position or call_site)
+                return None
+
     def _shorten_paths(self, verdict: Verdict) -> None:
         """Make the paths of imported modules relative. They are compiled with absolute paths."""
         prefix = os.path.join(os.path.abspath(self.directory), "")
+        for build in self._builds.values():
+            if verdict.result is not None:
+                relative = os.path.relpath(build.path, self.directory)
+                short = "" if relative == os.curdir else f"{relative}/"
+                verdict.result = verdict.result.replacing(f"{build.path}/", short)
         for path in (code.co_filename for code in self.codes.values()):
             if verdict.result is not None and path.startswith(prefix):
                 verdict.result = verdict.result.replacing(path, path.removeprefix(prefix))
@@ -284,7 +316,7 @@ class SimClient:
                 start_new_session=True,
             )
         self._simulator = process, ours, scratch
-        ours.send(marshal.dumps(dict(self.codes)))
+        ours.send(compiled_build(self.codes, os.path.join(self.directory, self.file)))
         return ours
 
     def stop(self) -> None:

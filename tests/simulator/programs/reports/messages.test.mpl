@@ -45,7 +45,7 @@ actor client() do
   Group.publish(news(), "missed")
   receive do
     "reply" -> ()
-  after 50 -> Sim.note("result", "none")
+    after 50 -> Sim.note("result", "none")
   end
 end
 

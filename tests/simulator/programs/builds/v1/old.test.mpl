@@ -1,0 +1,3 @@
+test("belongs to the earlier release") do
+  assert(false)
+end
