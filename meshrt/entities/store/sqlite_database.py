@@ -84,7 +84,9 @@ class Database:
         connection = self._connection or self._connect()
         results: list[list[tuple[Any, ...]]] = []
         with connection:
-            connection.execute("BEGIN IMMEDIATE" if writes else "BEGIN")
+            # A single query is a transaction of its own.
+            if writes or sum([len(executions) for _, executions in steps]) > 1:
+                connection.execute("BEGIN IMMEDIATE" if writes else "BEGIN")
             for sql, executions in steps:
                 if writes and results and not results[0]:
                     break
