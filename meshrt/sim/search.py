@@ -26,6 +26,9 @@ _MAX_TRUNCATED: Final = 3
 # Each reserved copy of the modules makes every fork slower.
 _MAX_RESERVED: Final = 32
 
+# A later seed may restart this many more machines than any so far, without importing modules.
+_RESERVE_MARGIN: Final = 3
+
 
 def search(request: Request, workers: Workers, progress: Callable[[str], object]) -> Verdict:
     """Run the seeds in order until one fails. The verdict does not depend on the number of cores.
@@ -44,8 +47,8 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
                 result = _compare_runs(result, next(results))
             if result.failure is not None:
                 break
-            if not index and len(request.seeds) > 2:
-                reserve(min(2 * result.incarnations, _MAX_RESERVED))
+            if index + 2 < len(request.seeds):
+                reserve(min(result.incarnations + _RESERVE_MARGIN, _MAX_RESERVED))
             _count(result, verdict)
             for name, (held, position) in result.sometimes.items():
                 if held or name not in verdict.sometimes:
