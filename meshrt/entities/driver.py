@@ -170,9 +170,7 @@ class Driver:
                 while not (writer.has_left or (host.is_closed and not host.membership.me.id)):
                     self._wake_at = writer.next_due()
                     if (delay := self._wake_at - time.monotonic()) > 0:
-                        with trio.move_on_after(delay) as self._sleep:
-                            await trio.sleep_forever()
-                        self._sleep = None
+                        await self._rest(delay)
                         continue
                     # Trio clears this if the task suspends. An in-process store never does.
                     task.custom_sleep_data = True
@@ -188,6 +186,11 @@ class Driver:
             if self._closes_store:
                 with trio.move_on_after(1, shield=True):
                     await self._store.aclose()
+
+    async def _rest(self, seconds: float) -> None:
+        with trio.move_on_after(seconds) as self._sleep:
+            await trio.sleep_forever()
+        self._sleep = None
 
     async def _step(self) -> None:
         try:

@@ -163,7 +163,14 @@ def _set_virtual_times() -> None:
     sim.current = current
 
 
+@cache
+def identity(path: str) -> os.stat_result:
+    """Return the status of an absolute path, of which only the device and the inode are current."""
+    return _stat(path)
+
+
 def _on_change(positions: tuple[int, ...], *arguments: Any) -> None:
+    identity.cache_clear()
     _set_virtual_times()
     for position in positions:
         note_change(check_access(arguments[position], writes=True))

@@ -168,7 +168,8 @@ class Importer:
             if self.active is not self.host:
                 for patch in patches.COPIES.get(name, ()):
                     patch(module)
-            self.active.modules[name] = module
+            # A switch compares the names, which is fast only if they are the same objects.
+            self.active.modules[sys.intern(name)] = module
         finally:
             self.depth -= 1
             sim.current = running

@@ -46,6 +46,7 @@ _SUBJECTS: Final = (
     "http_dispatch",
     "external",
     "sqlite",
+    "entity_costs",
     "advancing",
     "stubs",
 )

@@ -8,6 +8,7 @@ answer of a request that has run with an error.
 
 from __future__ import annotations
 
+import os
 import sqlite3
 import sys
 from collections import deque
@@ -21,7 +22,16 @@ from urllib.parse import unquote, urlsplit
 import outcome
 import trio
 
-from meshrt.sim import commit_events, files, guard, outages, patches, scheduling, sql_events
+from meshrt.sim import (
+    commit_events,
+    files,
+    guard,
+    outages,
+    patches,
+    scheduling,
+    sql_events,
+    trio_loop,
+)
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.results import TEST
 from meshrt.sim.threads import delay
@@ -134,14 +144,27 @@ class _Queue:
         self.after_run: Callable[[], object] | None = None
         self._requests: deque[tuple[Callable[[], Any], Callable[[Any], object], Any]] = deque()
 
-    def submit(self, call: Callable[[], Any], on_reply: Callable[[Any], object]) -> None:
-        """Run `call()` later, and even later pass its outcome to `on_reply`."""
-        self._requests.append((call, on_reply, mesh_position(sys._getframe())))
-        if len(self._requests) == 1:
-            self._later(delay(self._owner), self._run, 0.0)
+    def submit(
+        self, call: Callable[[], Any], on_reply: Callable[[Any], object], *, in_place: bool = False
+    ) -> None:
+        """Run `call()` later, and even later pass its outcome to `on_reply`.
 
-    def _later(self, seconds: float, action: Callable[[Any], object], argument: object) -> None:
-        sim.at(sim.now + seconds, partial(self._owner.post, partial(action, argument)))
+        With `in_place`, both may happen before this returns. It is for a task that waits anyway.
+        """
+        position = None if in_place else mesh_position(sys._getframe())
+        self._requests.append((call, on_reply, position))
+        if len(self._requests) == 1:
+            self._later(delay(self._owner), self._run, 0.0, in_place=in_place)
+
+    def _later(
+        self, seconds: float, action: Callable[[Any], object], value: Any, *, in_place: bool = False
+    ) -> None:
+        """Call `action(value)` after a delay. With `in_place`, the caller must then return."""
+        due = sim.now + seconds
+        if in_place and trio_loop.wait_in_place(due):
+            action(value)
+        else:
+            sim.at(due, partial(self._owner.post, partial(action, value)))
 
     def _run(self, waited: float) -> None:
         call, _, guard.CALLER[0] = self._requests[0]
@@ -156,7 +179,7 @@ class _Queue:
         self._note_commit()
         if (after_run := self.after_run) is not None:
             after_run()
-        self._later(delay(self._owner), self._finish, result)
+        self._later(delay(self._owner), self._finish, result, in_place=True)
 
     def _note_commit(self) -> None:
         connection = self._connection()
@@ -203,6 +226,12 @@ def _patch_database(module: Any) -> None:
         return result
 
     real = patches.replace(module.Database, "select_inline", select_inline)
+
+
+@patches.each_copy("meshrt.sql.pool")
+def _preload_session(module: Any) -> None:
+    # A simulated pool can open no other database, and an import in each run would be slow.
+    module.__mesh_preload__ += ("meshrt.sql.sqlite.session",)
 
 
 @patches.each_copy("meshrt.sql.sqlite.session")
@@ -287,6 +316,8 @@ def _patch_session(module: Any) -> None:
 @patches.each_copy("meshrt.entities.store.sqlite_database")
 def _patch_store_database(module: Any) -> None:
     patches.replace(module, "sqlite3", _SQLITE3)
+    # Each transaction checks that the file has not been replaced.
+    patches.replace(module, "os", SimpleNamespace(**{**vars(os), "stat": files.identity}))
     module.Database.lock_timeout = patches.replace(module, "_LOCK_TIMEOUT", 0)
 
     def store_time() -> int:
@@ -294,7 +325,14 @@ def _patch_store_database(module: Any) -> None:
         machine = sim.running.machine
         return int((sim.wall_time(machine) - (machine.skew if machine else 0)) * 1000)
 
+    def connect(*arguments: Any, **options: Any) -> Any:
+        connection = real_connect(*arguments, **options)
+        # The store has set its pragmas and attaches no file, so the callbacks would only cost time.
+        connection.set_authorizer(None)
+        return connection
+
     patches.replace(module, "_system_time", store_time)
+    real_connect = patches.replace(module, "connect", connect)
 
 
 @patches.each_copy("meshrt.entities.store.sqlite")
@@ -326,8 +364,12 @@ def _patch_store(module: Any) -> None:
             reply_event.set()
 
         # Like the child process, the queue runs the request even if the caller is cancelled.
-        queues[database].submit(call, deliver_result)
-        await reply_event.wait()
+        queues[database].submit(call, deliver_result, in_place=True)
+        if results:
+            # The driver needs no checkpoint after a wait, which Trio marks in this way.
+            trio.lowlevel.current_task().custom_sleep_data = None
+        else:
+            await reply_event.wait()
         return _STORE_OUTAGE if outages.fails_request(name) else results[0].unwrap()
 
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)

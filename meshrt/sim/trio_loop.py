@@ -29,6 +29,10 @@ _ITERATION: Final = 2e-6
 
 _contexts: Final[dict[Incarnation, dict[str, Any]]] = {}
 
+# For each loop, its runner and the tasks that have yet to run in its current iteration.
+_runners: Final[dict[Incarnation, Any]] = {}
+_batches: Final[dict[Incarnation, list[object]]] = {}
+
 
 class UnsupportedTrio(ImportError):
     """The installed version of Trio lacks a private name that the simulation needs."""
@@ -46,11 +50,28 @@ def private_module(module: str) -> Any:
     return trio_module
 
 
+def wait_in_place(until: float) -> bool:
+    """Suspend the running incarnation until the time `until`, unless its loop has work before then.
+
+    This is much cheaper than a wait in Trio. Returns whether the time has come and the loop still
+    has no work. Otherwise the caller must wait for the rest of the time in the usual way.
+    """
+    incarnation = sim.running
+    runner = _runners[incarnation]
+    if incarnation.inbox or runner.runq or _batches[incarnation]:
+        return False
+    deadline = runner.deadlines.next_deadline()
+    if deadline <= until:
+        return False
+    incarnation.suspend(until)
+    return bool(until <= sim.now < deadline) and not incarnation.inbox
+
+
 class _Clock(trio.abc.Clock):
     """The clock of an incarnation's loop, which suspends the incarnation instead of sleeping."""
 
     def start_clock(self) -> None:
-        pass
+        _runners[sim.running] = private_module("trio._core._run").GLOBAL_RUN_CONTEXT.runner
 
     def current_time(self) -> float:
         return sim.now
@@ -107,6 +128,7 @@ class _TaskOrder:
     """The replacement for the generator with which Trio shuffles its sorted runnable tasks."""
 
     def shuffle(self, tasks: list[object]) -> None:
+        _batches[sim.running] = tasks
         if len(tasks) > 1:
             sim.running.random.shuffle(tasks)
 
