@@ -39,9 +39,11 @@ def test_requests_cross_the_simulated_network_and_appear_in_the_trace() -> None:
     assert set(failures.values()) == {""}, "\n".join(failures.values())
     trace = re.sub(r" +", " ", results["requests and responses get lost"].output)
     assert re.search("(?s:.*)".join(EVENTS), trace), trace
+    stream_failure = "GET http://a:8080/ticks failed: Connection reset"
+    assert stream_failure in results["faults affect the requests of the test"].output
 
 
 @pytest.mark.slow
-def test_a_stop_has_the_effects_of_sigterm() -> None:
+def test_a_stop_acts_like_sigterm_and_external_machines_stay_out_of_the_cluster() -> None:
     failures = [outcome.failure for outcome in outcomes("http/stop.test.mpl", "-j", "1").values()]
     assert set(failures) == {""}, "\n".join(failures)

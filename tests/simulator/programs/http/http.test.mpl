@@ -97,6 +97,14 @@ test("faults affect the requests of the test") do
     let reset = in_flight(get_slow)
     Sim.reset("test", "a")
     assert_eq(error(Job.await(reset).unwrap()), "Connection reset by peer")
+    let chunk = fn _ ->
+      Sim.reset("test", "a")
+      "continue"
+    end
+    Http.stream(Http.build(:get, "http://a:8080/ticks"), chunk, fn result ->
+      Sim.note("stream", "${result.is_err()}")
+    end)
+    Sim.eventually("a broken stream", 900, fn -> Sim.history("stream") == [("test", "true")] end)
     let crashed = in_flight(get_slow)
     assert(get().is_ok())
     Sim.crash("a")

@@ -36,6 +36,10 @@ end
   charge()
 end
 
+@workflow(cron: "0 9 * * *") fn report(_due :: DateTime) -> () do
+  Sim.note("report", "")
+end
+
 fn provider() = HTTP.router()
   |> HTTP.on_post("/charge", fn _ -> HTTP.response(200, "${Ledger.add_slowly()}") end)
   |> HTTP.serve(8080)
@@ -129,5 +133,15 @@ test("a test with only external machines keeps its own store") do
     let run = Workflow.start("1", order)
     Entity.advance(60000)
     assert_eq(Workflow.await(run, 2000), Ok(Ok("1")))
+  end)
+end
+
+test("an external machine runs no schedules") do
+  Sim.run(1, fn ->
+    Sim.external("bank.example", provider)
+    Sim.start("a", node)
+    assert_eq(HTTP.post("https://bank.example/charge", ""), Ok("1"))
+    Entity.advance(2 * 3600000)
+    assert_eq(Sim.history("report"), [("a", "")])
   end)
 end
