@@ -12,7 +12,6 @@ from typing import Any, Final
 
 from meshrt.sim import boundaries, network
 from meshrt.sim.kernel import Incarnation, sim
-from meshrt.system.redaction import abbreviate, hide_passwords
 
 _REQUEST_LINE: Final = re.compile(rb"([!-~]+) ([!-~]+) HTTP/1\.1\r\n")
 _STATUS_LINE: Final = re.compile(rb"HTTP/1\.1 (?!100)(\d{3}) ")
@@ -29,17 +28,22 @@ _PREVIEW: Final = 80
 _EXAMINED: Final = 2000
 
 
+def _shorten(text: str) -> str:
+    from meshrt.system.redaction import abbreviate, hide_passwords
+
+    return abbreviate(hide_passwords(text), _PREVIEW)
+
+
 def _preview(body: bytes) -> str:
     text = " ".join(body[:_EXAMINED].decode(errors="replace").split())
     if "\ufffd" in text[:_PREVIEW] or not text.isprintable():
         return f"({len(body)} bytes)"
-    return abbreviate(_SECRET_FIELD.sub(r"\1***", hide_passwords(text)), _PREVIEW)
+    return _shorten(_SECRET_FIELD.sub(r"\1***", text))
 
 
 def request_text(method: str, target: str, body: bytes = b"", key: str = "") -> str:
     """Describe a request, without its secrets. `key` is the line of its idempotency key."""
-    target = abbreviate(hide_passwords(target), _PREVIEW)
-    return " ".join(filter(None, (method, target, _preview(body), key and f"({key})")))
+    return " ".join(filter(None, (method, _shorten(target), _preview(body), key and f"({key})")))
 
 
 def response_text(status: int, body: bytes) -> str:

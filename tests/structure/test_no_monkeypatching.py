@@ -79,7 +79,13 @@ def test_product_does_not_replace_its_own_functions() -> None:
         for path in (ROOT / package).rglob("*.py")
     }
     functions = {pair for path, source in sources.items() for pair in definitions(path, source)}
-    names = {name for _, name in functions}
+    # The simulator imitates the interfaces of other packages, whose methods are not ours.
+    names = {
+        name
+        for path, source in sources.items()
+        if not path.startswith("meshrt/sim/")
+        for _, name in definitions(path, source)
+    }
     violations = {}
     for path, source in sources.items():
         # The compiler rewrites trees with `node.body = rewrite(node.body, …)`.

@@ -130,6 +130,21 @@ test("requests and responses get lost") do
   end)
 end
 
+test("faults strike at the boundaries of a request") do
+  Sim.run(1, fn ->
+    Sim.external("bank.example", serve)
+    start()
+    Sim.at("before request POST bank.example", fn machine -> Sim.drop(machine, 0) end)
+    assert_eq((Sim.on("a", fn -> pay("1").is_ok() end), charges()), (Ok(false), []))
+    Sim.at("before response POST /charge/:id", fn machine -> Sim.drop(machine, 0) end)
+    assert_eq((Sim.on("a", fn -> pay("2").is_ok() end), charges()), (Ok(false), ["2"]))
+    Sim.at("before response GET /slow", fn machine -> Sim.drop(machine, 0) end)
+    assert_eq(dispatch("/slow"), Err("connection reset"))
+    Sim.at("after request POST bank.example", Sim.crash)
+    assert_eq((Sim.on("a", fn -> pay("3") end), charges()), (Err("down"), ["2", "3"]))
+  end)
+end
+
 test("a stop finishes the requests in flight and refuses new ones") do
   Sim.run(1, fn ->
     start()
