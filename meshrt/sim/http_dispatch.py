@@ -69,8 +69,8 @@ def _treat_as_request(module: Any) -> None:
         last_response = sim.now
         text = http_messages.response_text(response.status, response.body)
         if drops := incarnation.machine.drops:
-            context = f" (the response to {http_messages.request_text(method, target)})"
-            http_messages.record_loss(text + context, name, caller)
+            answered = http_messages.request_text(method, target)
+            http_messages.record_loss(text, answered, name, caller, is_dropped=True)
             yield from me.sleep(drops.pop(0))
             raise ExitSignal(Reason("shutdown", "connection reset"))
         http_messages.record_message(text, name, caller)

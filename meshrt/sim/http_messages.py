@@ -67,9 +67,14 @@ def record_message(text: str, source: str, target: str) -> None:
     sim.record(target, "message", text, source, target)
 
 
-def record_loss(text: str, source: str, target: str) -> None:
-    """Record that a message from the machine `source` will never reach the machine `target`."""
-    sim.record(source, "lost", text, source, target)
+def record_loss(text: str, request: str, source: str, target: str, *, is_dropped: bool) -> None:
+    """Record that a message from the machine `source` will never reach the machine `target`.
+
+    `request` describes the request that the message answers, and is "" for a request.
+    """
+    subject = f"the response to {request} ({text})" if request else text
+    reason = "the network dropped it" if is_dropped else "the connection is closed"
+    sim.record(source, "lost", f"{subject} is lost: {reason}", source, target)
 
 
 class HttpSocket(network.Socket):
@@ -90,8 +95,8 @@ class HttpSocket(network.Socket):
         self.host = self.route = ""
         # On the server, the request that has no response yet.
         self._unanswered = ""
-        # The incoming message, the addition to its text if it is lost, and its unread bytes.
-        self._incoming, self._context, self._missing = "", "", 0
+        # The incoming message, the request that it answers, and its unread bytes.
+        self._incoming, self._request, self._missing = "", "", 0
 
     def before_request(self, data: bytes) -> None:
         """Observe the data that the client is about to send. A request must be in one piece."""
@@ -110,16 +115,16 @@ class HttpSocket(network.Socket):
             if route:
                 boundaries.reach(f"before response {route}")
             text = response_text(int(line[1]), data.partition(b"\r\n\r\n")[2])
-            self._begin(text, len(data), f" (the response to {request})")
+            self._begin(text, len(data), request)
 
-    def _begin(self, text: str, size: int, context: str = "") -> None:
+    def _begin(self, text: str, size: int, request: str = "") -> None:
         peer, drops = self.peer, self.owner.machine.drops
         if drops:
             self.silence(drops.pop(0) / 1000)
         if self._is_silent or self._sent_fin or peer.closed:
-            record_loss(text + context, self.owner.name, peer.owner.name)
+            record_loss(text, request, self.owner.name, peer.owner.name, is_dropped=self._is_silent)
         else:
-            peer._incoming, peer._missing, peer._context = text, size, context
+            peer._incoming, peer._missing, peer._request = text, size, request
 
     def send(self, data: bytes) -> int:
         try:
@@ -138,6 +143,7 @@ class HttpSocket(network.Socket):
 
     def close(self) -> None:
         if self._incoming:
-            record_loss(self._incoming + self._context, self.peer.owner.name, self.owner.name)
+            source, target = self.peer.owner.name, self.owner.name
+            record_loss(self._incoming, self._request, source, target, is_dropped=False)
             self._incoming = ""
         super().close()

@@ -18,15 +18,15 @@ ERRORS = {
 }
 
 EVENTS = (
-    r"test lost .*POST /charge/7\?token=\*\*\* 1 \(Idempotency-Key: k1\)",
+    r"test lost .*POST /charge/7\?token=\*\*\* 1 \(Idempotency-Key: k1\) is lost: the network",
     r"test failure POST https://bank.example/charge/7\?token=\*\*\* failed: Connection reset",
     r"bank.example message test -> bank.example: POST /charge/7\?token=\*\*\* 2 ",
-    r"bank.example lost .*200 paid \(the response to POST /charge/7",
+    r"bank.example lost .*the response to POST /charge/7\S+ \(200 paid\) is lost: the network",
     r"test failure .* failed: TIMEOUT: no response within 1000 ms",
     r'message test -> bank.example: POST \S+ \{"password": \*\*\*\}',
     r"test message bank.example -> test: 200 paid",
     r"a message test -> a: GET /slow",
-    r"a lost .*200 done \(the response to GET /slow\)",
+    r"a lost .*the response to GET /slow \(200 done\) is lost",
 )
 
 
@@ -39,8 +39,10 @@ def test_requests_cross_the_simulated_network_and_appear_in_the_trace() -> None:
     assert set(failures.values()) == {""}, "\n".join(failures.values())
     trace = re.sub(r" +", " ", results["requests and responses get lost"].output)
     assert re.search("(?s:.*)".join(EVENTS), trace), trace
-    stream_failure = "GET http://a:8080/ticks failed: Connection reset"
-    assert stream_failure in results["faults affect the requests of the test"].output
+    trace = results["faults affect the requests of the test"].output
+    assert "GET http://a:8080/ticks failed: Connection reset" in trace
+    # A request that the partition has held back arrives after its client has timed out.
+    assert re.search(r"the response to GET / \(.*\) is lost: the connection is closed", trace)
 
 
 @pytest.mark.slow
