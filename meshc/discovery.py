@@ -182,6 +182,23 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
     return Inputs(path, True, None, [file], None, manifest)
 
 
+def add_library_entry(inputs: Inputs) -> bool:
+    """Add an empty entry file to a library, and return whether the project is one.
+
+    A library has a manifest and modules, but no entry point.
+    """
+    manifest = inputs.manifest
+    is_library = (
+        manifest is not None
+        and b"entrypoint" not in manifest
+        and bool(inputs.files)
+        and all(file.relative != MAIN[0] for file in inputs.files)
+    )
+    if is_library:
+        inputs.files.append(InputFile(MAIN[0], MAIN[0], b""))
+    return is_library
+
+
 def project_root(directory: str) -> str | None:
     """Return the nearest directory at or above `directory` with a manifest, else with a `main.mpl`.
 

@@ -9,7 +9,7 @@ from meshrt.values import Panic
 
 
 class BuildEntry:
-    """The entry point of the build in `path`. A `function` of None stands for its `main`."""
+    """The entry point of the build in `path`. If `function` is None, it is `main`."""
 
     def __init__(self, path: str, function: Callable[[], Any] | None) -> None:
         self.path = path

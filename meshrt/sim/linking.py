@@ -18,7 +18,7 @@ import pickle
 from collections.abc import Callable, Generator, Iterator
 from functools import cache, partial
 from importlib import import_module
-from types import CellType, CodeType, FunctionType, MethodType
+from types import CellType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Final, NamedTuple, NoReturn
 
 from meshrt.node.wire.messages import PidTriple, ProtocolError
@@ -203,6 +203,11 @@ class _Linker:
         value = vars(self._source.modules[module])[name]
         if isinstance(value, type) and issubclass(value, Struct | Variant):
             return self._constructor(value)
+        if isinstance(value, ModuleType):
+            return self._python_module(value.__name__)
+        if type(value).__module__ == "meshrt.python.thread":
+            # An `@python` declaration keeps the state of its calls in a global.
+            return import_module("meshrt.python.thread").CallSite(value.pins)
         is_function = isinstance(value, FunctionType) and "__mesh__" in value.__globals__
         # The source's code contains the declared default of a field, so it also evaluates it.
         if is_function and (self._is_test_module(module) or self._is_default(value)):
@@ -241,6 +246,13 @@ class _Linker:
             name = f"{function.__globals__['__mesh__']}.{function.__qualname__}"
             self._reject(f"which has no function `{name}` with the same parameters")
         return _with_convention(function, other)
+
+    def _python_module(self, name: str) -> ModuleType:
+        """Return the module of an `@python` function. Each build has its own Python files."""
+        try:
+            return import_module(name)
+        except ImportError:
+            self._reject(f"which does not use the Python module `{name}`")
 
     def _copy(self, value: object, name: str) -> Any:
         with self._source.entered():

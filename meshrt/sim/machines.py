@@ -49,7 +49,7 @@ _exit_causes: Final[dict[Incarnation, BaseException]] = {}
 
 
 class _Program(NamedTuple):
-    """A build and the function that a machine runs on it. None stands for the build's `main`."""
+    """A build and the function that a machine runs on it, or None for the build's `main`."""
 
     build: Build
     function: Copy | None

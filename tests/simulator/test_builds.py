@@ -15,7 +15,7 @@ UPGRADES = "upgrades/upgrades.test.mpl"
 
 
 def variant(source: Path, target: Path, old: str, new: str) -> None:
-    """Copy the sources of a project, and replace a text in its `shop.mpl`."""
+    """Copy the sources of a project, and replace a string in its `shop.mpl`."""
     target.mkdir(exist_ok=True)
     for name in ("mesh.toml", "main.mpl", "shop.mpl"):
         shutil.copy(source / name, target)
@@ -29,6 +29,9 @@ def results() -> dict[str, Outcome]:
     root = project(BUILDS)
     variant(root / "v1", root / ".broken", 'version() = "v1"', "version() = missing")
     variant(root / "v1", root / ".incomplete", "tax.rate", "tax.other_rate")
+    variant(root / "v1", root / ".library", '"v1"', '"v3"')
+    (root / ".library" / "main.mpl").unlink()
+    shutil.copy(root / "tax.py", root / ".library")
     (root / "parts").mkdir(exist_ok=True)
     (root / "parts" / "part.mpl").write_text("pub fn part() = 1\n")
     results = outcomes(BUILDS, "-k", "fails: ")
@@ -98,6 +101,11 @@ def test_an_unusable_build_is_reported_at_its_line(
     failure = results[name].failure
     assert failure.startswith("builds.test.mpl:")
     assert [message for message in messages if message not in failure] == []
+
+
+@pytest.mark.slow
+def test_a_library_can_run_a_function_but_no_main(results: dict[str, Outcome]) -> None:
+    assert "this build has no `main`" in results["library"].failure
 
 
 def test_the_tests_of_a_nested_release_are_not_selected() -> None:

@@ -10,7 +10,14 @@ from meshc.build import cache
 from meshc.build.program import Program
 from meshc.cli.dependency_check import directory_of, manifest_warnings, missing_packages
 from meshc.cli.report import Reporter
-from meshc.discovery import MAIN, InputFile, Inputs, ProjectError, discover, is_module, project_root
+from meshc.discovery import (
+    Inputs,
+    ProjectError,
+    add_library_entry,
+    discover,
+    is_module,
+    project_root,
+)
 
 
 def check(
@@ -55,23 +62,6 @@ def check(
     if not diagnostics:
         cache.store(key, Program({}, False, ("", "")))
     return 0
-
-
-def add_library_entry(inputs: Inputs) -> bool:
-    """Add an empty entry file to a library, and return whether the project is one.
-
-    A library has a manifest and modules, but no entry point.
-    """
-    manifest = inputs.manifest
-    is_library = (
-        manifest is not None
-        and b"entrypoint" not in manifest
-        and bool(inputs.files)
-        and all(file.relative != MAIN[0] for file in inputs.files)
-    )
-    if is_library:
-        inputs.files.append(InputFile(MAIN[0], MAIN[0], b""))
-    return is_library
 
 
 def watch(path: str, *, no_color: bool = False, hints: bool = False, python: bool = False) -> int:

@@ -8,10 +8,9 @@ from collections.abc import Sequence
 from typing import Final, get_args
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
-from meshc.cli.commands.check import add_library_entry
 from meshc.cli.node_client import try_write
 from meshc.cli.report import Reporter
-from meshc.discovery import ProjectError, discover
+from meshc.discovery import ProjectError, add_library_entry, discover
 from meshc.tools.compat import contract_of
 from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference, Severity

@@ -6,13 +6,31 @@ import marshal
 import os
 from collections.abc import Mapping
 from types import CodeType
+from typing import Final
 
 from meshc.build.incremental import compile_program
 from meshc.build.pipeline import CompilationFailed
 from meshc.confinement import is_within
 from meshc.diagnostics import render
-from meshc.discovery import MANIFEST, ProjectError, discover, project_root
+from meshc.discovery import (
+    MAIN,
+    MANIFEST,
+    InputFile,
+    Inputs,
+    ProjectError,
+    add_library_entry,
+    discover,
+    project_root,
+)
 from meshrt.sim.results import CompiledBuild
+
+# Only a program that uses processes registers its functions by name.
+_LIBRARY_ENTRY: Final = b"""\
+fn main() do
+  let _ = Process.self()
+  panic("this build has no `main`. Pass a function to `Sim.build`")
+end
+"""
 
 
 def compiled_build(codes: Mapping[str, CodeType], path: str) -> CompiledBuild:
@@ -24,7 +42,12 @@ def compiled_build(codes: Mapping[str, CodeType], path: str) -> CompiledBuild:
 
 
 def compile_build(
-    name: str, root: str, test_codes: Mapping[str, CodeType], disabled_passes: frozenset[str]
+    name: str,
+    root: str,
+    test_codes: Mapping[str, CodeType],
+    disabled_passes: frozenset[str],
+    *,
+    measured: bool,
 ) -> CompiledBuild:
     """Compile the project in the directory `name`, as `meshc build` would.
 
@@ -33,6 +56,7 @@ def compile_build(
         root: The absolute path of the test's project, to which `name` is relative.
         test_codes: The modules of the test's own build.
         disabled_passes: The optimizer passes to skip.
+        measured: Whether the test records coverage, to which the current build contributes.
 
     Raises:
         ProjectError: The directory is not a separate project, or the project has errors.
@@ -48,13 +72,23 @@ def compile_build(
     is_inside = directory != root and is_within(directory, root)
     if is_inside and any(is_within(file, directory) for file in files):
         raise ProjectError(
-            f"its files are also modules of this project. Give it its own {MANIFEST}, or move it "
+            f"its files are also modules of this project. Add a {MANIFEST} to it, or move it "
             "to a directory whose name starts with a dot"
         )
     try:
-        program, _ = compile_program(discover(directory), disabled_passes)
+        inputs = _with_entry(discover(directory))
+        program, _ = compile_program(
+            inputs, disabled_passes, measured=measured and directory == root
+        )
     except CompilationFailed as failed:
         errors = (error for error in failed.diagnostics if error.severity == "error")
         text = "\n".join(render(error, color=False) for error in errors)
         raise ProjectError(f"the build does not compile\n{text}") from None
     return compiled_build(program.codes, directory)
+
+
+def _with_entry(inputs: Inputs) -> Inputs:
+    """Add an entry file to a library, on which a test can still run a function."""
+    if add_library_entry(inputs):
+        inputs.files[-1] = InputFile(MAIN[0], os.path.join(inputs.root, *MAIN), _LIBRARY_ENTRY)
+    return inputs

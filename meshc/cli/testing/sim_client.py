@@ -164,7 +164,9 @@ class SimClient:
                 return verdict
             name = failure.name
             try:
-                self._builds[name] = compile_build(name, root, self.codes, self.disabled_passes)
+                self._builds[name] = compile_build(
+                    name, root, self.codes, self.disabled_passes, measured=request.measures
+                )
             except ProjectError as error:
                 message = f'Sim.build("{name}"): {error}'
                 test.record_failed(message, None, failure.position or call_site)

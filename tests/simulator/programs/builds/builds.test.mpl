@@ -4,6 +4,8 @@ from Shop import Cart, Counter, Receipt, charge, refund
 
 let offset = 10
 
+@python("tax.rate") fn rate() -> Int
+
 fn helper() = "${Shop.version()} ${offset}"
 
 fn on_v1(function) do
@@ -21,6 +23,7 @@ test("passes: each build runs its own code") do
     Sim.start("c", Sim.build("./v1/", fn -> Sim.note("function", helper()) end))
     Timer.sleep(100)
     assert_eq(Sim.notes("main"), %{"a" => "v1 16 v1", "b" => "v2 19"})
+    assert_eq(Sim.on("a", rate), Ok(16))
     assert_eq(Scenario.ask("a"), Ok("v1 from the scenario"))
     assert_eq(Sim.history("function"), [("c", "v1 10")])
     assert_eq([Sim.on("a", Shop.rate), Sim.on("b", Shop.rate), Ok(Shop.rate())], [
@@ -166,6 +169,15 @@ end
 
 test("fails: missing directory") do
   Sim.run(1, fn -> Sim.build("v0") end)
+end
+
+test("fails: library") do
+  Sim.run(1, fn ->
+    Sim.start("a", Sim.build(".library", fn -> Timer.sleep(1000) end))
+    assert_eq(version(), "v3")
+    Sim.deploy("a", Sim.build(".library"))
+    Timer.sleep(1000)
+  end)
 end
 
 test("fails: compile error") do
