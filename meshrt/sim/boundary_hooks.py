@@ -7,12 +7,13 @@ that also record them in the trace.
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import wraps
+from functools import partial, wraps
 from typing import Any, Final
 
 from meshrt.node.wire.messages import Send, SendMany
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
+from meshrt.sim.recording import call_text, record
 from meshrt.values.preemption_marks import preemptible_passthrough
 
 _FILE_CHANGES: Final = ("write", "write_bytes", "append", "rename", "copy", "delete", "delete_all")
@@ -38,8 +39,14 @@ def _qualified(owner: str, function: str) -> str:
 
 @patches.each_copy("meshrt.std.file")
 def _announce_file_changes(module: Any) -> None:
+    def record_change(name: str, path: str, *arguments: object) -> str:
+        # The path of a shared file would fill the line.
+        text = call_text("File", name, (path.rpartition("../")[2], *arguments))
+        record("file", f"calls {text}")
+        return f"after File.{name}"
+
     for name in _FILE_CHANGES:
-        _reach_after(module, name, lambda *_, event=f"after File.{name}": event)
+        _reach_after(module, name, partial(record_change, name))
 
 
 @patches.each_copy("meshrt.node.remote_pid")

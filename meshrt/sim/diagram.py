@@ -6,16 +6,16 @@ each process instead. The text of an event comes from the program, so it is untr
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Sequence
+from itertools import accumulate
 from typing import Final
 
 from meshrt.sim.results import TEST, Event, Failure
-from meshrt.sim.selection import PROBLEMS, Row, select
+from meshrt.sim.selection import Row, is_problem, select
 from meshrt.system.terminal import cell_width, safe_line
 
-_HEIGHT: Final = 46
+_HEIGHT: Final = 42
 """The maximum number of lines of a diagram, without its heading."""
 _TYPICAL_WIDTH: Final = 72
 """The cells that the selection assumes for a line of text, so that no terminal changes it."""
@@ -24,6 +24,7 @@ _MAX_LINES: Final = 4
 _MAX_TEXT: Final = 220
 """The number of characters of an event's text that a diagram shows at most."""
 _LONG_ID: Final = re.compile(r"\b(?!\d+\b)([0-9a-f]{8})[0-9a-f]{24}\b")
+_LOG_TIME: Final = re.compile(r"^\d{4}-\d\d-\d\dT[\d:.]+Z (?=\[)")
 _ASCII: Final = str.maketrans("│─►◄●┆✗", "|-><*:x")
 
 
@@ -47,9 +48,13 @@ def draw(rows: Sequence[Row], width: int, ascii_only: bool = False) -> list[str]
     names, routes = _routes(rows)
     margin = max(len(f"{rows[-1].event.time:.3f}"), len("time"))
     room = max(width, 40) - margin - 2
-    step = max([2, *map(len, names)]) + 1
-    columns = {name: at * step for at, name in enumerate(names) if step * len(names) <= room // 3}
-    lifelines = "│".ljust(step) * len(columns)
+    titles = [f"{name:2} " for name in names]
+    if sum(map(len, titles)) > room // 3:
+        titles = []
+    columns = dict(
+        zip(names, accumulate(map(len, titles), initial=0), strict=False) if titles else ()
+    )
+    lifelines = "".join("│".ljust(len(title)) for title in titles)
     lines = []
 
     def write(time: str, graph: str, text: str) -> None:
@@ -57,7 +62,7 @@ def draw(rows: Sequence[Row], width: int, ascii_only: bool = False) -> list[str]
         lines.append(f"{time:>{margin}}  {graph}{text}".rstrip())
 
     if columns:
-        write("time", "".join(name.ljust(step) for name in names), "")
+        write("time", "".join(titles), "")
     for row, (source, target) in zip(rows, routes, strict=True):
         if row.omitted:
             write("", lifelines.replace("│", "┆"), _omission(row))
@@ -72,7 +77,7 @@ def draw(rows: Sequence[Row], width: int, ascii_only: bool = False) -> list[str]
             head = "✗" if row.event.kind == "lost" else "►" if end == columns[target] else "◄"
             graph[columns[source]], graph[columns[target]] = "●", head
         elif columns:
-            graph[columns[source]] = "✗" if row.event.kind in PROBLEMS else "●"
+            graph[columns[source]] = "✗" if is_problem(row.event) else "●"
         first, *others = _wrap(_cells(text, ascii_only), room - len(graph) - 2)
         write(f"{row.event.time:.3f}", "".join(graph), "".join(first))
         for part in others:
@@ -129,6 +134,8 @@ def _label(event: Event, source: str, target: str) -> str:
     if event.kind != "message":
         return f"{source}:"
     sender, receiver = (end.partition(" ")[2] for end in _ends(event))
+    if event.subject:
+        return f"{source}: calls"
     if source == receiver:
         return f"{source}: to itself:"
     return f"{source}: {sender} -> {receiver}:" if sender else f"{source}: {receiver} gets"
@@ -142,13 +149,14 @@ def _text(row: Row) -> str:
     """Return the description of a row. A long text loses its middle, because errors come last."""
     event = row.event
     text = _LONG_ID.sub(r"\1…", safe_line(event.text, 20 * _MAX_TEXT))
+    text = _LOG_TIME.sub("", text)
     if len(text) > _MAX_TEXT:
         text = f"{text[: _MAX_TEXT // 2]}…{text[-_MAX_TEXT // 2 :]}"
     verbs = {"note": "note ", "panic": "panic: ", "output": "prints ", "send": "sends "}
     text = verbs.get(event.kind, "") + text
     remarks = [f"in {event.subject}"] if event.subject not in event.text else []
-    if event.position and event.kind in (*PROBLEMS, "timeout"):
-        remarks.append(f"{os.path.basename(event.position[0])}:{event.position[1]}")
+    if event.position and (is_problem(event) or event.kind == "timeout"):
+        remarks.append(f"{event.position[0]}:{event.position[1]}")
     remarks += filter(None, [row.remark])
     return text + (f" ({'; '.join(remarks)})" if remarks else "")
 

@@ -164,6 +164,15 @@ def _trace_turns(module: Any) -> None:
     plain = patches.replace(module.Owner, "finish", finish)
 
 
+@patches.each_copy("meshrt.entities.rules.host")
+def _trace_evictions(module: Any) -> None:
+    def reset(host: object) -> None:
+        _trace_uncommitted_turns(sim.running)
+        plain(host)
+
+    plain = patches.replace(module.Host, "_reset", reset)
+
+
 @patches.on_kill
 def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
     for start in _uncommitted.pop(incarnation, {}).values():

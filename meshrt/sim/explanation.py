@@ -5,14 +5,13 @@ Every sentence states a fact of the trace. None of them guesses at the cause.
 
 from __future__ import annotations
 
-import os
 import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
 from meshrt.sim import diagram
 from meshrt.sim.results import Event, Failure, Position
-from meshrt.sim.selection import PROBLEMS, Row, repeated_notes
+from meshrt.sim.selection import Row, is_problem, repeated_notes
 from meshrt.system.terminal import safe_line
 
 _MAX_KEYS: Final = 3
@@ -59,8 +58,8 @@ def _facts_about(key: str, trace: Sequence[Event]) -> Iterator[str]:
     else:
         latest = sorted({note.machine: note for note in notes}.values(), key=lambda note: note.time)
         yield f"{heading} There are {len(notes)}, and each machine's last is {listed(latest)}."
-        if repeated := repeated_notes(notes):
-            yield f"A note is repeated: {listed([notes[index] for index in repeated])}."
+    if repeated := repeated_notes(notes):
+        yield f"A note is repeated: {listed([notes[index] for index in repeated])}."
 
 
 def _code(
@@ -69,10 +68,10 @@ def _code(
     """Return the source lines of the failed check, of the problems, and of the check's notes."""
     events = [row.event for row in rows]
     positions = [failure.position]
-    positions += [event.position for event in events if event.kind in (*PROBLEMS, "timeout")]
+    positions += [e.position for e in events if is_problem(e) or e.kind == "timeout"]
     positions += [e.position for e in events if e.kind == "note" and e.source in failure.keys]
     lines = [
-        f"{os.path.basename(position[0])}:{position[1]}: {safe_line(code, 160)}"
+        f"{position[0]}:{position[1]}: {safe_line(code, 160)}"
         for position in dict.fromkeys(positions)
         if position is not None and (code := source_line(position).strip())
     ]

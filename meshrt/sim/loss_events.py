@@ -15,7 +15,7 @@ from typing import Any, Final
 from meshrt.node.wire.messages import Call, CallReply, Request, Send, SendMany
 from meshrt.sim import patches
 from meshrt.sim.kernel import Incarnation, mesh_position, sim
-from meshrt.sim.recording import call_text, machine_of, message_text, record, show
+from meshrt.sim.recording import call_text, group_text, machine_of, message_text, record, show
 from meshrt.sim.results import Position
 
 # The number of messages of one mailbox that an event lists.
@@ -87,6 +87,12 @@ def _close(sock: object, reason: str) -> None:
     inbound.sends.clear()
 
 
+def _take(sends: dict[tuple[str, int], deque[int]], address: tuple[str, int], index: int) -> None:
+    sends[address].remove(index)
+    if not sends[address]:
+        del sends[address]
+
+
 def record_arrivals(node: Any, connection: Any, messages: list[Any]) -> None:
     """Record that `messages` have arrived on a connection, or that they have no receiver."""
     sends = _inbound_at(connection._stream._socket).sends
@@ -99,9 +105,8 @@ def record_arrivals(node: Any, connection: Any, messages: list[Any]) -> None:
         for address in addresses:
             if address is None or address not in sends:
                 continue
-            index, (kind, number) = sends[address].popleft(), address
-            if not sends[address]:
-                del sends[address]
+            index, (kind, number) = sends[address][0], address
+            _take(sends, address, index)
             if session is None:
                 _record_loss(index, "the connection has closed")
             elif kind == "reply" and number not in node.cluster.calls._calls:
@@ -162,12 +167,23 @@ def _trace_requests(module: Any) -> None:
 
 
 @patches.each_copy("meshrt.node.driver")
-def _trace_closed_connections(module: Any) -> None:
+def _trace_undeliverable_messages(module: Any) -> None:
     def connection_lost(node: object, connection: Any, reason: str) -> None:
         _close(connection._stream._socket, f"the connection has closed ({reason})")
         plain(node, connection, reason)
 
+    def message_dropped(node: object, connection: Any, message: object, name: str) -> None:
+        sends = _inbound_at(connection._stream._socket).sends
+        if (address := _address(message)) is not None and address in sends:
+            # The earlier messages of the same read have not been delivered yet.
+            queue, type_ = sends[address], name.rpartition(".")[2]
+            index = next((index for index in queue if type_ in sim.trace[index].text), queue[0])
+            _take(sends, address, index)
+            _record_loss(index, f"the build of {sim.running.name} does not know {name}")
+        plain_dropped(node, connection, message, name)
+
     plain = patches.replace(module.Node, "connection_lost", connection_lost)
+    plain_dropped = patches.replace(module.Node, "message_dropped", message_dropped)
 
 
 @patches.each_copy("meshrt.process.groups")
@@ -184,8 +200,7 @@ def _collect_members(module: Any) -> None:
 def _trace_publications(module: Any) -> None:
     def forward(groups: Any, key: Any, message: object) -> None:
         plain(groups, key, message)
-        name = key if isinstance(key, str) else key[0]
-        text = f"the publication of {show((message,))} in the group {show((name,))}"
+        text = f"the publication of {show((message,))} in {group_text(key)}"
         connections = {machine_of(peer.name): peer.connection for peer in groups._sessions()}
         for connection in connections.values():
             _record_send(connection, ("send", 0), text)

@@ -13,12 +13,15 @@ from importlib import import_module
 from typing import Any, Final
 
 from meshrt.sim import loss_events, patches
-from meshrt.sim.kernel import Incarnation, Machine, sim
-from meshrt.sim.recording import machine_of, message_text, record, show
+from meshrt.sim.kernel import Incarnation, Machine, mesh_position, sim
+from meshrt.sim.recording import group_text, machine_of, message_text, record, show
 from meshrt.values import Ok, Variant
 
 # The machine whose messages an incarnation is delivering now.
 _origins: Final[dict[Incarnation, str]] = {}
+
+# The description of the group whose publication an incarnation is delivering now.
+_groups: Final[dict[Incarnation, str]] = {}
 
 
 def record_message(text: str, sender: object = None, receiver: object = None, **fields: Any) -> int:
@@ -44,7 +47,8 @@ def trace_call_on(
     else:
         # A client that finds a machine down has lost nothing.
         text = f"Sim.on fails: {result._0}"
-        sim.record(name, "failure", text, start=start, is_detail=not was_up)
+        position = mesh_position(sys._getframe())
+        sim.record(name, "failure", text, position=position, start=start, is_detail=not was_up)
     return result  # type: ignore[no-any-return]
 
 
@@ -53,7 +57,7 @@ def record_send(process: Any, message: object) -> None:
     running = sys.modules["meshrt.process.core.scheduler"].scheduler.running
     sender = running if running.__class__ is process.__class__ else None
     if process.alive or sender is None:
-        record_message(message_text(message), sender, process)
+        record_message(message_text(message) + _groups.get(sim.running, ""), sender, process)
     else:
         reason = f"the process {process} has exited" if process.number else "the pid is null"
         record("lost", f"{message_text(message)} is lost: {reason}")
@@ -119,6 +123,18 @@ def _trace_peers() -> None:
 
     real_ready = patches.replace(Cluster, "session_ready", ready)
     real_lose = patches.replace(Sessions, "_lose", lose)
+
+
+@patches.each_copy("meshrt.process.groups")
+def _trace_group_deliveries(groups: Any) -> None:
+    def deliver(key: Any, message: object) -> None:
+        _groups[sim.running] = f" in {group_text(key)}"
+        try:
+            real(key, message)
+        finally:
+            _groups.pop(sim.running, None)
+
+    real = patches.replace(groups, "deliver", deliver)
 
 
 @patches.each_copy("meshrt.node.api")

@@ -53,6 +53,11 @@ def entity_text(type_: str, key: bytes) -> str:
     return f"{name}({show((decode_key(key),)) if key else ''})"
 
 
+def group_text(key: str | tuple[str, str]) -> str:
+    """Return the name of a group or a room."""
+    return f"the group {show((key if isinstance(key, str) else key[0],))}"
+
+
 @cache
 def machine_of(node: str) -> str:
     """Return the machine in a node name, or the name itself if it has another host."""

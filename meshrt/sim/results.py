@@ -227,11 +227,17 @@ class Result(NamedTuple):
 
     def replacing(self, old: str, new: str) -> Result:
         """Return the result with the path `new` in place of `old` in its trace and its failure."""
+
+        def moved(position: Position | None) -> Position | None:
+            return position and (position[0].replace(old, new), position[1])
+
         trace = [
-            event._replace(text=event.text.replace(old, new)) if old in event.text else event
+            event._replace(text=event.text.replace(old, new), position=moved(event.position))
+            if old in event.text or (event.position and old in event.position[0])
+            else event
             for event in self.trace
         ]
         if failure := self.failure:
-            at = failure.position and (failure.position[0].replace(old, new), failure.position[1])
+            at = moved(failure.position)
             failure = failure._replace(message=failure.message.replace(old, new), position=at)
         return self._replace(trace=trace, failure=failure)

@@ -17,9 +17,6 @@ from typing import Final, NamedTuple
 
 from meshrt.sim.results import TEST, Event, Failure
 
-PROBLEMS: Final = ("lost", "failure", "panic")
-"""The kinds of events that say that something went wrong."""
-
 # The seconds from which an operation is slow, so that its start is an event of its own.
 _SLOW: Final = 0.25
 
@@ -31,8 +28,11 @@ _IRRELEVANT: Final = 14
 
 _RUNTIME_LOG: Final = re.compile(
     r"mesh node: (lost |partition:|discovery:|\S+ (joined|left)|.* closed during the handshake$)"
-    r"|Mesh panic at |  process: <|  in \S+ at \S+:\d+$"
+    r"|\[mesh-rt\] .* listening on |Mesh panic at |  process: <|  in \S+ at \S+:\d+$"
 )
+_WARNING: Final = re.compile(r"\[(warning|error)\] |^mesh node: ")
+# The commits of a run that say that it cannot continue.
+_SETBACK: Final = re.compile(r"[:;] (fail|refuse): ")
 _DATA: Final = re.compile(r'"[^"]*"|-?\b\w*\d\w*|(?<=[)"]) from [\w-]+(?=:)')
 _PID_OR_TIME: Final = re.compile(r"<[\w.-]+>|\b\d+\.\d{3}\b|\b\d+ ms\b")
 _VALUE: Final = re.compile(r"\b[\w-]*\d[\w-]*")
@@ -97,10 +97,21 @@ def repeated_notes(notes: Sequence[Event]) -> list[int]:
     return [index for index, note in enumerate(notes) if is_rare and note.text == text]
 
 
+def is_problem(event: Event) -> bool:
+    """Return whether an event says that something went wrong."""
+    pattern = {"output": _WARNING, "commit": _SETBACK}.get(event.kind)
+    return event.kind in ("lost", "failure", "panic") or bool(
+        pattern and pattern.search(event.text)
+    )
+
+
 def _candidates(trace: Sequence[Event]) -> Iterator[Row]:
     """Yield the events that a report may show."""
     ends = {event.start: event for index, event in enumerate(trace) if 0 <= event.start < index}
+    first_fault = next((event.time for event in trace if event.kind == "fault"), 0.0)
     for index, event in enumerate(trace):
+        if event.time < first_fault and event.kind != "on" and _is_routine(event):
+            continue
         end = ends.get(index)
         if event.start == index and event.is_detail:
             verb = {"send": "arrives", "turn": "commits"}.get(event.kind, "finishes")
@@ -110,6 +121,13 @@ def _candidates(trace: Sequence[Event]) -> Iterator[Row]:
                 yield Row(event, f"{verb} only at {end.time:.3f}")
         elif not (event.is_detail or (event.kind == "output" and _RUNTIME_LOG.match(event.text))):
             yield Row(event)
+
+
+def _is_routine(event: Event) -> bool:
+    # A start that names its build is not routine.
+    if event.kind == "peer":
+        return event.text.endswith(" joined")
+    return event.kind in ("start", "on") and event.text in ("started", "Sim.on starts")
 
 
 def _values(text: str) -> list[str]:
@@ -149,13 +167,13 @@ class _Events:
         """Return the ranks that an event loses because its kind seldom matters."""
         event = self.events[index]
         is_local = event.kind == "message" and event.source.partition(" ")[0] == event.machine
-        # A start that names its build is not routine.
-        is_routine = event.text == "started" or (event.kind == "peer" and "joined" in event.text)
         series = self.by_shape[self.shapes[index]]
         # The first problem of a series counts the others.
-        if event.kind in PROBLEMS and len(series) > 3 and index != series[0]:
+        if is_problem(event) and len(series) > 3 and index != series[0]:
             return 3 if index == series[-1] else 8
-        return 4 if is_routine or (is_local and self.is_cluster) else 0
+        return (
+            4 if _is_routine(event) or (is_local and self.is_cluster and not event.subject) else 0
+        )
 
     def around(self, index: int, indexes: Sequence[int], rank: float, step: float) -> _Proposals:
         """Propose the members of `indexes` that are next to `index`, the nearest first."""
@@ -194,10 +212,18 @@ class _Events:
                 # A small number is often a coincidence.
                 yield from self.around(index, mentions, rank + (2 if len(term) < 3 else 0.5), 1)
 
+    def undisturbed(self, index: int, rank: float) -> _Proposals:
+        """Propose the next event like the one at `index` and its sequel, for a comparison."""
+        shape, end = self.shapes[index][1:], len(self.shapes)
+        other = next((at for at in range(index + 1, end) if self.shapes[at][1:] == shape), end)
+        for at in range(other, min(other + 5, end)):
+            if self.events[at].time - self.events[other].time < _SLOW / 10:
+                yield rank - self.penalty(at) + (at - other) / 2, at
+
     def with_repetitions(self, index: int, selected: set[int]) -> Row:
         """Return a row, which counts the omitted events of its shape if it is the first problem."""
         row, series = self.rows[index], self.by_shape[self.shapes[index]]
-        if row.event.kind not in PROBLEMS or index != series[0] or selected.issuperset(series):
+        if not is_problem(row.event) or index != series[0] or selected.issuperset(series):
             return row
         last = self.events[series[-1]].time
         return row._replace(remark=f"the first of {len(series)} like this, until {last:.3f}")
@@ -214,11 +240,14 @@ def _faults(events: _Events) -> _Proposals:
                 yield from events.around(index, indexes, rank, 1.5)
                 if at := bisect_left(indexes, index):
                     yield from events.related(indexes[at - 1], rank + 1)
+                    yield from events.undisturbed(indexes[at - 1], rank + 3)
 
 
 def _problems(events: _Events) -> _Proposals:
     """Propose the first and the last of each series of losses and failures, with their context."""
-    problems = [series for (_, kind, _), series in events.by_shape.items() if kind in PROBLEMS]
+    problems = [
+        series for series in events.by_shape.values() if is_problem(events.events[series[0]])
+    ]
     for age, series in enumerate(reversed(problems[-30:])):
         first, rank = series[0], 1 + age / 2
         yield rank, first
@@ -252,12 +281,13 @@ def _stopped_series(events: _Events) -> _Proposals:
         first, last = events.events[series[0]], events.events[series[-1]]
         silence = events.failure.time - last.time
         if machine and len(series) > 2 and silence > 4 * (last.time - first.time) / len(series):
-            rank = 1 if kind == "note" and last.source in events.notes else 7
+            is_awaited = kind == "note" and last.source in events.notes
+            # If the check has read notes, the other series are mostly the test's own requests.
+            rank = 1 if is_awaited else 12 if events.notes else 7
             yield from events.after(series[-1], events.by_machine[machine], rank, 1.5)
             yield from events.before(series[-1], events.by_machine[machine], rank + 3, 2)
-    # An entity or a run that is stuck has its last event soon after a fault or a problem.
     for indexes in events.by_machine.values():
-        yield from events.before(len(events.rows), indexes, 6, 3)
+        yield from events.before(len(events.rows), indexes, 6, 5)
 
 
 def _rare_events(events: _Events) -> _Proposals:
@@ -278,17 +308,18 @@ def _last_events(events: _Events) -> _Proposals:
     if not events.rows:
         return
     end = len(events.rows)
-    # A check that has timed out says little about the last events.
-    is_sudden = events.failure.kind != "eventually"
+    # A check that has timed out, or that follows a wait, says little about the last events.
+    has_timed_out = events.failure.kind == "eventually"
+    is_sudden = not has_timed_out and events.failure.time - events.events[-1].time < 1
     yield 0, end - 1
-    yield from events.before(end, range(end), 1 if is_sudden else 6, 0.6 if is_sudden else 2)
+    yield from events.before(end, range(end), 1 if is_sudden else 7, 0.6 if is_sudden else 3)
     for index in range(max(end - 3, 0), end):
-        yield from events.related(index, 4 if is_sudden else 8)
+        yield from events.related(index, 4 if is_sudden else 11)
     # The values that only one side of a comparison has are its difference.
     message = events.failure.message
     # The first line of a failed assertion is its source code.
     values = message.partition("\n")[2] if events.failure.kind == "assertion" else message
-    counts = Counter(_values(values if is_sudden else ""))
+    counts = Counter(_values("" if has_timed_out else values))
     usual = Counter(counts.values()).most_common(1)
     odd = [value for value, count in counts.items() if count != usual[0][1]]
     yield from events.related(end - 1, 2, (odd or [*counts])[:4])

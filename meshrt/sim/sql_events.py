@@ -10,7 +10,9 @@ from typing import Final
 from meshrt.sim.boundaries import reach
 from meshrt.sim.kernel import sim
 from meshrt.sim.recording import show
-from meshrt.values import Err
+from meshrt.values import Err, Ok
+
+_SHOWN_ROWS: Final = 3
 
 # These only name an event, so they need not understand every statement.
 _OPERATION: Final = re.compile(r"(?:\s|\(|--.*\n|/\*(?s:.*?)\*/)*([a-z]*)", re.IGNORECASE)
@@ -41,19 +43,23 @@ def before_statement(sql: str) -> None:
 def after_statement(sql: str, parameters: Sequence[str], result: object) -> None:
     """Announce that the database has run a statement. The machine has not seen its `result` yet."""
     statement = " ".join(sql.split()) + (f" with [{show(parameters)}]" if parameters else "")
-    value = getattr(result, "_0", None)
     if isinstance(result, Err):
-        sim.record(sim.running.name, "failure", f"{statement} failed: {value}")
+        sim.record(sim.running.name, "failure", f"{statement} failed: {result._0}")
     else:
-        sim.record(sim.running.name, "sql", statement + _outcome_text(sql, value))
+        sim.record(sim.running.name, "sql", statement + _outcome_text(sql, result))
     reach(f"after sql {_label(sql)}")
 
 
-def _outcome_text(sql: str, value: object) -> str:
-    if not isinstance(value, int):
-        return f" returns {show((value,))}"
-    is_write = operation(sql) in ("INSERT", "UPDATE", "DELETE", "REPLACE", "WITH")
-    return f" changes {value} row{'s' * (value != 1)}" if is_write else ""
+def _outcome_text(sql: str, result: object) -> str:
+    from meshrt.sql.rows import sqlite_table
+
+    if isinstance(result, tuple):
+        names, rows = result
+        rest = f" and {len(rows) - _SHOWN_ROWS} more rows" if len(rows) > _SHOWN_ROWS else ""
+        return f" returns {show((sqlite_table(names, rows[:_SHOWN_ROWS]),))}{rest}"
+    if isinstance(result, Ok) and operation(sql) in ("INSERT", "UPDATE", "DELETE", "REPLACE"):
+        return f" changes {result._0} row{'s' * (result._0 != 1)}"
+    return ""
 
 
 def result_lost(sql: str) -> None:

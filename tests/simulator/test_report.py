@@ -216,6 +216,18 @@ def test_diagram_shows_only_the_sends_that_are_slow_or_never_arrive() -> None:
     assert texts == ["sends slow (arrives only at 9.000)", "sends held (never arrives)"]
 
 
+def test_diagram_compares_interrupted_work_with_its_next_undisturbed_occurrence() -> None:
+    trace = [
+        *traffic(0, 100),
+        Event(100, "a", "file", "appends"),
+        Event(100, "", "fault", "crash a"),
+    ]
+    trace += traffic(101, 200)
+    for time in range(200, 210):
+        trace += [Event(time, "b", "file", "appends"), Event(time, "b", "output", f"{time} is out")]
+    assert "200 is out" in drawn([*trace, *traffic(210, 300)])
+
+
 def test_long_text_keeps_its_end() -> None:
     assert drawn([Event(0, "a", "failure", "long " * 99 + "the error")]).endswith("the error")
 

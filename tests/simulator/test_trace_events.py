@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from meshrt.sim.entity_events import _change_text
 from tests.simulator.running import outcomes
 
@@ -33,6 +35,29 @@ def test_report_names_lost_messages_failed_calls_and_the_notes_of_the_check() ->
     assert 'The check read the notes "result". They are "none" on b at T.' in report
     assert 'notes "other"' not in report
     assert re.search(r'messages.test.mpl:\d+: Sim.always\("has a result", fn', report)
+
+
+@pytest.mark.slow
+def test_trace_describes_commits_steps_statements_and_leases() -> None:
+    (outcome,) = outcomes("reports/durable.test.mpl", "--sim-seed", "0").values()
+    assert not outcome.failure
+    trace = normalized(outcome.output)
+    for event in (
+        'a lease gets the lease "writer" with token 1',
+        'a sql SELECT $1 AS word with ["tea"] returns [%{"word" => "tea"}]',
+        'a lease releases the lease "writer" with token 1',
+        "a failure DELETE FROM missing failed: no such table",
+        'a commit commits Till().pay() with id "first": new state 1, reply 1',
+        'a commit Till().pay() with id "first" is a repetition, and gets the stored reply 1',
+        'a file calls File.write("log.txt", "ready")',
+        "a on Sim.on returns 1",
+        "a lost the handler has run, but is never committed: Till().pay(): state 1 -> 2, reply 2",
+        "a failure Sim.on fails: down",
+        "a lost step charge(7) has returned, but the journal does not have its outcome",
+        'a run resumes checkout("o7") from its journal',
+        'a step step charge(7) [attempt 2, idempotency key UID-1] returns Ok("receipt 7")',
+    ):
+        assert event in trace
 
 
 def test_change_of_a_long_state_shows_the_fields_that_differ() -> None:
