@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any, Final
 
 from meshrt.sim import patches, step_events, workflow_events
-from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.sim.message_events import record_message
 from meshrt.sim.recording import call_text, entity_text, machine_of, record, show
 
@@ -76,7 +76,7 @@ def _turn_text(turn: Any) -> str:
 
 
 def _change_text(before: str, after: str) -> str:
-    """Return `before -> after`, without most of what two long texts have in common."""
+    """Return `before -> after`, without most of what two long states have in common."""
     if len(before) + len(after) <= _LONG_STATES:
         return f"{before} -> {after}"
     old, new = before.split(", "), after.split(", ")
@@ -173,7 +173,7 @@ def _trace_evictions(module: Any) -> None:
     plain = patches.replace(module.Host, "_reset", reset)
 
 
-@patches.on_kill
+@on_kill
 def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
     for start in _uncommitted.pop(incarnation, {}).values():
         turn = sim.trace[start]

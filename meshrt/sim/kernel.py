@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
 from greenlet import getcurrent, greenlet
 
-from meshrt.sim import patches
 from meshrt.sim.coverage import Coverage
 from meshrt.sim.results import Event, Failure, Fault, Options, Position, Result, Truncation
 from meshrt.values.preemption_marks import FOREIGN
@@ -26,6 +25,14 @@ _EPOCH: Final = 1_800_000_000.0
 
 # The virtual time before a failure in which a read of notes counts as part of the failed check.
 _CHECK_SECONDS: Final = 0.001
+
+_KILL_HOOKS: Final[list[Callable[[Incarnation], None]]] = []
+
+
+def on_kill(hook: Callable[[Incarnation], None]) -> Callable[[Incarnation], None]:
+    """Register `hook(incarnation)` to run when an incarnation dies, before its resources close."""
+    _KILL_HOOKS.append(hook)
+    return hook
 
 
 class Resource(Protocol):
@@ -135,7 +142,7 @@ class Incarnation:
         if not self.alive:
             return
         self.alive = False
-        for hook in patches.KILL:
+        for hook in _KILL_HOOKS:
             hook(self)
         while self.resources:
             self.resources.pop(0).close()

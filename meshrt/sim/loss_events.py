@@ -14,7 +14,7 @@ from typing import Any, Final
 
 from meshrt.node.wire.messages import Call, CallReply, Request, Send, SendMany
 from meshrt.sim import patches
-from meshrt.sim.kernel import Incarnation, mesh_position, sim
+from meshrt.sim.kernel import Incarnation, mesh_position, on_kill, sim
 from meshrt.sim.recording import call_text, group_text, machine_of, message_text, record, show
 from meshrt.sim.results import Position
 
@@ -283,11 +283,11 @@ def _trace_processes(module: Any) -> None:
 
 def _unread_text(process: Any) -> str:
     messages = [*process.skipped, *process.mailbox]
-    texts = [*map(message_text, messages[:_LISTED]), *["…"][: len(messages) > _LISTED]]
-    return f"{len(messages)} unread message{'s' * (len(messages) > 1)}: {', '.join(texts)}"
+    listed = [*map(message_text, messages[:_LISTED]), *["…"][: len(messages) > _LISTED]]
+    return f"{len(messages)} unread message{'s' * (len(messages) > 1)}: {', '.join(listed)}"
 
 
-@patches.on_kill
+@on_kill
 def _trace_crash(incarnation: Incarnation) -> None:
     incarnation.enter()
     try:

@@ -13,7 +13,6 @@ _F = TypeVar("_F", bound=Callable[..., object])
 PROCESS: Final[list[Callable[[], object]]] = []
 COPIES: Final[dict[str, list[Callable[[Any], object]]]] = {}
 START: Final[list[Callable[[Incarnation], object]]] = []
-KILL: Final[list[Callable[[Incarnation], object]]] = []
 SWITCH: Final[list[Callable[[Incarnation], object]]] = []
 
 
@@ -40,12 +39,6 @@ def each_copy(*modules: str) -> Callable[[_F], _F]:
 def on_start(hook: _F) -> _F:
     """Register `hook(incarnation)` to run inside each incarnation, before its runtime starts."""
     START.append(hook)
-    return hook
-
-
-def on_kill(hook: _F) -> _F:
-    """Register `hook(incarnation)` to run when an incarnation dies, before its resources close."""
-    KILL.append(hook)
     return hook
 
 

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
-from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.sim.recording import RUNS, current_subject, entity_text, show
 from meshrt.values.preemption_marks import preemptible_passthrough
 
@@ -26,7 +26,7 @@ def outcomes_committed(run: str) -> None:
     _unrecorded.pop(run, None)
 
 
-@patches.on_kill
+@on_kill
 def _trace_unrecorded_outcomes(incarnation: Incarnation) -> None:
     for run, (executor, call) in _unrecorded.items():
         if executor is incarnation:
