@@ -83,7 +83,7 @@ async def fill(store: SqlStore) -> None:
         ],
         journal=[JournalRow("b", key, stream, n, b"j") for stream in "aB" for n in (1, 9, 10)],
         runs=[RunRow("b", key, "s", "running", 1, 2**62, "é\x85\u2029")],
-        claim=["lease:held", "lease:free"],
+        claim={"lease:held": 1, "lease:free": 1},
     )
     await node.commit(
         consumed=[(4, 7)],
@@ -177,7 +177,7 @@ def test_import_restores_every_row_and_exports_the_same_bytes(
             Claim("lease:free", None, 1, True),
             Claim("lease:held", None, 1, False),
         ]
-        await node.commit(messages=[message(b"5")], claim=["lease:held"])
+        await node.commit(messages=[message(b"5")], claim={"lease:held": 2})
         assert [(row.id, row.arguments) for row in await node.due(now=0)] == [(1, b"1"), (5, b"5")]
         assert (await node.claims())[1].epoch == 2
 
@@ -279,9 +279,10 @@ def test_import_needs_a_store_without_data_or_members(
 ) -> None:
     async def hold_leases(opened: SqlStore) -> None:
         node = await joined(opened)
-        await node.commit(claim=["lease:held", "lease:free", "lease:other", "shard:Old:1"])
+        names = "lease:held", "lease:free", "lease:other", "shard:Old:1"
+        await node.commit(claim=dict.fromkeys(names, 1))
         await node.commit(release=["lease:held"])
-        await node.commit(claim=["lease:held"])
+        await node.commit(claim={"lease:held": 2})
         await node.commit(release=["lease:held"])
 
     def refusal() -> str:

@@ -62,7 +62,7 @@ class Batch:
         self.trims: list[tuple[str, bytes, str, int]] = []
         self.runs: list[RunRow] = []
         self.released_requests: list[tuple[str, bytes, bytes]] = []
-        self.claim: list[str] = []
+        self.claim: dict[str, int] = {}
         self.release: list[str] = []
         self.purge: int | None = None
         self.wants_ids = False

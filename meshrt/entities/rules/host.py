@@ -380,7 +380,12 @@ class Host:
         claimable_shards = [
             name for name in self.to_claim if name not in self.held and name not in later
         ]
-        batch.claim += (name for name in claimable_shards if name not in self.to_release)
+        # A claim must directly follow the epoch in the view. The member would otherwise not know
+        # whether the owner in between has released it or has failed.
+        claims = self.membership.claims
+        for name in claimable_shards:
+            if name not in self.to_release:
+                batch.claim[name] = claims[name].epoch + 1 if name in claims else 1
         self.to_claim = {n: None for n in self.to_claim if n in self.to_release or n in later}
         self.to_release = {name: None for name in self.to_release if name in later}
 

@@ -14,7 +14,8 @@ a failover to a synchronous replica. A plain read can show a write that is not d
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from types import MappingProxyType
 from typing import Any, Final, NamedTuple, Protocol
 
 Key = str | int | None
@@ -319,8 +320,8 @@ class Commit(NamedTuple):
         runs: Rows to insert or replace.
         released_requests: The retained requests that now expire after `ID_LIFETIME`, each as type,
             key and id. They may belong to any member. Other and missing requests are left alone.
-        claim: Names to claim. A name without an owner gets this member as its owner and the next
-            epoch, which is 1 for a new name. A name with an owner is left alone.
+        claim: Names to claim, each with its next epoch, which is 1 for a new name. A name is left
+            alone if it has an owner, or if its epoch does not directly precede that one.
         release: Names to release. A name that this member does not own is left alone.
         purge: A `Member.age`, or None for no purge. A purge deletes the expired requests, and the
             tombstones in this member's shards that were written at a lower age. One from an earlier
@@ -343,7 +344,7 @@ class Commit(NamedTuple):
     trims: Sequence[tuple[str, bytes, str, int]] = ()
     runs: Sequence[RunRow] = ()
     released_requests: Sequence[tuple[str, bytes, bytes]] = ()
-    claim: Sequence[str] = ()
+    claim: Mapping[str, int] = MappingProxyType({})
     release: Sequence[str] = ()
     purge: int | None = None
     wants_ids: bool = False

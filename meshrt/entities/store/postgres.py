@@ -573,11 +573,11 @@ def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
 def _claim_changes(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if not (commit.claim or commit.release):
         return {}
-    claimed = f"unnest({parameters.add((str, commit.claim))})"
+    claimed = f"{parameters.table((str, int), [*commit.claim.items()])} AS wanted (name, epoch)"
     return {
         "turn": f"{tables.CHANGE_CLAIMS} WHERE {_PASSED} RETURNING 1",
         "claimed": tables.CLAIM.format(
-            rows=f"SELECT *, $1, 1, 0 FROM {claimed} WHERE EXISTS (SELECT FROM turn)"
+            rows=f"SELECT name, $1, epoch, 0 FROM {claimed} WHERE EXISTS (SELECT FROM turn)"
         ),
         "released": f"""
             UPDATE _mesh_store_claims SET owner = NULL, released = 1

@@ -270,7 +270,7 @@ class SqliteStore(SqlStore):
             (_WRITE_REQUESTS, _plain(commit.requests)),
             _insert(tables.WRITE_MESSAGES, [message[:-1] for message in commit.messages]),
             (_NEW_IDS, [(len(commit.messages),)] if commit.wants_ids else []),
-            _insert(tables.CLAIM, [(name, me, 1, 0) for name in commit.claim]),
+            _insert(tables.CLAIM, [(name, me, epoch, 0) for name, epoch in commit.claim.items()]),
             (
                 "UPDATE _mesh_store_claims SET owner = NULL, released = 1 "
                 "WHERE name = ? AND owner = ?",

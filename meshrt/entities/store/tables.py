@@ -126,8 +126,8 @@ WHERE type = $1 AND key = $2 AND stream = $3 AND position >= {start} ORDER BY po
 WRITE_MESSAGES: Final = f"INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS}) {{rows}}"
 CLAIM: Final = """
 INSERT INTO _mesh_store_claims AS claim {rows}
-ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = claim.epoch + 1, released = 0
-WHERE claim.owner IS NULL"""
+ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = excluded.epoch, released = 0
+WHERE claim.owner IS NULL AND claim.epoch + 1 = excluded.epoch"""
 # A client can repeat a call in the next life of the cluster, so a tombstone with replies counts as
 # written at the start of that life. A map without entries takes one byte.
 OLD_TOMBSTONES: Final = f"""

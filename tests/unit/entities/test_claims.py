@@ -19,4 +19,4 @@ def test_commit_never_claims_a_shard_that_it_releases() -> None:
     host.is_closed = True
     host.apply_view(View([me], 2, [Claim(shard, me.id, 1, False) for shard in shards]), 0.0, 0)
     batch = host.collect(0.0, 0)
-    assert (batch.claim, batch.release) == ([], shards)
+    assert (batch.claim, batch.release) == ({}, [*shards])

@@ -49,10 +49,16 @@ class Node:
             self.leases.withdraw("export", self.holder)
             self.holder = None
 
+    def step(self) -> None:
+        with suppress(StopIteration):
+            self.writer.step().send(None)
+
+    def is_due(self) -> bool:
+        return not self.writer.has_left and self.writer.next_due() <= self.cluster.time
+
     def tick(self) -> None:
-        while self.reaches_store and self.writer.next_due() <= self.cluster.time:
-            with suppress(StopIteration):
-                self.writer.step().send(None)
+        while self.reaches_store and self.is_due():
+            self.step()
             if not self._may_run():
                 self.finish()
         if not self._may_run():
@@ -194,6 +200,28 @@ def test_claim_of_a_contender_that_has_given_up_is_released() -> None:
     b.finish()
     cluster.run(0.5)
     assert not a.leases._leases and not b.leases._leases
+
+
+def about_to_claim(node: Node) -> Node:
+    """Let `node` see that the lease is free, and return it before its next commit."""
+    node.leases.request("export", "slow")
+    node.cluster.time += TICK
+    while not node.host.to_claim:
+        node.step()
+    return node
+
+
+def test_contender_that_has_missed_a_holder_and_its_release_does_not_wait() -> None:
+    cluster = Cluster()
+    a, b = cluster.nodes[0], about_to_claim(cluster.nodes[1])
+    a.leases.request("export", "a")
+    a.tick()
+    a.finish()
+    a.tick()
+    while b.host.to_claim:
+        b.step()
+    cluster.run(0.1)
+    assert cluster.grants == [("a", 1), ("slow", 2)]
 
 
 @pytest.mark.parametrize("seed", sampled(range(6), 6))

@@ -227,7 +227,9 @@ async def test_commit_stores_every_field(nodes: Nodes) -> None:
     )
     rows = [state(b"", b""), state(b"a\0b", bytes(range(256)) * 4096), state(b"gone", None)]
     sent = message(b"\0\xff", 5, b"\0name")._replace(attempts=2, sent=3, crashes=4)
-    assert await node.commit(states=rows, requests=[request(b"\0")], messages=[sent], claim=[SHARD])
+    assert await node.commit(
+        states=rows, requests=[request(b"\0")], messages=[sent], claim={SHARD: 1}
+    )
     other = nodes.connect()
     assert (await other.view(None)).members == [node.member]
     assert await node.states(b"", b"a", b"a\0b", b"gone") == rows
@@ -259,7 +261,7 @@ async def test_operations_accept_empty_arguments(nodes: Nodes) -> None:
 async def test_durable_reads_change_nothing(nodes: Nodes) -> None:
     node = await nodes.join(1)
     node.member = node.member._replace(pins=(1,))
-    await node.commit(states=[state(b"k")], claim=[SHARD])
+    await node.commit(states=[state(b"k")], claim={SHARD: 1})
     plain = await node.store.view(None)
     assert (await node.store.view(None, 1))[:3] == plain[:3]
     assert (await node.store.view(plain.version, 1, True))[:3] == (*plain[:2], None)
@@ -332,7 +334,7 @@ async def test_rejected_commit_writes_nothing(nodes: Nodes) -> None:
     node = await nodes.join(1)
     keys = [b"%d" % n for n in range(5)]
     await node.commit(
-        claim=[SHARD],
+        claim={SHARD: 1},
         messages=[message(key, 1, key, key) for key in keys],
         states=[state(b"gone", None)],
         requests=[request(b"old")],
@@ -358,7 +360,7 @@ async def test_rejected_commit_writes_nothing(nodes: Nodes) -> None:
             crashes=[(stored[4].id, 1)],
             cancelled=[("Cart", b"2", b"2")],
             cleared=[("Cart", b"3")],
-            claim=["lease:new"],
+            claim={"lease:new": 1},
             release=[SHARD],
             purge=9,
             wants_ids=seq != 1,
@@ -395,7 +397,7 @@ async def test_receipt_has_the_ids_of_messages_without_an_earlier_cast(nodes: No
         requests=[request(b"id")],
         consumed=references(await node.due(b"done")),
         messages=[message(b"new", key=key) for key in keys],
-        claim=[SHARD],
+        claim={SHARD: 1},
         wants_ids=True,
     )
     ids = [each.id for each in await node.due(b"done", b"timer", b"", now=0)]
@@ -452,17 +454,19 @@ async def test_claims_change_owner_only_through_release_or_eviction(nodes: Nodes
         return sorted(view.claims)
 
     assert await changed() == []
-    await first.commit(claim=["a", "b"])
-    await second.commit(claim=["a"], release=["b"])
-    await first.commit(claim=["a"])
+    await first.commit(claim={"a": 1, "b": 1})
+    await second.commit(claim={"a": 2}, release=["b"])
+    await first.commit(claim={"a": 2})
     assert await changed() == [Claim("a", 1, 1, False), Claim("b", 1, 1, False)]
     await first.commit(release=["a"])
     await second.store.evict(1, first.member.seq - 1)
     assert await changed() == [Claim("a", None, 1, True), Claim("b", 1, 1, False)]
     await second.store.evict(1, first.member.seq)
     assert await changed() == [Claim("a", None, 1, True), Claim("b", None, 1, False)]
-    assert not await first.commit(claim=["a"])
-    await second.commit(claim=["a", "b"])
+    assert not await first.commit(claim={"a": 2})
+    await second.commit(claim={"a": 1, "b": 3})
+    assert await changed() == [Claim("a", None, 1, True), Claim("b", None, 1, False)]
+    await second.commit(claim={"a": 2, "b": 2})
     assert await changed() == [Claim("a", 2, 2, False), Claim("b", 2, 2, False)]
 
 
@@ -473,7 +477,7 @@ async def test_either_a_commit_or_a_concurrent_eviction_takes_effect(nodes: Node
         node.member = Member(id, f"n{id}", ())
         await node.store.join(node.member)
         receipt, _ = await together(
-            partial(node.commit, claim=[str(id)]), partial(rival.store.evict, id, 0)
+            partial(node.commit, claim={str(id): 1}), partial(rival.store.evict, id, 0)
         )
         committed = receipt is not None
         view = await rival.store.view(None)
@@ -485,7 +489,10 @@ async def test_either_a_commit_or_a_concurrent_eviction_takes_effect(nodes: Node
 async def test_concurrent_claims_have_one_winner(nodes: Nodes) -> None:
     first, second = await nodes.join(1), await nodes.join(2)
     names = [f"shard:Cart:{number}" for number in range(256)]
-    await together(partial(first.commit, claim=names), partial(second.commit, claim=names[::-1]))
+    await together(
+        partial(first.commit, claim=dict.fromkeys(names, 1)),
+        partial(second.commit, claim=dict.fromkeys(reversed(names), 1)),
+    )
     assert {claim[1:] for claim in await first.claims()} in ({(1, 1, False)}, {(2, 1, False)})
 
 
@@ -537,8 +544,8 @@ async def test_scan_of_casts_finds_each_entity_of_the_member_once(nodes: Nodes) 
     keys["b"][0] = b""
     casts = [message(b"", key=key)._replace(shard=shard) for shard in keys for key in keys[shard]]
     unrelated = [message(b"", 1)._replace(shard="a"), message(b"")._replace(type="D", shard="a")]
-    await node.commit(claim=["a", "b", "z"], messages=[*casts, *casts[::-1], *unrelated])
-    await other.commit(claim=["foreign"])
+    await node.commit(claim=dict.fromkeys("abz", 1), messages=[*casts, *casts[::-1], *unrelated])
+    await other.commit(claim={"foreign": 1})
     found = await pages(node, CASTS)
     expected = [*keys["a"], *keys["b"], b"foreign000", b"free000", *keys["z"]]
     assert [key for page in found for key in page.keys] == expected
@@ -553,7 +560,7 @@ async def test_scan_of_timers_pages_through_equal_due_times(nodes: Nodes) -> Non
     timers = [message(b"", 7, key=key) for key in keys]
     timers += [message(b"", due, key=key) for due, key in ((1000, b"last"), (3, b""), (4, b""))]
     unrelated = [message(b"", 1001), message(b""), message(b"", 1)._replace(type="D")]
-    await node.commit(claim=[SHARD], messages=timers + unrelated)
+    await node.commit(claim={SHARD: 1}, messages=timers + unrelated)
     found = await pages(node, TIMERS)
     assert [key for page in found for key in page.keys] == [b"", *keys, b"last"]
     assert [page.rows for page in found] == [1024, 1024, 55]
@@ -591,7 +598,7 @@ async def test_crashes_are_recorded_without_moving_the_message(nodes: Nodes) -> 
 @conformance
 async def test_message_ids_are_not_reused(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    await node.commit(claim=[SHARD], messages=[message(b"first")])
+    await node.commit(claim={SHARD: 1}, messages=[message(b"first")])
     (first,) = await node.due()
     await node.commit(consumed=references([first]), messages=[message(b"second")])
     (second,) = await node.due()
@@ -603,7 +610,7 @@ async def test_cancellation_affects_only_timers_of_earlier_commits(nodes: Nodes)
     node = await nodes.join(1)
     old = [message(name, 1, name) for name in (b"replaced", b"kept")]
     old += [message(b"cleared", 1, b"replaced", b"x"), message(b"unnamed", 1, None, b"x")]
-    await node.commit(claim=[SHARD], messages=old)
+    await node.commit(claim={SHARD: 1}, messages=old)
     await node.commit(
         consumed=references((await node.due())[:1]),
         cancelled=[("Cart", b"k", b"replaced")],
@@ -618,7 +625,7 @@ async def test_cancellation_affects_only_timers_of_earlier_commits(nodes: Nodes)
 @conformance
 async def test_retry_postpones_a_message_and_accepts_any_error_text(nodes: Nodes) -> None:
     node = await nodes.join(1)
-    await node.commit(claim=[SHARD], messages=[message(b"m")])
+    await node.commit(claim={SHARD: 1}, messages=[message(b"m")])
     (stored,) = await node.due()
     assert await node.commit(retries=[Retry(stored.id, 2000, 1, "a\0b \udc80 é")])
     assert await node.due() == []
@@ -633,11 +640,11 @@ async def test_purge_deletes_only_expired_requests_and_old_tombstones(nodes: Nod
     other.member = other.member._replace(age=9)
     await other.commit(
         states=[state(b"foreign", None), state(b"other shard", None, OTHER_SHARD)],
-        claim=[OTHER_SHARD],
+        claim={OTHER_SHARD: 1},
     )
     old = [state(b"old", None), state(b"rewritten", None), state(b"live")]
     requests = [request(b"expired"), request(b"renewed"), request(b"valid")]
-    await node.commit(states=[*old, state(b"revived", None)], requests=requests, claim=[SHARD])
+    await node.commit(states=[*old, state(b"revived", None)], requests=requests, claim={SHARD: 1})
     await node.commit(states=[state(b"revived")])
     await expire(node.store, b"expired", b"renewed")
     node.member = node.member._replace(age=10)
@@ -661,7 +668,7 @@ async def test_purge_deletes_the_tombstones_of_an_earlier_life(nodes: Nodes) -> 
     await former.commit(states=[state(b"earlier", None), state(b"live")])
     await former.store.evict(1, 1)
     node = await nodes.join(2)
-    await node.commit(states=[state(b"recent", None)], claim=[SHARD])
+    await node.commit(states=[state(b"recent", None)], claim={SHARD: 1})
     await node.commit(purge=0)
     assert [row.key for row in await node.states(b"earlier", b"live", b"recent")] == [
         b"live",
@@ -676,7 +683,7 @@ async def test_tombstone_with_replies_lasts_into_the_next_life(nodes: Nodes) -> 
     await former.commit(states=[state(b"earlier", None)._replace(replies=b"replies")])
     await former.store.evict(1, 1)
     node = await nodes.join(2)
-    await node.commit(claim=[SHARD])
+    await node.commit(claim={SHARD: 1})
     await node.commit(purge=-1)
     assert await node.states(b"earlier")
     await node.commit(purge=1)

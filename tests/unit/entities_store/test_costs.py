@@ -173,7 +173,7 @@ def test_work_does_not_grow_with_the_backlog(
         store.timeout = 60
         for each, shard in (node, SHARD), (other, OTHER_SHARD):
             await store.join(each.member)
-            await each.commit(claim=[shard])
+            await each.commit(claim={shard: 1})
         if isinstance(store, PostgresStore):
             for table in "messages", "states", "requests":
                 await store.select(

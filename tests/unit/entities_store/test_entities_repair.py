@@ -343,7 +343,7 @@ def test_delete_keeps_an_entity_that_was_upgraded_in_the_meantime(program: Progr
 
 
 def test_delete_goes_through_a_member_that_claims_the_shard_first(program: Program) -> None:
-    program.before("write_if", lambda: program.commit(claim=shards_of(CART)))
+    program.before("write_if", lambda: program.commit(claim=dict.fromkeys(shards_of(CART), 1)))
     program.before("view", program.serve)
     assert program.report("delete Main.Cart --all --yes")["deleted"] == 3
     # Only the member writes a tombstone without replies.
@@ -365,7 +365,7 @@ def test_delete_evicts_a_crashed_owner_without_storing_a_request(
         assert not await program.requests()
 
     monkeypatch.setenv("MESH_LEASE_MS", "100")
-    program.write(claim=shards_of(CART))
+    program.write(claim=dict.fromkeys(shards_of(CART), 1))
     program.before("view", check)
     assert program.report("delete Main.Cart b --yes")["deleted"] == 1
     assert program.keys() == ["a1", "a2"]
@@ -375,7 +375,7 @@ def test_delete_takes_over_from_an_owner_that_leaves(program: Program) -> None:
     async def leave() -> None:
         await program.commit(release=shards_of(CART) if await program.requests() else ())
 
-    program.write(claim=shards_of(CART))
+    program.write(claim=dict.fromkeys(shards_of(CART), 1))
     program.before("view", leave)
     assert program.report("delete Main.Cart b --yes")["deleted"] == 1
     assert program.keys() == ["a1", "a2"] and program.ids() == [1, 2, 3, 4, 5]
@@ -391,7 +391,7 @@ def test_delete_withdraws_a_request_behind_a_backlog(
     now = [0]
     clock = SimpleNamespace(**vars(trio) | {"current_time": lambda: now[0]})
     monkeypatch.setattr(deletion, "trio", clock)
-    program.write(claim=shards_of(CART))
+    program.write(claim=dict.fromkeys(shards_of(CART), 1))
     program.before("view", let_time_pass)
     status, text = program.run("delete Main.Cart a1 --yes")
     assert status == 1 and "older casts are waiting" in text
@@ -405,7 +405,7 @@ def test_delete_withdraws_a_request_that_has_failed(program: Program) -> None:
         retries = [Retry(id, 9, 1, "rejected") for id, _ in await program.requests()]
         await program.commit(retries=retries)
 
-    program.write(claim=shards_of(CART))
+    program.write(claim=dict.fromkeys(shards_of(CART), 1))
     program.before("view", fail)
     assert program.report("delete Main.Cart b --yes")["failed"][0]["error"] == "rejected"
     assert program.ids() == [1, 2, 3, 4, 5]
@@ -417,7 +417,7 @@ def test_terminated_delete_withdraws_its_requests(program: Program) -> None:
         if await program.requests():
             signal.raise_signal(signal.SIGTERM)
 
-    program.write(claim=shards_of(CART))
+    program.write(claim=dict.fromkeys(shards_of(CART), 1))
     program.before("view", terminate)
     assert program.run("delete Main.Cart --all --yes")[0] == 143
     assert program.ids() == [1, 2, 3, 4, 5]
@@ -434,7 +434,7 @@ def test_delete_withdraws_requests_whose_insertion_got_no_reply(
 
     original = SqlStore.write
     monkeypatch.setattr(SqlStore, "write", write)
-    program.write(claim=shards_of(CART))
+    program.write(claim=dict.fromkeys(shards_of(CART), 1))
     program.before("view", program.commit)
     status, text = program.run("delete Main.Cart b --yes")
     assert status == 1 and "connection lost" in text and program.ids() == [1, 2, 3, 4, 5]

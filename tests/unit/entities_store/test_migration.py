@@ -186,7 +186,7 @@ def test_migration_keeps_every_row_usable(old: OldStore) -> None:
         assert view.members == [] and {claim.owner for claim in view.claims or ()} == {None}
         node = Node(store, Member(1, "", (LEDGER,)))
         assert await store.join(node.member) == 1 and len(migrations) == 1
-        await node.commit(claim=[claim.name for claim in view.claims or ()])
+        await node.commit(claim={claim.name: claim.epoch + 1 for claim in view.claims or ()})
         keys = [encode_key(name) for name in ("ann", "cy", "gone")]
         ids = [(LEDGER, keys[0], id) for id in (b"1", b"2")]
         states, requests, _ = await store.load([(LEDGER, key) for key in keys], ids)

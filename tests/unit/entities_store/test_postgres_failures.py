@@ -32,7 +32,9 @@ from tests.unit.entities_store.rows import Node, message, references, request, s
 pytestmark = pytest.mark.external
 
 MEMBER = Member(1, "a@host:1", ("Cart",))
-COMMIT = Commit(MEMBER._replace(seq=1), [StateRow("Cart", b"k", "s", "Int", b"", b"")], claim=["s"])
+COMMIT = Commit(
+    MEMBER._replace(seq=1), [StateRow("Cart", b"k", "s", "Int", b"", b"")], claim={"s": 1}
+)
 
 
 @pytest.fixture
@@ -99,7 +101,7 @@ def test_statements_that_wait_for_each_other(admin: Any, connect: Any, isolation
     assert race(admin, *calls) == [Receipt([]), None, None]
     assert trio.run(a.view, None).claims == [Claim("s", 1, 1, False)]
     # A claim that waits for an eviction is fenced, and such a join begins a new life.
-    late = Commit(MEMBER._replace(seq=2), claim=["late"])
+    late = Commit(MEMBER._replace(seq=2), claim={"late": 1})
     calls = partial(c.evict, 1, 1), partial(a.commit, late), partial(b.join, Member(3, "b", ()))
     assert race(admin, *calls) == [None, None, 3]
     assert trio.run(a.view, None).claims == [Claim("s", None, 1, False)]
@@ -298,7 +300,7 @@ def test_locked_row_fails_only_the_operations_that_write_it(
     store.timeout, store.lock_timeout = 60, 10
     node = Node(store, MEMBER)
     trio.run(store.join, MEMBER)
-    rows = {"states": [state(b"k")], "requests": [request(b"id")], "claim": ["s"]}
+    rows = {"states": [state(b"k")], "requests": [request(b"id")], "claim": {"s": 1}}
     trio.run(partial(node.commit, **rows, messages=[message(b"", 1, b"t")]))
     (timer,) = trio.run(node.due)
     blocked = {
@@ -310,7 +312,7 @@ def test_locked_row_fails_only_the_operations_that_write_it(
             partial(node.commit, crashes=[(timer.id, 1)]),
         ],
         "_claims": [partial(node.commit, release=["s"])],
-        "": [partial(node.commit, claim=["t"]), partial(store.join, Member(2, "b", ()))],
+        "": [partial(node.commit, claim={"t": 1}), partial(store.join, Member(2, "b", ()))],
     }
     for table, operations in blocked.items():
         run(admin, f"BEGIN; SELECT FROM _mesh_store{table} FOR UPDATE")

@@ -109,7 +109,7 @@ def durable_operations(node: Node) -> list[Operation]:
 
 
 def first_commit(node: Node) -> Operation:
-    return partial(node.commit, states=[state(b"k")], claim=[SHARD])
+    return partial(node.commit, states=[state(b"k")], claim={SHARD: 1})
 
 
 @pytest.mark.parametrize("is_pooled", [False, True], ids=["direct", "pgbouncer"])
