@@ -140,6 +140,8 @@ class Writer:
         self._viewed_at = self._purged_at = -inf
         self._refused_since = inf
         self._has_logged_outage = False
+        # Whether the member has committed a claim since its last view.
+        self._has_unseen_claims = False
         # Polls and pages alternate, so that neither can starve the other.
         self._has_polled = False
         # The number of requests and tombstones that were written since the last purge.
@@ -314,7 +316,7 @@ class Writer:
         host.wants_view, wall_before = False, clock.wall()
         # The end of a pin lets this member load an entity, so a failover must not undo it.
         view = await self._store.view(membership.version, membership.me.id, bool(membership.pins))
-        self._viewed_at, wall = clock.now(), clock.wall()
+        self._viewed_at, wall, self._has_unseen_claims = clock.now(), clock.wall(), False
         self.clock_offset = (min(max(view.time, wall_before), wall) - view.time) / 1000
         if abs(self.clock_offset) >= _MAX_CLOCK_OFFSET:
             host.log(_clock_warning(self.clock_offset))
@@ -349,7 +351,8 @@ class Writer:
 
     def _can_leave(self) -> bool:
         host = self._host
-        if not host.is_closed or host.held or host.to_release:
+        # A claim that the member does not release looks like that of a crashed member.
+        if not host.is_closed or host.held or host.to_release or self._has_unseen_claims:
             return False
         return not (host.owner.departing or host.owner.quarantine.interrupted)
 
@@ -412,6 +415,7 @@ class Writer:
         host.on_committed(batch, ids, now, self._clock.wall())
         if batch.claim or batch.release:
             self._viewed_at = -inf
+            self._has_unseen_claims |= bool(batch.claim)
         is_news = row.pins != before.pins or row.unreachable != before.unreachable
         if batch.claim or batch.release or is_news or row.types != before.types:
             host.announce_claims()

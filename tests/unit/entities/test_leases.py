@@ -224,6 +224,16 @@ def test_contender_that_has_missed_a_holder_and_its_release_does_not_wait() -> N
     assert cluster.grants == [("a", 1), ("slow", 2)]
 
 
+def test_member_that_leaves_releases_the_claim_of_its_last_commit() -> None:
+    cluster = Cluster()
+    a, b = about_to_claim(cluster.nodes[0]), cluster.nodes[1]
+    a.leases.withdraw("export", "slow")
+    a.host.is_closed = True
+    a.tick()
+    b.leases.request("export", "b")
+    assert a.writer.has_left and cluster.run(0.1) == [("b", 2)]
+
+
 @pytest.mark.parametrize("seed", sampled(range(6), 6))
 def test_holders_never_overlap_and_tokens_increase(seed: int) -> None:
     cluster, choices = Cluster(), random.Random(seed)
