@@ -1,6 +1,6 @@
 """Savings in the entity runtime, whose idle members would otherwise dominate the cost of a run.
 
-Heartbeats, views and all timeouts are those of production.
+The intervals of heartbeats and all timeouts are those of production.
 """
 
 from __future__ import annotations
@@ -10,8 +10,9 @@ from collections.abc import Sequence
 from math import inf
 from typing import Any, Final
 
-from meshrt.sim import patches, trio_loop
+from meshrt.sim import outages, patches, trio_loop
 from meshrt.sim.kernel import sim
+from meshrt.sim.threads import delay
 
 # The number of shards is divided by this. That leaves 32 for an entity type and 8 for a workflow.
 _SHARD_DIVISOR: Final = 8
@@ -61,6 +62,26 @@ def _view_after_heartbeat(module: Any) -> None:
             writer._viewed_at = -inf
 
     real = patches.replace(module.Writer, "_commit", commit)
+
+
+@patches.each_copy("meshrt.entities.store.sqlite")
+def _shorten_polls(module: Any) -> None:
+    # A heartbeat has only the statement that starts every commit.
+    templates = module.tables.FENCE, module.tables.MEMBERS
+    polls = [module.number_parameters(t.format(guard="true", now=module._NOW)) for t in templates]
+
+    async def transact(store: Any, request: Any, allowance: float) -> Any:
+        steps = request[1]
+        # After a timeout, the queue may still have an earlier request.
+        if len(steps) > 1 or steps[0][0] not in polls or outages.ACTIVE or store._timeout_factors:
+            return await real(store, request, allowance)
+        reply = store._database.run(*request)
+        if isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY:
+            return await real(store, request, allowance)
+        await trio_loop.sleep_until(sim.now + delay(sim.running))
+        return reply
+
+    real = patches.replace(module.SqliteProcessStore, "_transact", transact)
 
 
 @patches.each_copy("meshrt.entities.store.sqlite_database")

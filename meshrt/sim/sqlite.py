@@ -366,8 +366,7 @@ def _patch_store(module: Any) -> None:
         # Like the child process, the queue runs the request even if the caller is cancelled.
         queues[database].submit(call, deliver_result, in_place=True)
         if results:
-            # The driver needs no checkpoint after a wait, which Trio marks in this way.
-            trio.lowlevel.current_task().custom_sleep_data = None
+            trio_loop.note_wait()
         else:
             await reply_event.wait()
         return _STORE_OUTAGE if outages.fails_request(name) else results[0].unwrap()

@@ -67,6 +67,19 @@ def wait_in_place(until: float) -> bool:
     return bool(until <= sim.now < deadline) and not incarnation.inbox
 
 
+def note_wait() -> None:
+    """Mark the running task as Trio does after a wait, so that it can omit a checkpoint."""
+    trio.lowlevel.current_task().custom_sleep_data = None
+
+
+async def sleep_until(until: float) -> None:
+    """Let the running task wait until the time `until`, in place if possible."""
+    if wait_in_place(until):
+        note_wait()
+    else:
+        await trio.sleep_until(until)
+
+
 class _Clock(trio.abc.Clock):
     """The clock of an incarnation's loop, which suspends the incarnation instead of sleeping."""
 

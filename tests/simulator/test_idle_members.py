@@ -1,0 +1,10 @@
+"""The shortcuts of `meshrt.sim.entity_costs`."""
+
+from __future__ import annotations
+
+from tests.simulator.running import outcomes
+
+
+def test_shortcuts_hide_nothing_from_idle_members() -> None:
+    (outcome,) = outcomes("idle/members.test.mpl", "--sim-seeds", "1", "-j", "1").values()
+    assert outcome.failure == ""
