@@ -23,15 +23,14 @@ from scripts.benchmarks.options import Parser, setting
 PROGRAM = Path(__file__).parent / "sim_programs" / "workloads.test.mpl"
 
 WORKLOADS = {
-    "one node, a race": (400, 40.0),
-    "three nodes, 180 virtual s of faults": (100, 8.0),
-    "three nodes, SQLite lease, 120 virtual s": (20, 6.0),
-    "three nodes, 2 virtual hours": (10, 1 / 1.5),
-    "five nodes with many calls, 180 virtual s": (20, 1.8),
+    "one node, a race": 400,
+    "three nodes, 180 virtual s of faults": 100,
+    "three nodes, SQLite lease, 120 virtual s": 20,
+    "three nodes with entities, 10 virtual s of faults": 40,
+    "three nodes, 2 virtual hours": 10,
+    "five nodes with many calls, 180 virtual s": 20,
 }
-"""The number of seeds of each test, and its goal in seeds per second."""
-
-START_GOAL = 0.6
+"""The number of seeds of each test."""
 
 
 def seconds(name: str, seeds: int) -> float:
@@ -56,12 +55,12 @@ def main(arguments: list[str]) -> int:
     def median(name: str, seeds: int) -> float:
         return statistics.median(seconds(name, seeds) for _ in range(options.rounds))
 
-    table = [["workload", "measured", "goal"]]
-    for name, (seeds, goal) in WORKLOADS.items():
+    table = [["workload", "measured"]]
+    for name, seeds in WORKLOADS.items():
         count = seeds // 10 if options.quick else seeds
-        table.append([name, f"{count / median(name, count):.2f} seeds/s", f"{goal:.2f} seeds/s"])
+        table.append([name, f"{count / median(name, count):.2f} seeds/s"])
     start = median(next(iter(WORKLOADS)), 1)
-    table.append(["start, without compiling", f"{start:.2f} s", f"{START_GOAL:.2f} s"])
+    table.append(["start, without compiling", f"{start:.2f} s"])
     print(setting(options.rounds))
     print((markdown if options.markdown else text)(table))
     return 0
