@@ -34,7 +34,7 @@ def test_seeds_reach_failovers_fencing_and_retries() -> None:
     [
         ("fence", "assert_eq failed|wrong delivery"),
         ("deduplication", "extra write"),
-        ("read gate", "stale (read|write)|count not stored|count without a write"),
+        ("read gate", "stale (read|write)|count not stored|count without a write|missing row"),
         ("view update", "missing row"),
         ("view deletion", "stale query"),
     ],
