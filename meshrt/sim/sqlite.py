@@ -244,6 +244,7 @@ def _patch_session(module: Any) -> None:
         def __init__(self, _token: object) -> None:
             self.database, self.waiting, self._has_lock = None, 0, False
             self._queue = _Queue(self._lock_timeout, self._connection)
+            self._unanswered: deque[Any] = deque()
 
         def _connection(self) -> Any:
             return None if not self.database or self.database.closed else self.database._connection
@@ -270,12 +271,13 @@ def _patch_session(module: Any) -> None:
                     if getattr(result, "value", None) != error:
                         sql_events.result_lost(sql)
                     result = outcome.Value(error)
-                self._deliver_result(request, result)
+                self._deliver_result(self._unanswered.popleft(), result)
                 module.scheduler.wake()
 
             if sql:
                 sql_events.before_statement(sql)
             self.waiting += 1
+            self._unanswered.append(request)
             self._queue.submit(call, deliver_result)
 
         def _outage_error(self, sql: str, was_open: bool) -> Any:
@@ -303,9 +305,14 @@ def _patch_session(module: Any) -> None:
             waits = not self._has_lock or self._operation in ("COMMIT", "END", "RELEASE")
             return float(connection.busy_timeout) if waits and connection else 0
 
-        def _cancel(self, _me: object, request: Any) -> None:
-            # A simulated statement takes no time, so it never outlives its process.
-            request.process, request.should_run = None, False
+        def _cancel(self, me: object, request: Any) -> None:
+            request.process = None
+            if request is self._unanswered[0]:
+                # The database has received the statement, which therefore outlives its process.
+                request.abandoned_by = me
+                module.begin_work(me)
+            else:
+                request.should_run = False
 
         def stop(self) -> None:
             self.post(lambda: self.database and self.database.close())

@@ -26,7 +26,7 @@ test("an outage fails only the shared databases of its machines") do
     Sim.outage(["a"])
     assert_eq(Sim.on("a", fn -> insert(Sim.shared("db")) end), Ok(Err(lost)))
     assert_eq(Sim.on("b", fn -> insert(Sim.shared("db")) end), Ok(Ok(1)))
-    Sim.on("a", fn -> Pool.execute(open("local"), "CREATE TABLE t (n BIGINT)", []) end).unwrap()
+    let _ = Sim.on("a", fn -> Pool.execute(open("local"), "CREATE TABLE t (n BIGINT)", []) end)
     assert_eq(Sim.on("a", fn -> insert("local") end), Ok(Ok(1)))
     # The panic does not fail the run.
     assert(Sim.on("a", fn -> insert(Sim.shared("db")).unwrap() end).is_err())
@@ -41,6 +41,26 @@ test("a write can take effect although it fails") do
     let db = prepare()
     Sim.at("after sql INSERT t", fn machine -> Sim.outage([machine]) end)
     assert_eq(Sim.on("a", fn -> insert(Sim.shared("db")) end), Ok(Err(lost)))
+    assert_eq(rows(db), Ok(1))
+  end)
+end
+
+actor writer() do
+  insert(Sim.shared("db"))
+end
+
+fn kill_during_write() do
+  let pid = spawn(writer)
+  Sim.eventually("a write", 1000, fn -> Sim.history("sending") != [] end)
+  Process.exit(pid, "kill")
+end
+
+test("a statement that has been sent outlives its process") do
+  Sim.run(3, fn ->
+    let db = prepare()
+    Sim.at("before sql INSERT t", fn _ -> Sim.note("sending", "") end)
+    Sim.on("a", kill_during_write).unwrap()
+    Timer.sleep(100)
     assert_eq(rows(db), Ok(1))
   end)
 end
