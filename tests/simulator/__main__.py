@@ -6,6 +6,7 @@ Usage: ./scripts/check-simulator [--only NAMES] [--shrink] [--twin-seeds N] [--f
 from __future__ import annotations
 
 import argparse
+import signal
 import sys
 import textwrap
 from collections.abc import Callable
@@ -16,7 +17,7 @@ from tests.simulator.planted_bugs import CheckFailed, Outcome, Regression, shows
 _SEARCH_SEEDS = 100
 _REGRESSION_SEEDS = 10
 
-_WIDTHS = {"seed": 6, "CPU s": 7, "faults": 8, "regression": 12, "twin": 12}
+_WIDTHS = {"seed": 6, "CPU s": 7, "faults": 8, "replay": 8, "regression": 12, "twin": 12}
 
 
 def _show_status(text: str) -> None:
@@ -100,6 +101,7 @@ class _Check:
         outcome = self._simulate("shrinking", *_seeds(self._seed, 1))
         self._require_bug(outcome, "the run with shrinking")
         self.cells["faults"] = str(outcome.faults)
+        self._attempt("replay", lambda: self._replay(outcome.replay_options))
         regression = outcome.regression
         if regression is None:
             if outcome.faults:
@@ -112,6 +114,11 @@ class _Check:
             self._require_twin_to_pass(f"{subject} of the twin", 0, _REGRESSION_SEEDS, regression)
         except CheckFailed as failure:
             raise CheckFailed(f"{failure}\nIt comes from this report:\n{outcome.report}") from None
+        return "works"
+
+    def _replay(self, options: list[str]) -> str:
+        subject = f"the replay with {options[-1]}"
+        self._require_bug(self._simulate("the replay", *options), subject)
         return "works"
 
     def _run_twin(self) -> str:
@@ -136,8 +143,8 @@ def _parse(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument(
         "--shrink",
         action="store_true",
-        help="also shrink each failure, and check that its regression test fails on the bug and "
-        f"passes on the twin in {_REGRESSION_SEEDS} seeds",
+        help="also shrink and replay each failure, and check that its regression test fails on "
+        f"the bug and passes on the twin in {_REGRESSION_SEEDS} seeds",
     )
     for option, default, text in (
         ("--twin-seeds", 100, "number of seeds for each twin, or 0 to skip the twins"),
@@ -161,9 +168,7 @@ def main(arguments: list[str]) -> int:
     """Print a row for each bug, and then the problems. Return the exit status: 0 if none."""
     options = _parse(arguments)
     name_width = max(map(len, ["bug", *options.only]))
-    columns = [
-        column for column in _WIDTHS if options.shrink or column not in ("faults", "regression")
-    ]
+    columns = [*_WIDTHS] if options.shrink else ["seed", "CPU s", "twin"]
 
     def print_row(name: str, cells: dict[str, str]) -> None:
         _show_status("")
@@ -190,4 +195,7 @@ def main(arguments: list[str]) -> int:
 
 
 if __name__ == "__main__":
+    # `meshc` has its own process group, so it would outlive this process.
+    for number in signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, signal.default_int_handler)
     sys.exit(main(sys.argv[1:]))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -70,8 +71,14 @@ class Outcome:
     @property
     def seed(self) -> int | None:
         """The seed that has failed."""
-        match = re.search(r"--sim-seed (\d+)", self.report)
+        match = re.search(r"Seed (\d+) failed at", self.report)
         return int(match[1]) if match else None
+
+    @property
+    def replay_options(self) -> list[str]:
+        """The arguments of the report's `Replay` command that follow the file."""
+        match = re.search(r"Replay: (.*)", self.report)
+        return shlex.split(match[1])[3:] if match else []
 
     @property
     def faults(self) -> int:
