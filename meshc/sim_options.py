@@ -14,7 +14,7 @@ DEFAULT_LIMIT = 10
 
 _NUMBER = "[0-9]{1,18}"
 _POSITIVE = "[1-9][0-9]{0,8}"
-_FAULT = rf"({_NUMBER})(?:@([0-9a-f]{{6}})\.({_POSITIVE}))?"
+_FAULT = rf"({_NUMBER})(?:=([0-9a-f]{{6}})\.({_POSITIVE}))?"
 
 Replay = tuple[int, frozenset[int] | None, tuple[tuple[int, str, int], ...]]
 

@@ -92,7 +92,7 @@ def seed_argument(options: Options) -> str:
     """Return the argument of `--sim-seed` that selects a run."""
     if options.faults is None:
         return str(options.seed)
-    anchors = {number: f"@{digest}.{count}" for number, digest, count in options.anchors}
+    anchors = {number: f"={digest}.{count}" for number, digest, count in options.anchors}
     faults = ",".join(f"{number}{anchors.get(number, '')}" for number in sorted(options.faults))
     return f"{options.seed}:{faults or 'none'}"
 
