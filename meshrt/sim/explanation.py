@@ -17,7 +17,7 @@ from meshrt.system.terminal import safe_line
 _MAX_KEYS: Final = 3
 _MAX_NOTES: Final = 5
 _MAX_NOTE_TEXT: Final = 60
-_MAX_POSITIONS: Final = 5
+_MAX_CODE_LINES: Final = 7
 
 
 def explain(
@@ -71,8 +71,26 @@ def _code(
     positions += [e.position for e in events if is_problem(e) or e.kind == "timeout"]
     positions += [e.position for e in events if e.kind == "note" and e.source in failure.keys]
     lines = [
-        f"{position[0]}:{position[1]}: {safe_line(code, 160)}"
+        line
         for position in dict.fromkeys(positions)
-        if position is not None and (code := source_line(position).strip())
+        if position is not None
+        for line in _excerpt(position, source_line, is_check=position == failure.position)
     ]
-    return lines[:_MAX_POSITIONS]
+    return [*dict.fromkeys(lines)][:_MAX_CODE_LINES]
+
+
+def _excerpt(
+    position: Position, source_line: Callable[[Position], str], *, is_check: bool
+) -> Iterator[str]:
+    """Yield a line of code with the rest of the check, or with the statement that was next."""
+    file, first = position
+    indent = 0
+    for number in range(first, first + (3 if is_check else 2)):
+        line = source_line((file, number)).rstrip()
+        depth = len(line) - len(line.lstrip())
+        if not line or depth < indent:
+            return
+        if number == first:
+            indent = depth + is_check
+            margin = depth
+        yield f"{file}:{number}: {safe_line(line[margin:], 160)}"

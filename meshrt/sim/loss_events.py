@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 from collections import deque
-from collections.abc import Generator, Iterator
+from collections.abc import Generator
 from dataclasses import dataclass, field
 from typing import Any, Final
 
@@ -271,11 +271,18 @@ def _trace_processes(module: Any) -> None:
 
     def close(process: Any) -> None:
         reason = process.exit_reason
-        if process.unread and reason.kind != "normal":
+        if process.unread and reason.kind != "normal" and not module.scheduler.exiting:
             text = f"{process} exited ({reason.text}) with {_unread_text(process)}"
             sim.record(sim.running.name, "lost", text)
         plain_close(process)
 
+    def interrupt(process: Any, reason: object) -> None:
+        is_first = process.exit_reason is None and process.pending_exit is None
+        if is_first and module.scheduler.exiting and (work := _interrupted_work(process)):
+            sim.record(sim.running.name, "lost", f"{work[0]} at the shutdown", position=work[1])
+        plain_interrupt(process, reason)
+
+    plain_interrupt = patches.replace(module.Process, "interrupt", interrupt)
     plain_start_timer = patches.replace(module.Process, "start_timer", start_timer)
     plain_expire = patches.replace(module.Process, "_expire", expire)
     plain_close = patches.replace(module.Process, "close", close)
@@ -291,7 +298,9 @@ def _unread_text(process: Any) -> str:
 def _trace_crash(incarnation: Incarnation) -> None:
     incarnation.enter()
     try:
-        for text, position in _interrupted_work():
+        from meshrt.process import PROCESSES
+
+        for text, position in filter(None, map(_interrupted_work, PROCESSES.values())):
             sim.record(incarnation.name, "lost", text, position=position)
     finally:
         if sim.current is not None:
@@ -300,20 +309,20 @@ def _trace_crash(incarnation: Incarnation) -> None:
         _close(sock, f"{incarnation.name} has gone down")
 
 
-def _interrupted_work() -> Iterator[tuple[str, Position | None]]:
-    """Describe the processes of the program in the active isolate, apart from an idle `main`."""
-    from meshrt.process import PROCESSES, scheduler
+def _interrupted_work(process: Any) -> tuple[str, Position] | None:
+    """Describe a process that dies with its machine. Return None if nothing of note is lost."""
+    from meshrt.process import scheduler
 
-    for process in PROCESSES.values():
-        timers = scheduler.timers.by_receiver.get(process, ())
-        if process is scheduler.main and not (process.unread or timers):
-            continue
-        from meshrt.observe.process_info import position
+    timers = scheduler.timers.by_receiver.get(process, ())
+    if not (process.unread or timers) and process is scheduler.main:
+        return None
+    from meshrt.observe.process_info import position
 
-        function, file, line = position(process)
-        if function:
-            losses = [_unread_text(process)] if process.unread else []
-            if timers:
-                losses.append(f"{len(timers)} pending timer{'s' * (len(timers) > 1)}")
-            text = f"the process {process} died in {function}"
-            yield text + (f" with {' and '.join(losses)}" if losses else ""), (file, line)
+    function, file, line = position(process)
+    if not function:
+        return None
+    losses = [_unread_text(process)] if process.unread else []
+    if timers:
+        losses.append(f"{len(timers)} pending timer{'s' * (len(timers) > 1)}")
+    text = f"the process {process} died in {function}"
+    return text + (f" with {' and '.join(losses)}" if losses else ""), (file, line)

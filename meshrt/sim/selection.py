@@ -280,10 +280,14 @@ def _stopped_series(events: _Events) -> _Proposals:
     for (machine, kind, _), series in events.by_shape.items():
         first, last = events.events[series[0]], events.events[series[-1]]
         silence = events.failure.time - last.time
-        if machine and len(series) > 2 and silence > 4 * (last.time - first.time) / len(series):
+        period = (last.time - first.time) / len(series)
+        if machine and len(series) > 2 and silence > 4 * period:
             is_awaited = kind == "note" and last.source in events.notes
-            # If the check has read notes, the other series are mostly the test's own requests.
-            rank = 1 if is_awaited else 12 if events.notes else 7
+            # The other series are mostly the test's own requests, unless a fault has stopped them.
+            times = (events.events[fault].time for fault in events.faults)
+            if not is_awaited and all(abs(time - last.time) > 2 * period for time in times):
+                continue
+            rank = 1 if is_awaited else 9
             yield from events.after(series[-1], events.by_machine[machine], rank, 1.5)
             yield from events.before(series[-1], events.by_machine[machine], rank + 3, 2)
     for indexes in events.by_machine.values():

@@ -11,6 +11,7 @@ import pytest
 from meshc.cli.options.test import add_options
 from meshc.cli.parser import Parser
 from meshrt.sim import diagram, report
+from meshrt.sim.explanation import explain
 from meshrt.sim.regression import trials
 from meshrt.sim.results import Event, Failure, Fault, Result
 from meshrt.sim.selection import Row
@@ -226,6 +227,19 @@ def test_diagram_compares_interrupted_work_with_its_next_undisturbed_occurrence(
     for time in range(200, 210):
         trace += [Event(time, "b", "file", "appends"), Event(time, "b", "output", f"{time} is out")]
     assert "200 is out" in drawn([*trace, *traffic(210, 300)])
+
+
+def test_report_quotes_the_whole_check_and_the_statement_after_an_interrupted_one() -> None:
+    code = ["  check(fn ->", "    holds()", "  end)", "  Timer.sleep(9)", "  save()", "end"]
+    failure = Failure("always", "", "", ("a.mpl", 1), 0)
+    trace = [Event(0, "a", "lost", "died", position=("a.mpl", 4))]
+    *_, excerpts = explain(trace, failure, lambda position: code[position[1] - 1], 80, False)
+    assert excerpts == [
+        "a.mpl:1: check(fn ->",
+        "a.mpl:2:   holds()",
+        "a.mpl:4: Timer.sleep(9)",
+        "a.mpl:5: save()",
+    ]
 
 
 def test_long_text_keeps_its_end() -> None:

@@ -43,6 +43,7 @@ actor client() do
   Sim.partition(["a"])
   Timer.sleep(10)
   Group.publish(news(), "missed")
+  Sim.stop("a")
   receive do
     "reply" -> ()
     after 50 -> Sim.note("result", "none")
