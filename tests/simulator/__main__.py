@@ -10,6 +10,7 @@ import signal
 import sys
 import textwrap
 from collections.abc import Callable
+from pathlib import Path
 
 from tests.simulator import planted_bugs
 from tests.simulator.planted_bugs import CheckFailed, Outcome, Regression, shows_bug
@@ -101,6 +102,9 @@ class _Check:
         outcome = self._simulate("shrinking", *_seeds(self._seed, 1))
         self._require_bug(outcome, "the run with shrinking")
         self.cells["faults"] = str(outcome.faults)
+        if directory := self._options.reports:
+            directory.mkdir(parents=True, exist_ok=True)
+            (directory / f"{self.name}.txt").write_text(outcome.report)
         self._attempt("replay", lambda: self._replay(outcome.replay_options))
         regression = outcome.regression
         if regression is None:
@@ -145,6 +149,9 @@ def _parse(arguments: list[str]) -> argparse.Namespace:
         action="store_true",
         help="also shrink and replay each failure, and check that its regression test fails on "
         f"the bug and passes on the twin in {_REGRESSION_SEEDS} seeds",
+    )
+    parser.add_argument(
+        "--reports", type=Path, metavar="DIR", help="with --shrink, save each report in DIR"
     )
     for option, default, text in (
         ("--twin-seeds", 100, "number of seeds for each twin, or 0 to skip the twins"),

@@ -1,0 +1,3 @@
+import Wallets
+
+fn main() = Wallets.serve()
