@@ -11,8 +11,8 @@ regression test refers to it, so it must survive edits of the program.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
-from typing import Final
+from collections.abc import Callable, Generator
+from typing import Any, Final
 
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
@@ -39,6 +39,19 @@ def reach(event: str) -> None:
     for listener in [*LISTENERS]:
         listener(incarnation, event)
     del _waiting_at[incarnation]
+
+
+def reach_operation(event: str) -> float:
+    """Announce an event like `reach`, and return the seconds by which to delay its operation."""
+    reach(event)
+    delays = sim.running.machine.delays
+    return delays.pop(0) / 1000 if delays else 0.0
+
+
+def reach_in_process(me: Any, event: str) -> Generator[Any, Any, None]:
+    """Announce an event like `reach_operation`, and let the process `me` wait for the delay."""
+    if seconds := reach_operation(event):
+        yield from me.sleep(round(seconds * 1000))
 
 
 def current_event(name: str) -> str:

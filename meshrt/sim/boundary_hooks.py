@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from meshrt.node.wire.messages import Send, SendMany
 from meshrt.sim import patches
-from meshrt.sim.boundaries import reach
+from meshrt.sim.boundaries import reach, reach_in_process
 from meshrt.sim.recording import call_text, record
 from meshrt.values.preemption_marks import preemptible_passthrough
 
@@ -90,6 +90,7 @@ def _announce_entity_replies(_module: object) -> None:
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:
             yield from steps
             if call.status == OK:
-                reach(f"after reply {handler_label(call.address[0], call.fields[2])}")
+                label = handler_label(call.address[0], call.fields[2])
+                yield from reach_in_process(me, f"after reply {label}")
 
     INSTRUMENTS.append(Announcer())

@@ -13,7 +13,7 @@ from math import inf
 from typing import Any, Final
 
 from meshrt.sim import boundaries, fault_plan, faults, machines, network, outages, scripted_faults
-from meshrt.sim.fault_plan import KINDS, NETWORK_KINDS, PlannedFault
+from meshrt.sim.fault_plan import KINDS, NETWORK_KINDS, OPERATION_EVENTS, PlannedFault
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import MACHINE, TEST, TIMEOUTS_FAULT, Fault, event_digest, with_machine
 from meshrt.values import Panic
@@ -21,15 +21,16 @@ from meshrt.values import Panic
 # The kinds that take a machine down.
 _DOWNTIMES: Final = ("crash", "stop", "pause")
 
+_DATABASES: Final = ("meshrt.entities.runtime", "meshrt.sql.sqlite.session")
+_HTTP: Final = ("meshrt.web.client.exchange", "meshrt.web.http.server")
+
 # The kinds that affect only a program that uses one of these modules.
 _REQUIREMENTS: Final = {
-    "outage": ("meshrt.entities.runtime", "meshrt.sql.sqlite.session"),
-    "drop": ("meshrt.web.client.exchange", "meshrt.web.http.server"),
+    "outage": _DATABASES,
+    "drop": _HTTP,
+    "delay": (*_DATABASES, *_HTTP),
     "timeouts": ("meshrt.entities.runtime", "meshrt.node.driver"),
 }
-
-# The events that directly precede an HTTP message.
-_BEFORE_HTTP_MESSAGE: Final = ("before request ", "before response ")
 
 # The seconds for which a stopped program may drain before it is killed and restarted.
 _GRACE_PERIOD: Final = 120.0
@@ -89,7 +90,7 @@ class _Injection:
             (entry[1:] for entry in sim.options.anchors if entry[0] == number), None
         )
         self._latest = fault.latest if self._anchor is None else ms - fault.duration
-        if self._anchor is None and fault.kind != "drop":
+        if self._anchor is None and fault.kind not in OPERATION_EVENTS:
             strike = partial(self.strike, fault.victim, is_aimed=False)
             sim.at(chaos.start + fault.latest / 1000, strike)
 
@@ -98,7 +99,7 @@ class _Injection:
         chaos, fault = self._chaos, self._fault
         if chaos.elapsed >= self._latest or not self._can_strike(name):
             return False
-        if fault.kind == "drop" and not event.startswith(_BEFORE_HTTP_MESSAGE):
+        if not event.startswith(OPERATION_EVENTS.get(fault.kind, "")):
             return False
         if self._anchor is not None:
             digest, count = self._anchor
@@ -111,7 +112,7 @@ class _Injection:
 
     def _can_strike(self, name: str) -> bool:
         names, kind = self._chaos.names, self._fault.kind
-        if kind == "drop":
+        if kind in OPERATION_EVENTS:
             return name in names or sim.machines[name].is_external
         if kind not in _DOWNTIMES:
             return name in names
@@ -124,7 +125,7 @@ class _Injection:
         chaos, (kind, _, arguments, _, _, duration, _) = self._chaos, self._fault
         if not (self.is_pending and self._can_strike(name)):
             return
-        self.is_pending, self.is_active = False, kind not in ("reset", "drop")
+        self.is_pending, self.is_active = False, kind not in ("reset", *OPERATION_EVENTS)
         # Only a fault that can strike any machine can move to an event.
         is_movable = is_aimed or arguments != with_machine(arguments, name)
         event = chaos.last_events.get(name, ("", 0)) if is_movable else ("", 0)

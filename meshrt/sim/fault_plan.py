@@ -13,13 +13,25 @@ from typing import Any, Final, NamedTuple
 from meshrt.sim.results import MACHINE, Variables
 from meshrt.system import settings
 
-KINDS: Final = ("crash", "stop", "pause", "partition", "cut", "reset", "skew", "outage", "drop")
+KINDS: Final = (
+    *("crash", "stop", "pause", "partition", "cut", "reset"),
+    *("skew", "outage", "drop", "delay"),
+)
+
+OPERATION_EVENTS: Final = {
+    "drop": ("before request ", "before response "),
+    "delay": (
+        *("before request ", "before response ", "before sql ", "after sql "),
+        *("before step ", "after step ", "after reply "),
+    ),
+}
+"""The kinds that affect one operation, each with the prefixes of the events that announce one."""
 
 NETWORK_KINDS: Final = ("partition", "cut", "reset")
 """The kinds that need two machines."""
 
 # Crashes and pauses expose the most bugs, because they separate any two effects. The default is 1.
-_WEIGHTS: Final = {"crash": 3, "pause": 3, "drop": 3, "partition": 2, "outage": 2}
+_WEIGHTS: Final = {"crash": 3, "pause": 3, "drop": 3, "partition": 2, "outage": 2, "delay": 2}
 
 # The other machines notice these kinds only if the fault outlasts a timeout.
 _LASTING_KINDS: Final = ("pause", "partition", "cut", "outage")
@@ -31,6 +43,11 @@ _AIMED_SHARE: Final = 0.75
 _EARLY_SHARE: Final = 0.3
 
 _MAX_FAULTS: Final = 10
+
+# A delay hardly disturbs the other work, so a plan can have several in place of another fault.
+_DELAYS_PER_FAULT: Final = 3
+_MAX_DELAY: Final = 8000
+
 _SHORTEST: Final = 100
 _MAX_SKEW: Final = 60_000
 _MIN_TIMEOUT: Final = 1000
@@ -72,7 +89,7 @@ class PlannedFault(NamedTuple):
 def draw_plan(
     random: Random, names: Sequence[str], external: Sequence[str], kinds: Sequence[str], ms: int
 ) -> list[PlannedFault]:
-    """Return 1 to 10 faults for the machines `names` that are all repaired within `ms`.
+    """Return 1 to 10 faults for the machines `names`, or more with delays, all over within `ms`.
 
     The machines `external` are only the far end of network faults.
     """
@@ -81,6 +98,7 @@ def draw_plan(
         subset.remove(random.choices(subset, [1 / _WEIGHTS.get(kind, 1) for kind in subset])[0])
     weights = [_WEIGHTS.get(kind, 1) for kind in subset]
     chosen = random.choices(subset, weights, k=random.randint(1, _MAX_FAULTS))
+    chosen += [kind for kind in chosen if kind == "delay"] * (_DELAYS_PER_FAULT - 1)
     plan = [_draw_fault(random, names, external, kind, ms) for kind in chosen]
     return sorted(plan, key=lambda fault: fault.earliest)
 
@@ -89,8 +107,9 @@ def _draw_fault(
     random: Random, names: Sequence[str], external: Sequence[str], kind: str, ms: int
 ) -> PlannedFault:
     victim, *others = random.sample(names, len(names))
-    is_aimed = kind == "drop" or (kind != "cut" and random.random() < _AIMED_SHARE)
-    duration = 0 if kind == "reset" else _log_uniform(random, _SHORTEST, ms)
+    is_aimed = kind in OPERATION_EVENTS or (kind != "cut" and random.random() < _AIMED_SHARE)
+    longest = min(ms // 2, _MAX_DELAY) if kind == "delay" else ms
+    duration = 0 if kind == "reset" else _log_uniform(random, _SHORTEST, longest)
     if kind in _LASTING_KINDS and random.random() < _LONG_SHARE:
         duration = round(ms * random.uniform(0.55, 0.8))
     arguments: tuple[Any, ...] = (MACHINE,)
@@ -103,7 +122,7 @@ def _draw_fault(
         arguments = (MACHINE, random.choice((-1, 1)) * _log_uniform(random, _SHORTEST, _MAX_SKEW))
     elif kind == "outage":
         arguments = (random.choice([(MACHINE,), tuple(names)]),)
-    elif kind == "drop":
+    elif kind in OPERATION_EVENTS:
         arguments = (MACHINE, duration)
     last = ms - duration
     earliest = latest = random.randint(0, last)

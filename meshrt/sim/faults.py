@@ -119,3 +119,9 @@ def drop(name: str, ms: int) -> None:
     """Lose the machine's next HTTP request or response, and reset its connection after `ms`."""
     _record_strike("drop", f"drop the next HTTP message of {name}", name)
     sim.machines[name].drops.append(ms)
+
+
+def delay(name: str, ms: int) -> None:
+    """Delay the machine's next SQL statement, entity reply, step or HTTP message by `ms`."""
+    _record_strike("delay", f"delay one operation of {name} by {ms} ms", name)
+    sim.machines[name].delays.append(ms)

@@ -65,7 +65,7 @@ def _treat_as_request(module: Any) -> None:
         finally:
             route, last_response = in_flight.pop(me), sim.now
         if route:
-            boundaries.reach(f"before response {route}")
+            yield from boundaries.reach_in_process(me, f"before response {route}")
         last_response = sim.now
         text = http_messages.response_text(response.status, response.body)
         if drops := incarnation.machine.drops:

@@ -102,7 +102,7 @@ class HttpSocket(network.Socket):
         """Observe the data that the client is about to send. A request must be in one piece."""
         if line := _REQUEST_LINE.match(data):
             method, target = line[1].decode(), line[2].decode()
-            boundaries.reach(f"before request {method} {self.host}")
+            self.hold(boundaries.reach_operation(f"before request {method} {self.host}"))
             head, _, body = data.partition(b"\r\n\r\n")
             self.peer._unanswered = request_text(method, target)
             self._begin(request_text(method, target, body, key_line(head)), len(data))
@@ -113,7 +113,7 @@ class HttpSocket(network.Socket):
             request, route = self._unanswered, self.route
             self._unanswered = self.route = ""
             if route:
-                boundaries.reach(f"before response {route}")
+                self.hold(boundaries.reach_operation(f"before response {route}"))
             text = response_text(int(line[1]), data.partition(b"\r\n\r\n")[2])
             self._begin(text, len(data), request)
 

@@ -50,6 +50,7 @@ class Machine:
         environment: The variables that `Sim.start` was given.
         is_external: Whether the machine represents another system. `Sim.chaos` keeps it running.
         drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
+        delays: The milliseconds of each pending `Sim.delay`.
         skew: The offset of the wall clock in seconds.
         incarnation: The latest incarnation, which may be dead.
     """
@@ -61,6 +62,7 @@ class Machine:
         self.environment = environment
         self.is_external = False
         self.drops: list[int] = []
+        self.delays: list[int] = []
         self.skew = 0.0
         self.starts = 0
 

@@ -174,6 +174,10 @@ class Socket(_Descriptor):
             end._is_silent = True
             sim.at(sim.now + seconds, end.break_connection)
 
+    def hold(self, seconds: float) -> None:
+        """Let no further data of this end arrive for `seconds`."""
+        self._last_arrival = max(self._last_arrival, sim.now + seconds)
+
     def schedule_arrival(self) -> None:
         due = sim.now + _delay(self.owner.name, self.peer.owner.name)
         self._last_arrival = max(self._last_arrival, due)

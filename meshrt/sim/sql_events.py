@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from functools import cache
 from typing import Final
 
-from meshrt.sim.boundaries import reach
+from meshrt.sim.boundaries import reach_operation
 from meshrt.sim.kernel import sim
 from meshrt.sim.recording import show
 from meshrt.values import Err, Ok
@@ -35,19 +35,19 @@ def _label(sql: str) -> str:
     return f"{operation(sql)} {table[1]}" if table else operation(sql)
 
 
-def before_statement(sql: str) -> None:
-    """Announce that the running machine is about to send a statement."""
-    reach(f"before sql {_label(sql)}")
+def before_statement(sql: str) -> float:
+    """Announce that the running machine is about to send a statement. Return its delay."""
+    return reach_operation(f"before sql {_label(sql)}")
 
 
-def after_statement(sql: str, parameters: Sequence[str], result: object) -> None:
-    """Announce that the database has run a statement. The machine has not seen its `result` yet."""
+def after_statement(sql: str, parameters: Sequence[str], result: object) -> float:
+    """Announce that the database has run a statement. Return the delay of its `result`."""
     statement = " ".join(sql.split()) + (f" with [{show(parameters)}]" if parameters else "")
     if isinstance(result, Err):
         sim.record(sim.running.name, "failure", f"{statement} failed: {result._0}")
     else:
         sim.record(sim.running.name, "sql", statement + _outcome_text(sql, result))
-    reach(f"after sql {_label(sql)}")
+    return reach_operation(f"after sql {_label(sql)}")
 
 
 def _outcome_text(sql: str, result: object) -> str:

@@ -134,6 +134,8 @@ class _Queue:
 
     Attributes:
         after_run: A function that the running request has left to be called once it is complete.
+            It may return the seconds by which to delay the answer.
+        lateness: The seconds by which to delay the next request.
     """
 
     def __init__(
@@ -141,7 +143,8 @@ class _Queue:
     ) -> None:
         self._lock_timeout, self._connection = lock_timeout, connection
         self._owner = sim.running
-        self.after_run: Callable[[], object] | None = None
+        self.after_run: Callable[[], float | None] | None = None
+        self.lateness = 0.0
         self._requests: deque[tuple[Callable[[], Any], Callable[[Any], object], Any]] = deque()
 
     def submit(
@@ -167,6 +170,10 @@ class _Queue:
             sim.at(due, partial(self._owner.post, partial(action, value)))
 
     def _run(self, waited: float) -> None:
+        if self.lateness:
+            lateness, self.lateness = self.lateness, 0.0
+            self._later(lateness, self._run, waited)
+            return
         call, _, guard.CALLER[0] = self._requests[0]
         self.after_run = None
         result = outcome.capture(call)
@@ -177,9 +184,8 @@ class _Queue:
             self._later(interval, self._run, waited + interval)
             return
         self._note_commit()
-        if (after_run := self.after_run) is not None:
-            after_run()
-        self._later(delay(self._owner), self._finish, result, in_place=True)
+        lateness = (self.after_run and self.after_run()) or 0.0
+        self._later(delay(self._owner) + lateness, self._finish, result, in_place=True)
 
     def _note_commit(self) -> None:
         connection = self._connection()
@@ -275,7 +281,7 @@ def _patch_session(module: Any) -> None:
                 module.scheduler.wake()
 
             if sql:
-                sql_events.before_statement(sql)
+                self._queue.lateness += sql_events.before_statement(sql)
             self.waiting += 1
             self._unanswered.append(request)
             self._queue.submit(call, deliver_result)

@@ -6,7 +6,7 @@ from collections.abc import Generator
 from typing import Any, Final
 
 from meshrt.sim import patches
-from meshrt.sim.boundaries import reach
+from meshrt.sim.boundaries import reach_in_process
 from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.sim.recording import RUNS, current_subject, entity_text, show
 from meshrt.values.preemption_marks import preemptible_passthrough
@@ -39,7 +39,7 @@ def _trace_steps(module: Any) -> None:
     @preemptible_passthrough
     def invoke(me: Any, step: Any, context: Any, arguments: Any) -> Generator[Any, Any, Any]:
         name, key, machine = step.name.removeprefix("Main."), context.idempotency_key, sim.running
-        reach(f"before step {name}")
+        yield from reach_in_process(me, f"before step {name}")
         run, call = (
             RUNS.get(key.partition("-")[0]) or current_subject(),
             f"{name}({show(arguments)})",
@@ -57,7 +57,7 @@ def _trace_steps(module: Any) -> None:
         sim.record(machine.name, "step", text, subject=run, start=start)
         if attempt:
             _unrecorded[run] = machine, call
-        reach(f"after step {name}")
+        yield from reach_in_process(me, f"after step {name}")
         return result
 
     from meshrt.process.core.reason import ExitSignal

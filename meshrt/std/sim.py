@@ -368,6 +368,21 @@ def drop(name: str, ms: int) -> None:
     _inject("drop", name, ms)
 
 
+@mesh("Sim.delay", "(String, Int) -> ()", process=True)
+def delay(name: str, ms: int) -> None:
+    """Delay a machine's next SQL statement, entity reply, step or HTTP message.
+
+    It takes `ms` virtual milliseconds longer, while the rest of the machine keeps running. In the
+    action of `Sim.at`, this delays the operation of that event. Each call delays one operation.
+
+    Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.delay("a", 100),
+        Timer.sleep(10)] end) == ()
+    """
+    _machine("delay", name)
+    _check_duration("delay", ms)
+    _inject("delay", name, ms)
+
+
 @mesh("Sim.at/2", "(String, (String) -> T) -> ()", process=True)
 def at(event: str, action: Callable[[str], Any]) -> None:
     """Call `action` with the name of the next machine that reaches `event`. Return at once.
@@ -422,8 +437,8 @@ def chaos(me: Process, ms: int) -> Generator[Any, Any, None]:
 def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
     """Inject random faults of the given kinds only.
 
-    The kinds are `:crash`, `:stop`, `:pause`, `:partition`, `:cut`, `:reset`, `:skew`, `:outage`
-    and `:drop`.
+    The kinds are `:crash`, `:stop`, `:pause`, `:partition`, `:cut`, `:reset`, `:skew`, `:outage`,
+    `:drop` and `:delay`.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.chaos(1000, [:skew])] end)
         == ()

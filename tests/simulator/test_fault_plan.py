@@ -19,7 +19,8 @@ def plans(
 @pytest.mark.parametrize("ms", [0, 1, 99, 60_000])
 def test_every_fault_is_repaired_in_time(ms: int) -> None:
     for plan in plans("abc", [*KINDS], ms):
-        assert 1 <= len(plan) <= 10
+        assert plan
+        assert sum(fault.kind != "delay" for fault in plan) <= 10
         for fault in plan:
             assert 0 <= fault.earliest <= fault.latest <= fault.latest + fault.duration <= ms
 

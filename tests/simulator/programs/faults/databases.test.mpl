@@ -112,6 +112,31 @@ test("a commit whose result is lost takes effect once") do
   end)
 end
 
+fn timed(action) do
+  let start = Timer.now_ms()
+  action()
+  Timer.now_ms() - start
+end
+
+test("a delay holds back one operation, and nothing else on its machine") do
+  Sim.run(1, fn ->
+    let db = prepare()
+    Sim.at("before sql INSERT t", fn machine -> Sim.delay(machine, 500) end)
+    Sim.at("after sql INSERT t", 2, 9000, fn machine -> Sim.delay(machine, 500) end)
+    let slow = Job.async(fn -> Sim.on("a", fn -> insert(Sim.shared("db")) end) end)
+    Timer.sleep(100)
+    assert_eq(Sim.on("a", fn -> rows(open(Sim.shared("db"))) end), Ok(Ok(0)))
+    Job.await(slow).unwrap().unwrap().unwrap()
+    assert_eq(rows(db), Ok(1))
+    Sim.start("c", serve)
+    Sim.on("c", fn -> Till.pay() end).unwrap()
+    assert(timed(fn -> Sim.on("c", fn -> insert(Sim.shared("db")) end) end) >= 500)
+    Sim.delay("c", 500)
+    assert(timed(fn -> Sim.on("c", fn -> Till.pay() end) end) >= 500)
+    assert(timed(fn -> Sim.on("c", fn -> Till.pay() end) end) < 500)
+  end)
+end
+
 fn report_timeouts() do
   Sim.note("timeouts", "${Env.get("MESH_NET_TICKTIME_MS", "-")} ${Env.get("MESH_LEASE_MS", "-")}")
   Timer.sleep(100000)

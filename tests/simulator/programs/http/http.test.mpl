@@ -140,8 +140,12 @@ test("faults strike at the boundaries of a request") do
     assert_eq((Sim.on("a", fn -> pay("2").is_ok() end), charges()), (Ok(false), ["2"]))
     Sim.at("before response GET /slow", fn machine -> Sim.drop(machine, 0) end)
     assert_eq(dispatch("/slow"), Err("connection reset"))
+    Sim.at("before response GET /slow", fn machine -> Sim.delay(machine, 70000) end)
+    assert_eq(dispatch("/slow"), Err("timeout"))
     Sim.at("after request POST bank.example", Sim.crash)
     assert_eq((Sim.on("a", fn -> pay("3") end), charges()), (Err("down"), ["2", "3"]))
+    Sim.delay("bank.example", 1500)
+    assert_eq(pay("4"), Err("TIMEOUT: no response within 1000 ms"))
   end)
 end
 
