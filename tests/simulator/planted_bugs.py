@@ -121,12 +121,15 @@ def project(
 ) -> Iterator[Path]:
     """Copy the folder of the bugs without the other tests, and yield the copy of the test file.
 
+    A folder with the name of the bug has further modules, which the other bugs must not load.
+
     Raises `CheckFailed` if the bug has no twin, or if `regression` does not fit the program.
     """
     with tempfile.TemporaryDirectory(prefix="mesh-bug-") as temporary:
         folder = Path(temporary)
-        ignore = shutil.ignore_patterns(f"*{_SUFFIX}", "target", ".mesh")
-        shutil.copytree(BUGS, folder, ignore=ignore, dirs_exist_ok=True)
+        ignore = shutil.ignore_patterns(f"*{_SUFFIX}", "target", ".mesh", *names())
+        for source in filter(Path.is_dir, (BUGS, BUGS / name)):
+            shutil.copytree(source, folder, ignore=ignore, dirs_exist_ok=True)
         modules = sorted(folder.glob("*.mpl"))
         test = Path(shutil.copy(BUGS / f"{name}{_SUFFIX}", folder))
         if is_fixed and not _replace([*folder.rglob("*.mpl")], _SWITCH, "let fixed = true"):

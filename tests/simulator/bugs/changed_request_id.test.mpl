@@ -7,7 +7,7 @@
 #
 # Fix: keep the id of a top-up unchanged, and use a prefix only for the new kind of request.
 #
-# The switch `fixed` is in `wallets.mpl`. The old build in `.releases/v1` does not depend on it.
+# Both builds are in the folder `changed_request_id`. The switch `fixed` is in `wallets.mpl`.
 #
 # Symptom: the balance does not match the top-ups
 
