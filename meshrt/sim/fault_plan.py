@@ -45,7 +45,7 @@ _EARLY_SHARE: Final = 0.3
 _MAX_FAULTS: Final = 10
 
 # A delay hardly disturbs the other work, so a plan can have several in place of another fault.
-_DELAYS_PER_FAULT: Final = 3
+_DELAYS_PER_FAULT: Final = 5
 _MAX_DELAY: Final = 8000
 
 _SHORTEST: Final = 100
