@@ -47,11 +47,16 @@ def _is_up(name: str) -> bool:
     return incarnation.alive and not incarnation.paused and incarnation not in _stopping
 
 
+def _stays_up(name: str) -> bool:
+    return _is_up(name) and not sim.machines[name].incarnation.is_stopping
+
+
 class _Chaos:
     """One call of `Sim.chaos`, which affects the machines `names`.
 
     Attributes:
         counts: The number of times that each event has occurred since the call.
+        total: The sum of these numbers.
         last_events: The last event of each machine, with its count.
     """
 
@@ -59,6 +64,7 @@ class _Chaos:
         self.call, self.names, self.start = call, names, sim.now
         self.injections: list[_Injection] = []
         self.counts: Counter[str] = Counter()
+        self.total = 0
         self.last_events: dict[str, tuple[str, int]] = {}
         self._counts_before = boundaries.COUNTS.copy()
 
@@ -69,7 +75,9 @@ class _Chaos:
 
     def on_boundary(self, incarnation: Incarnation, event: str) -> None:
         """Let the first fault that aims at this event strike the running machine."""
-        count = self.counts[event] = boundaries.COUNTS[event] - self._counts_before[event]
+        count = boundaries.COUNTS[event] - self._counts_before[event]
+        self.total += count - self.counts[event]
+        self.counts[event] = count
         self.last_events[incarnation.name] = event, count
         for injection in self.injections:
             if injection.is_pending and injection.aims_at(incarnation.name, event):
@@ -107,7 +115,7 @@ class _Injection:
         if chaos.elapsed < fault.earliest or fault.earliest == fault.latest:
             return False
         self._repetitions[event] += 1
-        rarity = chaos.counts.total() / len(chaos.counts) / chaos.counts[event]
+        rarity = chaos.total / len(chaos.counts) / chaos.counts[event]
         return self._random.random() < fault.hazard(chaos.elapsed, self._repetitions[event], rarity)
 
     def _can_strike(self, name: str) -> bool:
@@ -116,8 +124,10 @@ class _Injection:
             return name in names or sim.machines[name].is_external
         if kind not in _DOWNTIMES:
             return name in names
+        if kind == "stop" and sim.machines[name].incarnation.is_stopping:
+            return False
+        is_last = len(names) > 1 and not any(_stays_up(other) for other in names if other != name)
         # The program may have exited, or the test may have taken it down. A repair would undo that.
-        is_last = len(names) > 1 and not any(_is_up(other) for other in names if other != name)
         return name in names and _is_up(name) and not is_last
 
     def strike(self, name: str, *, is_aimed: bool) -> None:
@@ -157,7 +167,7 @@ class _Injection:
             return
         elif kind == "pause":
             faults.resume(name)
-        else:
+        elif not incarnation.stays_down:
             faults.restart(name)
 
 
@@ -237,5 +247,8 @@ def run(me: Any, ms: int, kinds: Sequence[str]) -> Generator[Any, Any, None]:
         yield from me.sleep(ms)
     finally:
         boundaries.LISTENERS.remove(chaos.on_boundary)
+        # If the caller has been killed, the faults that have struck are still repaired.
+        for injection in chaos.injections:
+            injection.is_pending = False
     while any(injection.is_active for injection in chaos.injections):
-        yield from me.sleep(1)
+        yield from me.sleep(round(_EXIT_POLL_INTERVAL * 1000))

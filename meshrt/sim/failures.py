@@ -60,10 +60,11 @@ def _examine(failure: BaseException) -> None:
         fail_with(failure)
 
 
-def examine_exit(status: int, cause: BaseException | None) -> None:
+def examine_exit(status: int, cause: BaseException | None) -> str:
     """Fail the run if the running machine exits with an error, unless it is allowed or explained.
 
-    `cause` is the exception that has terminated `main` or requested the exit, if any.
+    `cause` is the exception that has terminated `main` or requested the exit, if any. Returns the
+    description of a tolerated error exit, or "" for the status 0.
     """
     from meshrt.crash.report import message_of, position_of
     from meshrt.process import ExitSignal
@@ -72,7 +73,7 @@ def examine_exit(status: int, cause: BaseException | None) -> None:
     if name == TEST:
         sim.fail("panic", f"the test exited with status {status}")
     if status == 0:
-        return
+        return ""
     message = f'the machine "{name}" exited with status {status}'
     is_expected = status == 128 + signal.SIGTERM
     # A panic has been examined already, so it is either allowed or a failed call.
@@ -89,6 +90,7 @@ def examine_exit(status: int, cause: BaseException | None) -> None:
             f'\n  If that is intended, call `Sim.allow_panic("exited with status {status}")`.'
         )
         sim.fail("panic", message, position=position_of(cause) if cause else None)
+    return message
 
 
 @patches.each_copy("meshrt.crash.report")

@@ -106,6 +106,7 @@ def heal(only: network.Cut | outages.Outage | None = None) -> None:
         network.CUTS.remove(only)
     network.retransmit()
     _record(f"heal {only}" if network.CUTS or outages.ACTIVE else "heal")
+    machines.restart_after_outages()
 
 
 def reset(first: str, other: str = "") -> None:

@@ -10,7 +10,7 @@ from contextlib import contextmanager, nullcontext
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from meshrt.sim import failures, patches
+from meshrt.sim import failures, outages, patches
 from meshrt.sim.build_entry import BuildEntry
 from meshrt.sim.builds import BUILDS, TEST_BUILD, Build, build_at
 from meshrt.sim.isolates import IMPORTER, Isolate
@@ -46,6 +46,9 @@ _starting: Final[dict[Incarnation, list[Callable[[], object]]]] = {}
 
 # For each incarnation, the first exception that has terminated its `main` or requested its exit.
 _exit_causes: Final[dict[Incarnation, BaseException]] = {}
+
+# The incarnations that have exited with the error of an outage, and wait for its repair.
+_exited_in_outage: Final[list[Incarnation]] = []
 
 
 class _Program(NamedTuple):
@@ -176,9 +179,23 @@ def exit_program(status: int) -> None:
     """Terminate the running incarnation with an exit status. This does not return."""
     incarnation = sim.running
     sim.record(incarnation.name, "exit", f"exited with status {status}")
-    failures.examine_exit(status, _exit_causes.get(incarnation))
+    if outages.ERROR in failures.examine_exit(status, _exit_causes.get(incarnation)):
+        _exited_in_outage.append(incarnation)
+        # The outage may have been repaired while the program was shutting down.
+        sim.at(sim.now, restart_after_outages)
     incarnation.kill()
     incarnation.suspend(sim.now)
+
+
+def restart_after_outages() -> None:
+    """Restart the programs that a repaired outage has terminated, as a service manager would."""
+    for incarnation in [*_exited_in_outage]:
+        if not outages.affects(incarnation.name):
+            _exited_in_outage.remove(incarnation)
+            is_latest = incarnation is incarnation.machine.incarnation
+            if is_latest and not (incarnation.is_stopping or incarnation.stays_down):
+                sim.record("", "fault", f"restart {incarnation.name}")
+                boot(incarnation.machine)
 
 
 @preemptible_in_callback
@@ -268,7 +285,11 @@ def _post_when_started(incarnation: Incarnation, action: Callable[[], object]) -
 
 
 def terminate(incarnation: Incarnation) -> None:
-    """Send SIGTERM to `incarnation`, even if it is still evaluating its `let`s."""
+    """Send SIGTERM to `incarnation` once, even if it is still evaluating its `let`s."""
+    # A second signal would kill the program, although the test has only asked for graceful stops.
+    if incarnation.is_stopping:
+        return
+    incarnation.is_stopping = True
     # The program replaces `terminate` when it starts, so the attribute is read late.
     sim.at(sim.now + _CALL_DELAY, lambda: incarnation.post(lambda: incarnation.terminate()))
 

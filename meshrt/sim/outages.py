@@ -25,6 +25,11 @@ class Outage:
 ACTIVE: Final[list[Outage]] = []
 
 
+def affects(name: str) -> bool:
+    """Return whether the machine `name` is in an outage."""
+    return any(name in outage.names for outage in ACTIVE)
+
+
 def fails_request(name: str) -> bool:
     """Return whether a request of the machine `name` must fail now."""
     for outage in ACTIVE:

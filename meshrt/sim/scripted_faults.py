@@ -25,6 +25,8 @@ _MAX_HOLD: Final = 1.0
 
 def inject(function: str, *arguments: object) -> None:
     """Call the function of `faults` with this name, and let the invariants be checked."""
+    if function in ("crash", "stop"):
+        sim.machines[str(arguments[0])].incarnation.stays_down = True
     getattr(faults, function)(*arguments)
     # This also suspends a machine that has crashed or paused itself.
     sim.running.suspend(sim.now)

@@ -24,7 +24,7 @@ def test_sim_at_and_the_rules_of_chaos() -> None:
     late = results.pop("Sim.at does nothing after its limit").failure
     assert re.fullmatch(r'\S+ Sim.at had no effect: "after note first" occurred at most 5 .*', late)
     assert "Call it in `Sim.run`" in results.pop("Sim.at on a machine").failure
-    assert [result.failure for result in results.values()] == [""] * 3
+    assert [result.failure for result in results.values()] == [""] * 6
     assert results["Sim.at strikes exactly at the event"].summary.endswith("; faults: 3 crash")
 
 

@@ -84,3 +84,42 @@ test("chaos leaves a machine up") do
     end
   end)
 end
+
+test("a deployment during a stop lets the machine drain") do
+  Sim.run(1, fn ->
+    Sim.start("a", slow_exit)
+    Timer.sleep(10)
+    Job.async(fn -> Sim.stop("a") end)
+    Timer.sleep(100)
+    Sim.deploy("a", announce_and_count)
+    assert_eq(texts("life"), ["begun", "drained"])
+  end)
+end
+
+test("chaos does not restart a machine that the test has stopped") do
+  Sim.run(1, fn ->
+    Sim.start("a", announce_and_count)
+    Timer.sleep(10)
+    let chaos = Job.async(fn -> Sim.chaos(2000, [:crash]) end)
+    Sim.eventually("a crash", 2000, fn -> Sim.notes("up").size() == 0 end)
+    Sim.stop("a")
+    Job.await(chaos).unwrap()
+    assert_eq(Sim.on("a", fn -> 1 end), Err("down"))
+  end)
+end
+
+actor long_chaos() do
+  Sim.chaos(20000, [:crash])
+end
+
+test("a killed chaos injects no more faults") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn -> [Sim.note("up", ""), Timer.sleep(100000)] end)
+    Timer.sleep(10)
+    let chaos = spawn(long_chaos)
+    Timer.sleep(1)
+    Process.exit(chaos, "kill")
+    Timer.sleep(21000)
+    assert_eq(texts("up").length(), 1)
+  end)
+end

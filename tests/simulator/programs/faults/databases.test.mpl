@@ -162,3 +162,21 @@ test("a test without chaos keeps the default timeouts") do
     assert_eq(timeouts(), "- -")
   end)
 end
+
+fn insert_or_exit() do
+  insert(Sim.shared("db")).unwrap()
+  Timer.sleep(100000)
+end
+
+test("a program that an outage has terminated starts again after it") do
+  Sim.run(1, fn ->
+    let db = prepare()
+    Sim.start("c", insert_or_exit)
+    Sim.outage(["c"])
+    Timer.sleep(1000)
+    assert_eq(Sim.on("c", fn -> 1 end), Err("down"))
+    Sim.heal()
+    Timer.sleep(1000)
+    assert_eq(rows(db), Ok(1))
+  end)
+end
