@@ -6,6 +6,8 @@ does not change the plans of the others. `Options.anchors` also fixes the events
 
 from __future__ import annotations
 
+import itertools
+import sys
 from collections import Counter
 from collections.abc import Generator, Sequence
 from functools import partial
@@ -14,7 +16,7 @@ from typing import Any, Final
 
 from meshrt.sim import boundaries, fault_plan, faults, machines, network, outages, scripted_faults
 from meshrt.sim.fault_plan import KINDS, NETWORK_KINDS, OPERATION_EVENTS, PlannedFault
-from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.kernel import Incarnation, mesh_position, sim
 from meshrt.sim.results import MACHINE, TEST, TIMEOUTS_FAULT, Fault, event_digest, with_machine
 from meshrt.values import Panic
 
@@ -37,6 +39,8 @@ _GRACE_PERIOD: Final = 120.0
 _EXIT_POLL_INTERVAL: Final = 0.05
 
 _SHORT_TIMEOUTS_SHARE: Final = 0.5
+
+_executions: Final = itertools.count()
 
 # The incarnations that a fault has asked to stop.
 _stopping: Final[set[Incarnation]] = set()
@@ -226,16 +230,28 @@ def run(me: Any, ms: int, kinds: Sequence[str]) -> Generator[Any, Any, None]:
     if not names:
         raise Panic("Sim.chaos: no machine is running. Start one with `Sim.start`")
     usable = _usable_kinds(kinds, len(running))
-    call = len(sim.chaos_calls)
-    sim.chaos_calls.append(ms)
-    if (script := sim.options.script) is not None:
-        yield from scripted_faults.perform(me, script[min(call, len(script) - 1)], MACHINE)
-        return
-    if not call:
+    # The statements of a regression test replace a call in the source, which may be in a loop.
+    position = mesh_position(sys._getframe())
+    sim.chaos_calls[position] = max(ms, sim.chaos_calls.get(position, 0))
+    call = [*sim.chaos_calls].index(position)
+    sim.active_chaos += 1
+    try:
+        if (script := sim.options.script) is None:
+            yield from _inject_plan(me, _Chaos(call, names), external, usable, ms)
+        else:
+            yield from scripted_faults.perform(me, script[min(call, len(script) - 1)], MACHINE)
+    finally:
+        sim.active_chaos -= 1
+
+
+def _inject_plan(
+    me: Any, chaos: _Chaos, external: Sequence[str], kinds: Sequence[str], ms: int
+) -> Generator[Any, Any, None]:
+    execution = next(_executions)
+    if not execution:
         _vary_timeouts(ms)
-    sim.coverage.offered.update(usable)
-    plan = fault_plan.draw_plan(sim.stream("chaos", call), names, external, usable, ms)
-    chaos = _Chaos(call, names)
+    sim.coverage.offered.update(kinds)
+    plan = fault_plan.draw_plan(sim.stream("chaos", execution), chaos.names, external, kinds, ms)
     chaos.injections = [
         _Injection(chaos, fault, number, ms)
         for number, fault in enumerate(plan, sim.planned)

@@ -194,6 +194,8 @@ class Simulation:
         notes: For each key, the last note of each live machine.
         reads: For each key, the time at which the test last read its notes.
         observers: The callbacks that run in the event loop after each note and each fault.
+        chaos_calls: The longest duration of `Sim.chaos` at each position, in milliseconds.
+        active_chaos: The number of calls of `Sim.chaos` that have not returned.
         waits: The number of times that the clock has jumped because all machines were waiting.
         interruption: The function that finishes the run at the next such jump, or None.
 
@@ -213,7 +215,8 @@ class Simulation:
         self.observers: list[Callable[[], object]] = []
         self.trace: list[Event] = []
         self.faults: list[Fault] = []
-        self.chaos_calls: list[int] = []
+        self.chaos_calls: dict[Position | None, int] = {}
+        self.active_chaos = 0
         self.coverage = Coverage()
         self.rerun: Options | None = None
         self.sometimes: dict[str, tuple[bool, Position | None]] = {}
@@ -322,7 +325,8 @@ class Simulation:
             len(self.incarnations),
             has_unchecked_code=self.has_unchecked_code,
             truncation=self.truncation,
-            chaos_calls=tuple(self.chaos_calls),
+            chaos_calls=tuple(self.chaos_calls.values()),
+            is_in_chaos=self.active_chaos > 0,
             timeouts=self.options.timeouts,
             coverage=self.coverage,
             rerun=self.rerun,

@@ -28,6 +28,7 @@ class Request(NamedTuple):
         measures: Whether to record the lines that run.
         debugs: Whether a replay stops at `Debug.break`.
         traces: The directory in which the trace of every seed is saved, or "".
+        test_seeds: The number of seeds that the test runs without any option.
         builds: The builds that earlier runs have requested, each with its name.
     """
 
@@ -42,6 +43,7 @@ class Request(NamedTuple):
     measures: bool
     debugs: bool
     traces: str
+    test_seeds: int
     builds: tuple[tuple[str, CompiledBuild], ...] = ()
 
 
@@ -61,6 +63,7 @@ class Verdict:
         coverage: The coverage of the seeds that did not fail.
         regression: The run with a script that has repeated the failure, or None.
         has_sought_regression: Whether the search has looked for such a run.
+        needs_more_seeds: Whether the seed of that run is beyond `Request.test_seeds`.
     """
 
     passed: int = 0
@@ -75,3 +78,4 @@ class Verdict:
     coverage: Coverage = field(default_factory=Coverage)
     regression: Options | None = None
     has_sought_regression: bool = False
+    needs_more_seeds: bool = False

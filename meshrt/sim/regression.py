@@ -5,7 +5,7 @@ The runner suggests statements only after it has seen them fail in place of `Sim
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from meshrt.sim.results import (
@@ -26,14 +26,18 @@ _MAX_SEEDS: Final = 30
 # The milliseconds that make a fault outlast the default lease, and the default heartbeat timeout.
 _EXTENSIONS: Final = (20_000, 90_000)
 
+# The milliseconds that a script leaves for a stop at an event, which it does not wait for.
+_DRAIN: Final = 10_000
+
 _HEALED: Final = ("partition", "cut", "outage")
 
 
-def trials(result: Result) -> Iterator[Options]:
-    """Yield the runs that may repeat the failure of `result` with a script, the best first.
+def trials(result: Result, test_seeds: int) -> list[Options]:
+    """Return the runs that may repeat the failure of `result` with a script, the best first.
 
     A fault at an event works in most seeds, unlike one at a time. If the failure needs short
-    timeouts, longer faults let the test keep the defaults.
+    timeouts, longer faults let the test keep the defaults. The `test_seeds` seeds that the test
+    runs by itself come before all others.
     """
     variants = [(extension, ()) for extension in (_EXTENSIONS if result.timeouts else (0,))]
     candidates = {
@@ -41,10 +45,21 @@ def trials(result: Result) -> Iterator[Options]:
         for extension, timeouts in (*variants, (0, result.timeouts))
         for is_anchored in (True, False)
     }
-    for options in candidates:
-        yield from (options._replace(seed=seed) for seed in range(_SEEDS))
+    runs = [options._replace(seed=seed) for options in candidates for seed in range(_SEEDS)]
     exact = next(options for options in candidates if options.timeouts == result.timeouts)
-    yield from (exact._replace(seed=seed) for seed in range(_SEEDS, _MAX_SEEDS))
+    runs += [exact._replace(seed=seed) for seed in range(_SEEDS, _MAX_SEEDS)]
+    return sorted(runs, key=lambda run: run.seed >= test_seeds)
+
+
+def is_premature(trial: Result, failed: Result) -> bool:
+    """Return whether a trial may have failed only because its longer faults were not over yet.
+
+    Such a regression test would also fail with a correct program.
+    """
+    assert failed.failure is not None
+    kind, is_extended = failed.failure.kind, trial.timeouts != failed.timeouts
+    expects_repair = kind == "eventually" or (kind != "always" and not failed.is_in_chaos)
+    return is_extended and trial.is_in_chaos and expects_repair
 
 
 def _script(result: Result, extension: int, is_anchored: bool) -> Script:
@@ -58,7 +73,8 @@ def _script(result: Result, extension: int, is_anchored: bool) -> Script:
         anchored = [fault for fault in faults if fault.is_aimed or (is_anchored and fault.event)]
         timed = [fault for fault in faults if fault not in anchored]
         statements = [_at_event(fault, ms, extension) for fault in anchored]
-        statements += _timeline(timed, ms + extension * bool(faults), extension)
+        drain = _DRAIN * any(fault.kind == "stop" for fault in anchored)
+        statements += _timeline(timed, ms + drain + extension * bool(faults), extension)
         script.append(tuple(statements))
     return tuple(script)
 

@@ -23,6 +23,7 @@ def describe(
     source_line: Callable[[Position], str] = lambda _position: "",
     regression: Options | None = None,
     has_sought_regression: bool = False,
+    needs_more_seeds: bool = False,
     width: int = 100,
     ascii_only: bool = False,
 ) -> str:
@@ -35,7 +36,7 @@ def describe(
         replay: The command that repeats the run. See `replay_command`.
         files: The paths of the files that hold the trace and the diagram.
         source_line: A function that returns the code at a position, or "" if it is unknown.
-        regression, has_sought_regression: As in `Verdict`.
+        regression, has_sought_regression, needs_more_seeds: As in `Verdict`.
         width: The available terminal cells. Code, commands and paths are never wrapped.
         ascii_only: Whether the terminal lacks box-drawing characters.
     """
@@ -48,7 +49,7 @@ def describe(
     summary += f".{_fault_summary(result)}"
     script = regression.script if regression else None
     if regression:
-        summary += _regression_advice(regression)
+        summary += _regression_advice(regression, needs_more_seeds)
     elif has_sought_regression:
         summary += (
             " No fixed sequence of these faults repeated the failure, so keep `Sim.chaos` as the"
@@ -80,11 +81,13 @@ def _fault_summary(result: Result) -> str:
     return summary and f"{summary}."
 
 
-def _regression_advice(run: Options) -> str:
+def _regression_advice(run: Options, needs_more_seeds: bool) -> str:
     """Return the sentences that introduce the statements of a regression test."""
     action = "replace `Sim.chaos` with:"
     if run.timeouts:
         action = f"give each `Sim.start` these variables, and {action}"
+    if needs_more_seeds:
+        action = f"give `Sim.run` at least {run.seed + 1} seeds, and {action}"
     return f" For a regression test, which has been seen to fail with seed {run.seed}, {action}"
 
 

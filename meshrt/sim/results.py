@@ -72,7 +72,7 @@ class Statement(NamedTuple):
 
 
 Script = tuple[tuple[Statement, ...], ...]
-"""For each call of `Sim.chaos`, the statements that replace it."""
+"""For each call of `Sim.chaos` in the source, the statements that replace it."""
 
 
 class Options(NamedTuple):
@@ -134,7 +134,7 @@ class Fault(NamedTuple):
 
     Attributes:
         number: The number by which `Options.faults` selects it.
-        call: The index of its call of `Sim.chaos`.
+        call: The index of its call of `Sim.chaos` in `Result.chaos_calls`.
         machine: The machine for which `MACHINE` stands in the arguments.
         offset, duration: The milliseconds from that call to the fault, and from then to its repair.
         event: The last event that the machine had reached, or "" if the fault is not tied to one.
@@ -204,7 +204,9 @@ class Result(NamedTuple):
         incarnations: The number of times that a machine started, including the test's machine.
         has_unchecked_code: Whether the program loaded C code although seccomp is not available.
         truncation: The point at which the run was truncated, or None.
-        chaos_calls: The milliseconds of each call of `Sim.chaos`.
+        chaos_calls: The milliseconds of each call of `Sim.chaos` in the source, in the order of
+            their first use. A call that has run several times has its longest duration.
+        is_in_chaos: Whether the run finished during `Sim.chaos`, or during its script.
         timeouts: As in `Options`.
         coverage: The faults that struck and the events that occurred, or None if nothing ran.
         rerun: The options with which the run has asked to start again, or None.
@@ -221,6 +223,7 @@ class Result(NamedTuple):
     has_unchecked_code: bool = False
     truncation: Truncation | None = None
     chaos_calls: tuple[int, ...] = ()
+    is_in_chaos: bool = False
     timeouts: Variables = ()
     coverage: Coverage | None = None
     rerun: Options | None = None

@@ -66,9 +66,10 @@ def search(request: Request, workers: Workers, progress: Callable[[str], object]
         options, result = _shrunk(options, result, workers)
         if result.faults:
             progress(f"seed {options.seed}, verifying a regression test")
-            trials = [*regression.trials(result)]
-            if match := _first_alike(trials, result, workers, with_trace=False):
+            trials = regression.trials(result, request.test_seeds)
+            if match := _first_alike(trials, result, workers, are_scripts=True):
                 verdict.regression = trials[match[0]]
+                verdict.needs_more_seeds = verdict.regression.seed >= request.test_seeds
             verdict.has_sought_regression = True
     verdict.options, verdict.result = options, result
     return verdict
@@ -164,17 +165,18 @@ def _line(result: Result, index: int) -> str:
 
 
 def _first_alike(
-    candidates: Sequence[Options], failed: Result, workers: Workers, *, with_trace: bool
+    candidates: Sequence[Options], failed: Result, workers: Workers, *, are_scripts: bool
 ) -> tuple[int, Result] | None:
     """Return the index and the result of the first candidate that fails like `failed`, or None.
 
     Candidates run in parallel, but are judged in order.
     """
     assert failed.failure is not None
-    tasks = (Task(options, with_trace) for options in candidates)
+    tasks = (Task(options, with_trace=not are_scripts) for options in candidates)
     with closing(workers.map(tasks)) as results:
         for index, result in enumerate(results):
-            if result.failure is not None and result.failure[:2] == failed.failure[:2]:
+            is_alike = result.failure is not None and result.failure[:2] == failed.failure[:2]
+            if is_alike and not (are_scripts and regression.is_premature(result, failed)):
                 return index, result
     return None
 
@@ -185,7 +187,7 @@ def _shrunk(options: Options, result: Result, workers: Workers) -> tuple[Options
     while result.faults or result.timeouts:
         simpler = dict.fromkeys(shrinking.simpler_runs(options.seed, result))
         candidates = [run for run in simpler if run not in tried][: _SHRINKING_RUNS - len(tried)]
-        match = _first_alike(candidates, result, workers, with_trace=True)
+        match = _first_alike(candidates, result, workers, are_scripts=False)
         if match is None:
             break
         index, result = match

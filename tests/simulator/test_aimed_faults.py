@@ -43,6 +43,7 @@ def test_narrow_window_is_found_shrunk_replayed_and_kept_by_a_regression_test(
     heading, text = outcome.failure.partition("\n")[0], " ".join(outcome.failure.split())
     assert "assert_eq failed" in heading
     assert "with 1 of the seed's" in text
+    assert "In place of call" not in text
     statements = re.search(r"with:\n\s*\n(.*?)\n\s*\n", outcome.failure, re.DOTALL)[1]
     assert re.match(
         r' *Sim.at\("after note charged", 1, \d+, fn machine ->\n *Sim.crash', statements

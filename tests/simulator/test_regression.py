@@ -9,7 +9,7 @@ from meshrt.sim.results import MACHINE, Fault, Result
 def scripts(*faults: Fault, **changes: object) -> list[list[str]]:
     """Return the lines of each different script, in the order in which they are tried."""
     result = Result(None, [], [*faults], 10, {}, 0, 0, 0, chaos_calls=(1000,))._replace(**changes)
-    return [as_mesh(script) for script in dict.fromkeys(run.script for run in trials(result))]
+    return [as_mesh(script) for script in dict.fromkeys(run.script for run in trials(result, 100))]
 
 
 def test_faults_are_printed_for_each_call_of_chaos() -> None:
@@ -49,6 +49,11 @@ def test_fault_at_a_random_time_is_first_tried_at_the_last_event() -> None:
             "Timer.sleep(600)",
         ],
     ]
+
+
+def test_script_leaves_time_for_a_stop_at_an_event() -> None:
+    stop = Fault(0, 0, "stop", (MACHINE,), "b", 300, 100, "after step pay", 2, True)
+    assert scripts(stop)[0][-1] == "Timer.sleep(11000)"
 
 
 def test_longer_faults_are_tried_before_short_timeouts() -> None:

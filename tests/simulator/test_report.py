@@ -37,7 +37,7 @@ def described(result: Result, width: int = 80, ascii_only: bool = False) -> str:
     replay = report.replay_command("a.test.mpl", "one leader", "--sim-seed", "9:4")
     files = ["target/sim/a-9.txt", "target/sim/a-9.mmd"]
     options = {"width": width, "ascii_only": ascii_only}
-    options["regression"] = next(trials(result)) if result.faults else None
+    options["regression"] = trials(result, 100)[0] if result.faults else None
     return report.describe(result, seed=9, passed=9, replay=replay, files=files, **options)
 
 

@@ -9,10 +9,11 @@ import pytest
 
 from meshrt.sim import search
 from meshrt.sim.protocol import Request, Verdict
+from meshrt.sim.report import describe
 from meshrt.sim.results import Event, Failure, Fault, Options, Result, Truncation, event_digest
 from meshrt.sim.workers import Task
 
-REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "")
+REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "", 100)
 
 
 @pytest.fixture(autouse=True)
@@ -140,6 +141,42 @@ def test_regression_test_is_suggested_only_if_it_fails_alike(failure: str, seed:
     verdict, _ = searched(script)
     assert verdict.has_sought_regression
     assert (verdict.regression and verdict.regression.seed) == (seed if failure == "x" else None)
+
+
+@pytest.mark.parametrize(("test_seeds", "needs_more"), [(4, True), (5, False)])
+def test_regression_test_asks_for_the_seeds_that_it_needs(
+    test_seeds: int, needs_more: bool
+) -> None:
+    def script(run: Options) -> Result:
+        if run.script is not None:
+            return result("x" * (run.seed == 4))
+        return result("x" * (0 in enabled(run)), faults=enabled(run))
+
+    verdict, _ = searched(script, test_seeds=test_seeds)
+    text = describe(
+        verdict.result,
+        seed=0,
+        passed=0,
+        replay="",
+        files=[],
+        regression=verdict.regression,
+        needs_more_seeds=verdict.needs_more_seeds,
+    )
+    assert ("give `Sim.run` at least 5 seeds" in " ".join(text.split())) == needs_more
+
+
+@pytest.mark.parametrize(("kind", "is_extended"), [("always", True), ("eventually", False)])
+def test_longer_fault_that_outlasts_a_deadline_is_no_regression_test(
+    kind: str, is_extended: bool
+) -> None:
+    short = (("MESH_LEASE_MS", "1000"),)
+
+    def script(run: Options) -> Result:
+        if run.script is None:
+            return result("x" * (run.faults is None), kind, faults=[1])._replace(timeouts=short)
+        return result("x", kind)._replace(timeouts=run.timeouts, is_in_chaos=not run.timeouts)
+
+    assert searched(script)[0].regression.timeouts == (() if is_extended else short)
 
 
 def test_run_that_exceeded_the_cpu_limit_is_not_repeated() -> None:

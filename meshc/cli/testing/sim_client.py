@@ -268,6 +268,7 @@ class SimClient:
             measures=bool(self.coverage_directory),
             debugs=self.stdin is not None and settings.PYTHONBREAKPOINT.get() != "0",
             traces=settings.SIM_TRACES.get(),
+            test_seeds=count,
         )
 
     async def _request_verdict(
@@ -358,6 +359,7 @@ class SimClient:
             source_line=lambda at: linecache.getline(os.path.join(self.directory, at[0]), at[1]),
             regression=verdict.regression,
             has_sought_regression=verdict.has_sought_regression,
+            needs_more_seeds=verdict.needs_more_seeds,
             width=_columns() - 4 if test.SETTINGS.terminal else 100,
             ascii_only=not (sys.stdout.encoding or "utf").lower().startswith("utf"),
         )

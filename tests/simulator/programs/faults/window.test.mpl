@@ -11,7 +11,10 @@ test("each charge is recorded") do
     for name in ["a", "b", "c"] do
       Sim.start(name, pay_forever)
     end
-    Sim.chaos(5000)
+    # One list of statements must replace both rounds.
+    for _ in 0..2 do
+      Sim.chaos(5000)
+    end
     Sim.stop("a")
     Sim.stop("b")
     Sim.stop("c")
