@@ -339,7 +339,7 @@ def reset_all(name: str) -> None:
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.reset("a"),
         Timer.sleep(10)] end) == ()
     """
-    _machine("reset", name)
+    _endpoint("reset", name)
     _inject("reset", name)
 
 

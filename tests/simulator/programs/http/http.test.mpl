@@ -98,7 +98,7 @@ test("faults affect the requests of the test") do
     Sim.reset("test", "a")
     assert_eq(error(Job.await(reset).unwrap()), "Connection reset by peer")
     let chunk = fn _ ->
-      Sim.reset("test", "a")
+      Sim.reset("test")
       "continue"
     end
     Http.stream(Http.build(:get, "http://a:8080/ticks"), chunk, fn result ->
