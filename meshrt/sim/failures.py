@@ -54,7 +54,7 @@ def _examine(failure: BaseException) -> None:
         failure.error.mesh_name in _FAULT_ERRORS or failure.crash_site or failure.by_shutdown
     )
     # A supervisor may be the program's way to deal with an unreachable database.
-    is_expected = is_expected or outages.ERROR in message
+    is_expected = is_expected or outages.explains(message)
     is_allowed = any(text in message for text in ALLOWED)
     if not (is_expected or is_allowed):
         fail_with(failure)

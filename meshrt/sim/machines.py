@@ -179,7 +179,7 @@ def exit_program(status: int) -> None:
     """Terminate the running incarnation with an exit status. This does not return."""
     incarnation = sim.running
     sim.record(incarnation.name, "exit", f"exited with status {status}")
-    if outages.ERROR in failures.examine_exit(status, _exit_causes.get(incarnation)):
+    if outages.explains(failures.examine_exit(status, _exit_causes.get(incarnation))):
         _exited_in_outage.append(incarnation)
         # The outage may have been repaired while the program was shutting down.
         sim.at(sim.now, restart_after_outages)

@@ -10,6 +10,11 @@ from meshrt.sim.kernel import sim
 ERROR: Final = "the connection to the database was lost"
 """The error of each request during an outage."""
 
+# The errors with which the runtime reports a transaction that has failed for any reason.
+_TRANSACTION_ERRORS: Final = ("current transaction is aborted", "transaction: COMMIT failed")
+
+_symptoms: Final = {ERROR}
+
 
 @dataclass(eq=False)
 class Outage:
@@ -23,6 +28,16 @@ class Outage:
 
 
 ACTIVE: Final[list[Outage]] = []
+
+
+def note_rollback() -> None:
+    """Note that an outage has failed a statement of a transaction."""
+    _symptoms.update(_TRANSACTION_ERRORS)
+
+
+def explains(message: str) -> bool:
+    """Return whether `message` contains an error that an outage may have caused in this run."""
+    return any(symptom in message for symptom in _symptoms)
 
 
 def affects(name: str) -> bool:

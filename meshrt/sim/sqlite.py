@@ -297,6 +297,8 @@ def _patch_session(module: Any) -> None:
             ):
                 return None
             connection.rollback()
+            if was_open:
+                outages.note_rollback()
             # The rest of the transaction must not run on its own.
             self.database._aborted = was_open and self._operation not in ("COMMIT", "END")
             return module.Err(outages.ERROR)

@@ -30,7 +30,7 @@ def test_sim_at_and_the_rules_of_chaos() -> None:
 
 def test_outages_and_short_timeouts() -> None:
     results = outcomes("faults/databases.test.mpl", "-j", "1")
-    assert [result.failure for result in results.values()] == [""] * 8
+    assert [result.failure for result in results.values()] == [""] * 10
     assert results["a write can take effect although it fails"].summary.endswith("faults: 1 outage")
     summary = results["some seeds shorten the timeouts that the test has not set"].summary
     assert re.search(r"; faults: \d+ skew; [1-3] with short timeouts$", summary)

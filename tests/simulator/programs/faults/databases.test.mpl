@@ -180,3 +180,18 @@ test("a program that an outage has terminated starts again after it") do
     assert_eq(rows(db), Ok(1))
   end)
 end
+
+fn insert_in_transaction() do
+  let db = open(Sim.shared("db"))
+  Repo.transaction(db, fn connection ->
+    Pool.execute(connection, "INSERT INTO t VALUES (1)", [])
+  end)
+end
+
+test("a panic because an outage has failed a commit does not fail the run") do
+  Sim.run(1, fn ->
+    prepare()
+    Sim.at("before sql COMMIT", fn machine -> Sim.outage([machine]) end)
+    assert(Sim.on("a", fn -> insert_in_transaction().unwrap() end).is_err())
+  end)
+end
