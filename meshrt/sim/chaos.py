@@ -170,7 +170,8 @@ class _Injection:
             # The test has restarted the machine in the meantime.
             return
         elif kind == "pause":
-            faults.resume(name)
+            if not incarnation.stays_paused:
+                faults.resume(name)
         elif not incarnation.stays_down:
             faults.restart(name)
 

@@ -76,6 +76,7 @@ class Incarnation:
         entropy: The stream for the random numbers that the program sees.
         is_stopping: Whether it has been sent SIGTERM.
         stays_down: Whether the test has crashed or stopped it, so that only the test restarts it.
+        stays_paused: Whether the test has paused it, so that only the test resumes it.
         resources: The resources to close when the incarnation dies.
         inbox: The callbacks that `post` has queued.
         enter: The function that installs the incarnation's modules and Trio loop.
@@ -89,7 +90,7 @@ class Incarnation:
         self.random = sim.stream("schedule", self.name, self.number)
         self.entropy = sim.stream("entropy", self.name, self.number)
         self.alive, self.paused = True, False
-        self.is_stopping = self.stays_down = False
+        self.is_stopping = self.stays_down = self.stays_paused = False
         self.resources: list[Resource] = []
         self.inbox: list[Callable[[], object]] = []
         self.enter = enter

@@ -27,6 +27,8 @@ def inject(function: str, *arguments: object) -> None:
     """Call the function of `faults` with this name, and let the invariants be checked."""
     if function in ("crash", "stop"):
         sim.machines[str(arguments[0])].incarnation.stays_down = True
+    elif function in ("pause", "resume"):
+        sim.machines[str(arguments[0])].incarnation.stays_paused = function == "pause"
     getattr(faults, function)(*arguments)
     # This also suspends a machine that has crashed or paused itself.
     sim.running.suspend(sim.now)

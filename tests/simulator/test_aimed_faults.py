@@ -28,6 +28,11 @@ def test_sim_at_and_the_rules_of_chaos() -> None:
     assert results["Sim.at strikes exactly at the event"].summary.endswith("; faults: 3 crash")
 
 
+def test_overlapping_faults() -> None:
+    results = dict(outcomes("faults/overlaps.test.mpl", "-j", "1"))
+    assert {result.failure for result in results.values()} == {""}
+
+
 def test_outages_and_short_timeouts() -> None:
     results = outcomes("faults/databases.test.mpl", "-j", "1")
     assert [result.failure for result in results.values()] == [""] * 10

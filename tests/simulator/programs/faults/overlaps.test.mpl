@@ -1,0 +1,25 @@
+fn texts(key :: String) = Sim.history(key).map(fn ((_, text)) -> text end)
+
+fn tick() do
+  Sim.note("tick", "")
+  Timer.sleep(10)
+  tick()
+end
+
+fn is_ticking() -> Bool do
+  let before = texts("tick")
+  Timer.sleep(20)
+  texts("tick") != before
+end
+
+test("chaos does not resume a machine that the test has paused") do
+  Sim.run(1, fn ->
+    Sim.start("a", tick)
+    let chaos = Job.async(fn -> Sim.chaos(100, [:pause]) end)
+    Timer.sleep(30)
+    assert(not is_ticking())
+    Sim.pause("a")
+    Job.await(chaos).unwrap()
+    assert(not is_ticking())
+  end)
+end
