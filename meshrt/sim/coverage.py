@@ -12,6 +12,9 @@ from meshrt.values.printer import format_value
 
 _LISTED_EVENTS: Final = 20
 
+Anchor = tuple[str, int, tuple[str, int] | None]
+"""The event and the count of a call of `Sim.at`, and its file and line."""
+
 
 @dataclass
 class Coverage:
@@ -22,17 +25,14 @@ class Coverage:
         offered: The kinds from which `Sim.chaos` has chosen.
         short_timeouts: The number of runs with short timeouts.
         events: The largest number of times that each event has occurred in one run.
-        anchors: For the event and the count of each `Sim.at`, whether a machine has reached it, and
-            the file and line of the call.
+        anchors: For each `Sim.at`, whether a machine has reached its event.
     """
 
     struck: Counter[str] = field(default_factory=Counter)
     offered: set[str] = field(default_factory=set)
     short_timeouts: int = 0
     events: Counter[str] = field(default_factory=Counter)
-    anchors: dict[tuple[str, int], tuple[bool, tuple[str, int] | None]] = field(
-        default_factory=dict
-    )
+    anchors: dict[Anchor, bool] = field(default_factory=dict)
 
     def add(self, other: Coverage) -> None:
         """Add the coverage of another run."""
@@ -40,9 +40,8 @@ class Coverage:
         self.offered |= other.offered
         self.short_timeouts += other.short_timeouts
         self.events |= other.events
-        for anchor, (is_reached, position) in other.anchors.items():
-            if is_reached or anchor not in self.anchors:
-                self.anchors[anchor] = is_reached, position
+        for anchor, is_reached in other.anchors.items():
+            self.anchors[anchor] = is_reached or self.anchors.get(anchor, False)
 
     def summaries(self) -> Iterator[str]:
         """Yield the parts of a passing test's summary, such as `faults: 3 crash, 1 pause`."""
@@ -56,7 +55,7 @@ class Coverage:
 
     def missed_anchors(self) -> Iterator[tuple[str, tuple[str, int] | None]]:
         """Yield an error message and a position for each `Sim.at` that has never had an effect."""
-        for (event, count), (is_reached, position) in self.anchors.items():
+        for (event, count, position), is_reached in self.anchors.items():
             if is_reached:
                 continue
             name, most = format_value(event), self.events[event]

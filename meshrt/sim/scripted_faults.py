@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Generator, Sequence
+from dataclasses import dataclass
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import boundaries, faults
+from meshrt.sim.coverage import Anchor
 from meshrt.sim.kernel import Incarnation, Waiter, mesh_position, sim
 from meshrt.sim.results import TEST, Statement, with_machine
 from meshrt.values import Panic
@@ -21,6 +23,30 @@ _HOLD: Final = 0.001
 
 # The seconds for which it waits for that function to begin, in case its process has been killed.
 _MAX_HOLD: Final = 1.0
+
+
+@dataclass(eq=False)
+class _Trap:
+    """A call of `Sim.at` that waits for occurrence number `target` of its event.
+
+    Attributes:
+        machine: The machine that has reached the event, which is held there until `release_at`.
+    """
+
+    anchor: Anchor
+    target: int
+    deadline: float
+    waiter: Waiter
+    machine: str | None = None
+    release_at: float = inf
+
+    def is_due(self, event: str) -> bool:
+        """Return whether the event that a machine has just reached starts the action."""
+        is_waiting = self.machine is None and sim.now < self.deadline
+        return is_waiting and event == self.anchor[0] and boundaries.COUNTS[event] >= self.target
+
+
+_traps: Final[list[_Trap]] = []
 
 
 def inject(function: str, *arguments: object) -> None:
@@ -51,36 +77,39 @@ def at(event: str, count: int, seconds: float, action: Any) -> None:
 
     if sim.running.name != TEST:
         raise Panic(f'Sim.at was called on the machine "{sim.running.name}". Call it in `Sim.run`')
-    target, deadline = boundaries.COUNTS[event] + count, sim.now + seconds
-    position = mesh_position(sys._getframe())
-    sim.coverage.anchors.setdefault((event, count), (False, position))
-    held: Incarnation | None = None
-    release_at = inf
-
-    def on_boundary(incarnation: Incarnation, reached: str) -> None:
-        nonlocal held, release_at
-        if held or reached != event or boundaries.COUNTS[event] < target or sim.now >= deadline:
-            return
-        held, release_at = incarnation, sim.now + _MAX_HOLD
-        sim.coverage.anchors[event, count] = True, position
-        waiter.wake()
-        while sim.now < release_at:
-            incarnation.suspend(min(release_at, sim.now + _HOLD))
+    anchor = event, count, mesh_position(sys._getframe())
+    sim.coverage.anchors.setdefault(anchor, False)
 
     @preemptible_in_callback
     def run(me: Process) -> Generator[Any, Any, None]:
-        nonlocal release_at
         try:
-            if held is None:
-                yield from waiter.wait(deadline - sim.now)
+            if trap.machine is None:
+                yield from trap.waiter.wait(trap.deadline - sim.now)
         finally:
-            boundaries.LISTENERS.remove(on_boundary)
-        if held is not None:
-            release_at = sim.now + _HOLD
-            yield from call(me, action, held.name)
+            _traps.remove(trap)
+        if trap.machine is not None:
+            trap.release_at = sim.now + _HOLD
+            yield from call(me, action, trap.machine)
 
-    waiter = Waiter(spawn(run))
-    boundaries.LISTENERS.append(on_boundary)
+    trap = _Trap(anchor, boundaries.COUNTS[event] + count, sim.now + seconds, Waiter(spawn(run)))
+    _traps.append(trap)
+    if _hold_at_traps not in boundaries.LISTENERS:
+        boundaries.LISTENERS.append(_hold_at_traps)
+
+
+def _hold_at_traps(incarnation: Incarnation, event: str) -> None:
+    """Start all actions that wait for this event, and hold the machine while they begin.
+
+    They start together, because the machine never continues if one of them crashes it.
+    """
+    due = [trap for trap in _traps if trap.is_due(event)]
+    for trap in due:
+        trap.machine, trap.release_at = incarnation.name, sim.now + _MAX_HOLD
+        sim.coverage.anchors[trap.anchor] = True
+        trap.waiter.wake()
+    for trap in due:
+        while sim.now < trap.release_at:
+            incarnation.suspend(min(trap.release_at, sim.now + _HOLD))
 
 
 def perform(

@@ -186,10 +186,10 @@ class SimClient:
         for name, (held, position) in verdict.sometimes.items():
             if position is not None:
                 verdict.sometimes[name] = held, (position[0].removeprefix(prefix), position[1])
-        anchors = verdict.coverage.anchors
-        for anchor, (is_reached, position) in anchors.items():
-            if position is not None:
-                anchors[anchor] = is_reached, (position[0].removeprefix(prefix), position[1])
+        verdict.coverage.anchors = {
+            (event, count, place and (place[0].removeprefix(prefix), place[1])): is_reached
+            for (event, count, place), is_reached in verdict.coverage.anchors.items()
+        }
         for index, truncation in enumerate(verdict.truncations):
             if (at := truncation.position) is not None:
                 at = at[0].removeprefix(prefix), at[1]

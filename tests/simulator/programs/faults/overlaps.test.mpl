@@ -23,3 +23,23 @@ test("chaos does not resume a machine that the test has paused") do
     assert(not is_ticking())
   end)
 end
+
+test("two calls of Sim.at get the same event") do
+  Sim.run(1, fn ->
+    Sim.at("after note tick", Sim.crash)
+    Sim.at("after note tick", fn machine -> Sim.note("seen", machine) end)
+    Sim.start("a", tick)
+    Timer.sleep(50)
+    assert_eq((texts("tick"), texts("seen")), ([""], ["a"]))
+  end)
+end
+
+test("only the first Sim.at has an effect") do
+  Sim.run(1, fn ->
+    Sim.at("after note tick", Sim.crash)
+    Sim.start("a", tick)
+    Timer.sleep(50)
+    Sim.at("after note tick", Sim.pause)
+    Timer.sleep(50)
+  end)
+end
