@@ -45,7 +45,10 @@ def reach_operation(event: str) -> float:
     """Announce an event like `reach`, and return the seconds by which to delay its operation."""
     reach(event)
     delays = sim.running.machine.delays
-    return delays.pop(0) / 1000 if delays else 0.0
+    if not delays:
+        return 0.0
+    sim.coverage.struck["delay"] += 1
+    return delays.pop(0) / 1000
 
 
 def reach_in_process(me: Any, event: str) -> Generator[Any, Any, None]:

@@ -23,21 +23,25 @@ def _record_at_event(text: str, names: Sequence[str]) -> None:
     _record(f"{text} ({event})" if event else text)
 
 
-def _record_strike(kind: str, text: str, *names: str) -> None:
-    sim.coverage.struck[kind] += 1
-    _record_at_event(text, names)
+def _record_strike(kind: str, text: str, name: str, *, has_effect: bool) -> None:
+    if has_effect:
+        sim.coverage.struck[kind] += 1
+    _record_at_event(text, [name])
 
 
 def crash(name: str) -> None:
     """Kill the machine's program, if it is running."""
-    _record_strike("crash", f"crash {name}", name)
-    sim.machines[name].incarnation.kill()
+    incarnation = sim.machines[name].incarnation
+    _record_strike("crash", f"crash {name}", name, has_effect=incarnation.alive)
+    incarnation.kill()
 
 
 def stop(name: str) -> None:
     """Send SIGTERM to the machine's program."""
-    _record_strike("stop", f"stop {name}", name)
-    machines.terminate(sim.machines[name].incarnation)
+    incarnation = sim.machines[name].incarnation
+    has_effect = incarnation.alive and not incarnation.is_stopping
+    _record_strike("stop", f"stop {name}", name, has_effect=has_effect)
+    machines.terminate(incarnation)
 
 
 def restart(name: str) -> None:
@@ -49,8 +53,10 @@ def restart(name: str) -> None:
 
 def pause(name: str) -> None:
     """Freeze the machine's program."""
-    _record_strike("pause", f"pause {name}", name)
-    sim.machines[name].incarnation.paused = True
+    incarnation = sim.machines[name].incarnation
+    has_effect = incarnation.alive and not incarnation.paused
+    _record_strike("pause", f"pause {name}", name, has_effect=has_effect)
+    incarnation.paused = True
 
 
 def resume(name: str) -> None:
@@ -66,7 +72,7 @@ def skew(name: str, ms: int) -> None:
     machine = sim.machines[name]
     skew = round(machine.skew + ms / 1000, 3)
     if abs(skew) > abs(machine.skew):
-        _record_strike("skew", f"skew {name} {ms:+} ms", name)
+        _record_strike("skew", f"skew {name} {ms:+} ms", name, has_effect=True)
     else:
         _record(f"skew {name} {ms:+} ms")
     machine.skew = skew
@@ -84,7 +90,7 @@ def cut(source: str, target: str) -> network.Cut:
 
 def _add_cut(added: network.Cut, names: Sequence[str]) -> network.Cut:
     network.CUTS.append(added)
-    _record_strike(added.function, str(added), *names)
+    _record_at_event(str(added), names)
     return added
 
 
@@ -111,18 +117,19 @@ def heal(only: network.Cut | outages.Outage | None = None) -> None:
 
 def reset(first: str, other: str = "") -> None:
     """Break all connections between two machines, or those between `first` and any other."""
-    for name in [other] if other else [name for name in sim.machines if name != first]:
-        network.break_connections(first, name)
-    _record_strike("reset", f"reset {first}, {other}" if other else f"reset {first}", first)
+    names = [other] if other else [name for name in sim.machines if name != first]
+    broken = sum(network.break_connections(first, name) for name in names)
+    text = f"reset {first}, {other}" if other else f"reset {first}"
+    _record_strike("reset", text, first, has_effect=broken > 0)
 
 
 def drop(name: str, ms: int) -> None:
     """Lose the machine's next HTTP request or response, and reset its connection after `ms`."""
-    _record_strike("drop", f"drop the next HTTP message of {name}", name)
+    _record_at_event(f"drop the next HTTP message of {name}", [name])
     sim.machines[name].drops.append(ms)
 
 
 def delay(name: str, ms: int) -> None:
     """Delay the machine's next SQL statement, entity reply, step or HTTP message by `ms`."""
-    _record_strike("delay", f"delay one operation of {name} by {ms} ms", name)
+    _record_at_event(f"delay one operation of {name} by {ms} ms", [name])
     sim.machines[name].delays.append(ms)

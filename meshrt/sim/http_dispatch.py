@@ -68,10 +68,10 @@ def _treat_as_request(module: Any) -> None:
             yield from boundaries.reach_in_process(me, f"before response {route}")
         last_response = sim.now
         text = http_messages.response_text(response.status, response.body)
-        if drops := incarnation.machine.drops:
+        if (ms := http_messages.take_drop(incarnation)) is not None:
             answered = http_messages.request_text(method, target)
             http_messages.record_loss(text, answered, name, caller, is_dropped=True)
-            yield from me.sleep(drops.pop(0))
+            yield from me.sleep(ms)
             raise ExitSignal(Reason("shutdown", "connection reset"))
         http_messages.record_message(text, name, caller)
         return response

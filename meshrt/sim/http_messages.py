@@ -77,6 +77,14 @@ def record_loss(text: str, request: str, source: str, target: str, *, is_dropped
     sim.record(source, "lost", f"{subject} is lost: {reason}", source, target)
 
 
+def take_drop(sender: Incarnation) -> int | None:
+    """Use up the sender's next `Sim.drop` and return its milliseconds, or None if it has none."""
+    if not sender.machine.drops:
+        return None
+    sim.coverage.struck["drop"] += 1
+    return sender.machine.drops.pop(0)
+
+
 class HttpSocket(network.Socket):
     """One end of a connection that an HTTP or WebSocket client has opened.
 
@@ -118,9 +126,9 @@ class HttpSocket(network.Socket):
             self._begin(text, len(data), request)
 
     def _begin(self, text: str, size: int, request: str = "") -> None:
-        peer, drops = self.peer, self.owner.machine.drops
-        if drops:
-            self.silence(drops.pop(0) / 1000)
+        peer = self.peer
+        if (ms := take_drop(self.owner)) is not None:
+            self.silence(ms / 1000)
         if self._is_silent or self._sent_fin or peer.closed:
             record_loss(text, request, self.owner.name, peer.owner.name, is_dropped=self._is_silent)
         else:

@@ -13,9 +13,10 @@ import socket
 import ssl
 from collections import deque
 from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
 from functools import cache
 from itertools import count
-from typing import Any, ClassVar, Final, NamedTuple, TypeVar
+from typing import Any, ClassVar, Final, TypeVar
 
 import trio
 from trio.lowlevel import ParkingLot
@@ -35,11 +36,13 @@ _HELLO: Final = b"\x16"
 _CERTIFICATE: Final = b"simulated"
 
 
-class Cut(NamedTuple):
-    """A call of `Sim.partition` or `Sim.cut` that is in effect."""
+@dataclass(eq=False)
+class Cut:
+    """A call of `Sim.partition` or `Sim.cut` in effect. `has_struck` once it has held data."""
 
     function: str
     arguments: tuple[Any, ...]
+    has_struck: bool = False
 
     def blocks(self, source: str, target: str, spares_test: bool) -> bool:
         """Return whether data from the machine `source` to the machine `target` must wait.
@@ -76,15 +79,25 @@ def retransmit() -> None:
     _held.clear()
 
 
-def break_connections(first: str, other: str) -> None:
-    """Break all connections between two machines at both ends."""
-    for sock in _connected:
-        if (sock.owner.name, sock.peer.owner.name) in ((first, other), (other, first)):
-            sock.break_connection()
+def break_connections(first: str, other: str) -> int:
+    """Break all connections between two machines at both ends, and return the number of sockets."""
+    links = (first, other), (other, first)
+    sockets = [sock for sock in _connected if (sock.owner.name, sock.peer.owner.name) in links]
+    for sock in sockets:
+        sock.break_connection()
+    return len(sockets)
 
 
 def _is_cut(source: str, target: str, kind: type[Socket]) -> bool:
-    return any(cut.blocks(source, target, kind.spares_test) for cut in CUTS) if CUTS else False
+    """Return whether a segment must wait, and count the cuts that hold it as having struck."""
+    if not CUTS:
+        return False
+    blocking = [cut for cut in CUTS if cut.blocks(source, target, kind.spares_test)]
+    for cut in blocking:
+        if not cut.has_struck:
+            cut.has_struck = True
+            sim.coverage.struck[cut.function] += 1
+    return bool(blocking)
 
 
 _stream: Final = cache(sim.stream)

@@ -31,6 +31,9 @@ def test_sim_at_and_the_rules_of_chaos() -> None:
 def test_overlapping_faults() -> None:
     results = dict(outcomes("faults/overlaps.test.mpl", "-j", "1"))
     assert "Sim.at had no effect" in results.pop("only the first Sim.at has an effect").failure
+    assert results["only faults with an effect count"].summary.endswith(
+        "faults: 1 cut, 1 delay, 1 drop"
+    )
     assert {result.failure for result in results.values()} == {""}
 
 

@@ -43,3 +43,30 @@ test("only the first Sim.at has an effect") do
     Timer.sleep(50)
   end)
 end
+
+fn router() = HTTP.on_get(HTTP.router(), "/", fn _ -> HTTP.response(200, "") end)
+
+test("only faults with an effect count") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn -> HTTP.serve(router(), 80) end)
+    Sim.start("b", fn -> () end)
+    Timer.sleep(50)
+    for fault in [Sim.crash, Sim.stop, Sim.pause] do
+      fault("b")
+    end
+    Sim.reset("a")
+    Sim.drop("b", 10)
+    Sim.delay("b", 10)
+    Sim.delay("a", 10)
+    Sim.partition(["b"])
+    let get = fn ->
+      Http.build(:get, "http://a/")
+        |> Http.timeout(100)
+        |> Http.send()
+    end
+    Sim.drop("a", 1000)
+    assert(get().is_err())
+    Sim.cut("a", "test")
+    assert(get().is_err())
+  end)
+end
