@@ -177,4 +177,4 @@ def fail_with_processes(kind: str, heading: str) -> NoReturn:
                 positions.append((file, line))
             if len(located_processes) > _LISTED:
                 lines.append(f"  … and {len(located_processes) - _LISTED} more on {machine.name}")
-    sim.fail(kind, "\n".join(lines), name=kind, position=next(iter(positions), None))
+    sim.fail(kind, "\n".join(lines), position=next(iter(positions), None))

@@ -34,6 +34,9 @@ def test_overlapping_faults() -> None:
     assert results["only faults with an effect count"].summary.endswith(
         "faults: 1 cut, 1 delay, 1 drop"
     )
+    deadlock = results.pop("a deadlock with a fault and another without").failure
+    assert "deadlock" in deadlock
+    assert "restart a" in deadlock
     assert {result.failure for result in results.values()} == {""}
 
 

@@ -70,3 +70,24 @@ test("only faults with an effect count") do
     assert(get().is_err())
   end)
 end
+
+test("a deadlock with a fault and another without") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn ->
+      Sim.note("start", "")
+      Timer.sleep(200)
+    end)
+    Timer.sleep(1)
+    Sim.chaos(100, [:crash])
+    Timer.sleep(1)
+    if texts("start").length() > 1 do
+      receive do
+        1 -> ()
+      end
+    else
+      receive do
+        2 -> ()
+      end
+    end
+  end)
+end
