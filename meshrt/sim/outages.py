@@ -13,7 +13,7 @@ ERROR: Final = "the connection to the database was lost"
 # The errors with which the runtime reports a transaction that has failed for any reason.
 _TRANSACTION_ERRORS: Final = ("current transaction is aborted", "transaction: COMMIT failed")
 
-_symptoms: Final = {ERROR}
+_symptoms: Final = {ERROR: None}
 
 
 @dataclass(eq=False)
@@ -32,7 +32,7 @@ ACTIVE: Final[list[Outage]] = []
 
 def note_rollback() -> None:
     """Note that an outage has failed a statement of a transaction."""
-    _symptoms.update(_TRANSACTION_ERRORS)
+    _symptoms.update(dict.fromkeys(_TRANSACTION_ERRORS))
 
 
 def explains(message: str) -> bool:
