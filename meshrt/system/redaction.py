@@ -58,13 +58,31 @@ _TOKEN_SCHEMES = ("http:", "https:", "ws:", "wss:")
 
 
 def hide_passwords(text: str, *, keep_length: bool = False) -> str:
-    """Apply `redact_url` to arbitrary text, if it contains a URL with `//`.
+    """Apply `redact_url` to the lines of arbitrary text that contain a URL with `//`.
+
+    Another line is redacted only if it repeats the password of such a URL before an `@`.
 
     Secret parameters are also hidden after a bare path, which is how urllib3 quotes a request.
     """
-    if "//" in text.replace("\\", ""):
-        return redact_url(text, keep_length=keep_length)
-    return _hide_parameters(text, keep_length) if "?" in text and "/" in text else text
+    if not _has_url(text):
+        return _hide_parameters(text, keep_length) if "?" in text and "/" in text else text
+    lines = text.split("\n")
+    passwords = {password for line in lines if _has_url(line) for password in _passwords(line)}
+    return "\n".join(
+        redact_url(line, keep_length=keep_length)
+        if _has_url(line) or not passwords.isdisjoint(_passwords(line))
+        else _hide_parameters(line, keep_length)
+        for line in lines
+    )
+
+
+def _has_url(text: str) -> bool:
+    return "//" in text.replace("\\", "")
+
+
+def _passwords(line: str) -> list[str]:
+    """Return the text between each `@` and the last `:` before it."""
+    return [part.rpartition(":")[2] for part in line.split("@")[:-1]]
 
 
 def redact_data(value: Any) -> Any:

@@ -148,3 +148,8 @@ def test_secret_parameter_of_a_query_or_fragment_is_hidden(start: str) -> None:
 def test_url_with_escaped_slashes_is_redacted(text: str, secret: str | None, slash: str) -> None:
     expected = text.replace(secret, "***") if secret else text
     assert hide_passwords(text.replace("/", slash)) == expected.replace("/", slash)
+
+
+def test_url_does_not_hide_the_words_of_other_lines_unless_they_repeat_its_password() -> None:
+    text = 'left: "to:ada@example.com"\nopens postgres://{0}@db\nnear {0}@db\nto:bob@example.com'
+    assert hide_passwords(text.format("ann:secret")) == text.format("***")
