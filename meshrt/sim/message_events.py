@@ -118,7 +118,13 @@ def _trace_peers() -> None:
     def lose(sessions: object, relation: Any, now: float) -> None:
         if relation.session.ready:
             reason = relation.reason or relation.cause.value
-            sim.record(sim.running.name, "peer", f"lost {machine_of(relation.name)}: {reason}")
+            name, peer = sim.running.name, machine_of(relation.name)
+            # Both ends of the connection have this reason.
+            if reason == "the program is exiting":
+                from meshrt.process import scheduler
+
+                reason = f"{name if scheduler.exiting else peer} is exiting"
+            sim.record(name, "peer", f"lost {peer}: {reason}")
         real_lose(sessions, relation, now)
 
     real_ready = patches.replace(Cluster, "session_ready", ready)

@@ -29,6 +29,8 @@ def test_report_names_lost_messages_failed_calls_and_the_notes_of_the_check() ->
         'b lost b -> a: "reset" is lost: the ',
         '"missed" in the group "news" is lost: a has members, but is not connected',
         "a lost the process <pid> died in sleeper at the shutdown",
+        "a peer lost c: c is exiting",
+        "c peer lost a: c is exiting",
         "b timeout `receive` in <pid> timed out after 50 ms",
     ):
         assert event in trace

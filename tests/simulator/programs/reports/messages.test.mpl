@@ -61,6 +61,9 @@ test("lost messages") do
       spawn(client)
       Timer.sleep(60000)
     end)
+    Sim.start("c", Node.start_from_env)
+    Timer.sleep(100)
+    Sim.stop("c")
     Timer.sleep(5000)
   end)
 end
