@@ -1,18 +1,29 @@
-"""Fault coverage: the faults that have struck, and the events that the machines have reached."""
+"""The coverage of a test: the faults that have struck, and the events and calls that it reached."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
-from difflib import get_close_matches
+from difflib import SequenceMatcher, get_close_matches
 from typing import Final
 
 from meshrt.values.printer import format_value
 
-_LISTED_EVENTS: Final = 20
+ACTION_SECONDS: Final = 30
+"""The virtual seconds for which a finished test waits for the functions of `Sim.at`.
 
-Anchor = tuple[str, int, tuple[str, int] | None]
+A suggested regression test is late by at most the time of a graceful shutdown.
+"""
+
+_LISTED_EVENTS: Final = 5
+
+# The kinds of event whose names start with a module.
+_QUALIFIED_EVENTS: Final = ("commit", "reply", "step", "send", "call")
+
+_Position = tuple[str, int] | None
+
+Anchor = tuple[str, int, _Position]
 """The event and the count of a call of `Sim.at`, and its file and line."""
 
 
@@ -25,14 +36,26 @@ class Coverage:
         offered: The kinds from which `Sim.chaos` has chosen.
         short_timeouts: The number of runs with short timeouts.
         events: The largest number of times that each event has occurred in one run.
-        anchors: For each `Sim.at`, whether a machine has reached its event.
+        anchors: For each `Sim.at`, the most occurrences of its event that it has seen in one run.
+        finished_anchors: The calls of `Sim.at` whose functions have returned.
+        modules: The Mesh names of the program's modules, if it has called `Sim.at`.
+        chaos_calls, finished_chaos_calls: The calls of `Sim.chaos`, and those that have returned.
+        read_keys, noted_keys: The keys of the notes that were read, and of those that were made.
+        blocked_runs: The reason for each seed and run of a workflow that is blocked.
     """
 
     struck: Counter[str] = field(default_factory=Counter)
     offered: set[str] = field(default_factory=set)
     short_timeouts: int = 0
     events: Counter[str] = field(default_factory=Counter)
-    anchors: dict[Anchor, bool] = field(default_factory=dict)
+    anchors: dict[Anchor, int] = field(default_factory=dict)
+    finished_anchors: set[Anchor] = field(default_factory=set)
+    modules: set[str] = field(default_factory=set)
+    chaos_calls: dict[_Position, None] = field(default_factory=dict)
+    finished_chaos_calls: set[_Position] = field(default_factory=set)
+    read_keys: dict[str, _Position] = field(default_factory=dict)
+    noted_keys: set[str] = field(default_factory=set)
+    blocked_runs: dict[tuple[int, str], str] = field(default_factory=dict)
 
     def add(self, other: Coverage) -> None:
         """Add the coverage of another run."""
@@ -40,8 +63,15 @@ class Coverage:
         self.offered |= other.offered
         self.short_timeouts += other.short_timeouts
         self.events |= other.events
-        for anchor, is_reached in other.anchors.items():
-            self.anchors[anchor] = is_reached or self.anchors.get(anchor, False)
+        for anchor, occurrences in other.anchors.items():
+            self.anchors[anchor] = max(occurrences, self.anchors.get(anchor, 0))
+        self.finished_anchors |= other.finished_anchors
+        self.modules |= other.modules
+        self.chaos_calls |= other.chaos_calls
+        self.finished_chaos_calls |= other.finished_chaos_calls
+        self.read_keys |= other.read_keys
+        self.noted_keys |= other.noted_keys
+        self.blocked_runs |= other.blocked_runs
 
     def summaries(self) -> Iterator[str]:
         """Yield the parts of a passing test's summary, such as `faults: 3 crash, 1 pause`."""
@@ -52,20 +82,72 @@ class Coverage:
             yield f"never struck: {', '.join(missing)}" if self.struck else "no fault struck"
         if self.short_timeouts:
             yield f"{self.short_timeouts} with short timeouts"
+        if count := len(self.blocked_runs):
+            yield f"{count} blocked run{'s' * (count > 1)}"
 
-    def missed_anchors(self) -> Iterator[tuple[str, tuple[str, int] | None]]:
-        """Yield an error message and a position for each `Sim.at` that has never had an effect."""
-        for (event, count, position), is_reached in self.anchors.items():
-            if is_reached:
+    def missed_anchors(self) -> Iterator[tuple[str, _Position]]:
+        """Yield an error message and a position for each `Sim.at` that has finished in no seed."""
+        for anchor, occurrences in self.anchors.items():
+            if anchor in self.finished_anchors:
                 continue
-            name, most = format_value(event), self.events[event]
-            if most:
-                times = "once" if most == 1 else f"{most} times"
-                problem = f"{name} occurred at most {times} in a seed"
-                advice = f"It must occur for time number {count} after the call, within its limit"
+            event, count, position = anchor
+            name = format_value(event)
+            if occurrences >= count:
+                message = (
+                    f"the function of Sim.at({name}) did not finish in any seed. A run waits for it"
+                    f" at most {ACTION_SECONDS} s after the test has returned. Let the test wait"
+                    " for it, for example with `Sim.note` and `Sim.eventually`"
+                )
             else:
-                problem = f"no machine reached {name}"
-                similar = get_close_matches(event, sorted(self.events), _LISTED_EVENTS, cutoff=0)
-                listing = "".join(f"\n  {format_value(other)}" for other in similar)
-                advice = f"These events occurred:{listing}" if similar else "No event occurred"
-            yield f"Sim.at had no effect: {problem}. {advice}", position
+                message = f"Sim.at had no effect: {self._reason(event, count, occurrences)}"
+            yield message, position
+
+    def _reason(self, event: str, count: int, occurrences: int) -> str:
+        name = format_value(event)
+        short_names = {other: without_module(other, self.modules) for other in sorted(self.events)}
+        if event in short_names or event in short_names.values():
+            period = "between the call and its timeout or the end of the test"
+            if not occurrences:
+                return f"{name} did occur, but never {period}"
+            times = "once" if occurrences == 1 else f"{occurrences} times"
+            return f"its count is {count}, but {name} occurred at most {times} {period}"
+
+        def distance(other: str) -> float:
+            forms = other, short_names[other]
+            return -max(SequenceMatcher(None, event, form).ratio() for form in forms)
+
+        ranking = sorted(short_names, key=distance)
+        lines = [format_value(other) for other in ranking[:_LISTED_EVENTS]]
+        if len(ranking) > _LISTED_EVENTS:
+            lines.append(f"({len(ranking) - _LISTED_EVENTS} more)")
+        heading = "The most similar events that occurred are:" if lines else "No event occurred"
+        return "\n  ".join([f"no machine reached {name}. {heading}", *lines])
+
+    def warnings(self, is_in_source: Callable[[str], bool]) -> Iterator[tuple[str, _Position]]:
+        """Yield a message and a position for each sign that the test checks less than it seems to.
+
+        `is_in_source(key)` returns whether the program has a call of `Sim.note` with that key.
+        """
+        for position in self.chaos_calls:
+            if position not in self.finished_chaos_calls:
+                message = (
+                    "Sim.chaos did not finish in any seed, because the test returned first. "
+                    "Wait for its job with `Job.await`"
+                )
+                yield message, position
+        # A test may check that a note is absent, so only a likely misspelling is reported.
+        for key, position in self.read_keys.items():
+            if key in self.noted_keys or any(map(str.isdigit, key)) or is_in_source(key):
+                continue
+            for similar in get_close_matches(key, sorted(self.noted_keys), 1, cutoff=0.8):
+                message = f"the test reads the notes {format_value(key)}, but no seed has any"
+                yield f"{message}. Did you mean {format_value(similar)}?", position
+
+
+def without_module(event: str, modules: Iterable[str]) -> str:
+    """Return an event without the module of its name, such as `after step charge`."""
+    start, _, name = event.rpartition(" ")
+    if start.partition(" ")[2] not in _QUALIFIED_EVENTS:
+        return event
+    prefixes = [f"{module}." for module in modules if name.startswith(f"{module}.")]
+    return f"{start} {name.removeprefix(max(prefixes, key=len, default=''))}"

@@ -25,6 +25,8 @@ _MAX_TEXT: Final = 220
 """The number of characters of an event's text that a diagram shows at most."""
 _LONG_ID: Final = re.compile(r"\b(?!\d+\b)([0-9a-f]{8})[0-9a-f]{24}\b")
 _LOG_TIME: Final = re.compile(r"^\d{4}-\d\d-\d\dT[\d:.]+Z (?=\[)")
+# The commands for an operator would displace the reason why a run is blocked.
+_LOG_ADVICE: Final = re.compile(r"\. Fix the cause and run `meshc workflows .*")
 _ASCII: Final = str.maketrans("│─►◄●┆✗", "|-><*:x")
 
 
@@ -149,7 +151,7 @@ def _text(row: Row) -> str:
     """Return the description of a row. A long text loses its middle, because errors come last."""
     event = row.event
     text = _LONG_ID.sub(r"\1…", safe_line(event.text, 20 * _MAX_TEXT))
-    text = _LOG_TIME.sub("", text)
+    text = _LOG_ADVICE.sub("", _LOG_TIME.sub("", text))
     if len(text) > _MAX_TEXT:
         text = f"{text[: _MAX_TEXT // 2]}…{text[-_MAX_TEXT // 2 :]}"
     verbs = {"note": "note ", "panic": "panic: ", "output": "prints ", "send": "sends "}

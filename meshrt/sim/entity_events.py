@@ -122,6 +122,16 @@ def _effects(turn: Any) -> Iterator[str]:
         yield f"reply {_reply_text(request.type, request.handler, turn)}"
 
 
+def _track_blocked_run(run: str, turn: Any) -> None:
+    from meshrt.workflows.rules.record import BLOCKED, Record
+
+    state = turn.after.value if turn.after.exists and not turn.deletes else None
+    if state and (stored := Record.from_stored(state)).state == BLOCKED:
+        sim.coverage.blocked_runs[sim.options.seed, run] = stored.error
+    else:
+        sim.coverage.blocked_runs.pop((sim.options.seed, run), None)
+
+
 def record_commit(turn: Any) -> None:
     """Record the outcome of a turn, which the store has just confirmed."""
     from meshrt.entities.rules.protocol import OK, SITE_SEPARATOR
@@ -140,6 +150,7 @@ def record_commit(turn: Any) -> None:
         is_write = turn.changes_row or turn.casts or turn.timers or turn.rows
         text = ("commits " if is_write else "reads ") + sim.trace[start].text.removeprefix("runs ")
         if _is_run(request.type):
+            _track_blocked_run(subject, turn)
             is_detail = not is_write or workflow_events.is_routine(request.handler)
             if request.handler == "advance":
                 step_events.outcomes_committed(subject)

@@ -49,6 +49,7 @@ class Machine:
         name: The host name.
         environment: The variables that `Sim.start` was given.
         is_external: Whether the machine represents another system. `Sim.chaos` keeps it running.
+        uses_database: Whether it is external, and has used its store or a shared database.
         drops: For each pending `Sim.drop`, the milliseconds until the connection is reset.
         delays: The milliseconds of each pending `Sim.delay`.
         skew: The offset of the wall clock in seconds.
@@ -60,7 +61,7 @@ class Machine:
     def __init__(self, name: str, environment: dict[str, str]) -> None:
         self.name = name
         self.environment = environment
-        self.is_external = False
+        self.is_external = self.uses_database = False
         self.drops: list[int] = []
         self.delays: list[int] = []
         self.skew = 0.0
@@ -197,6 +198,8 @@ class Simulation:
         observers: The callbacks that run in the event loop after each note and each fault.
         chaos_calls: The longest duration of `Sim.chaos` at each position, in milliseconds.
         active_chaos: The number of calls of `Sim.chaos` that have not returned.
+        running_actions: The number of functions of `Sim.at` that have begun and not finished.
+        has_test_returned: Whether the function of `Sim.run` has returned.
         waits: The number of times that the clock has jumped because all machines were waiting.
         interruption: The function that finishes the run at the next such jump, or None.
 
@@ -225,6 +228,8 @@ class Simulation:
         self.failure: Failure | None = None
         self.has_unchecked_code = False
         self.truncation: Truncation | None = None
+        self.running_actions = 0
+        self.has_test_returned = False
         self.waits = 0
         self.interruption: Callable[[], object] | None = None
         self.events: list[list[Any]] = []
@@ -286,6 +291,12 @@ class Simulation:
     def record_start(self, machine: str, kind: str, text: str, **fields: Any) -> int:
         """Record the start of an operation, and return the `start` of its later events."""
         return self.record(machine, kind, text, start=len(self.trace), is_detail=True, **fields)
+
+    def record_read(self, key: str) -> None:
+        """Record that the caller reads the notes with this key."""
+        self.reads[key] = self.now
+        if key not in self.coverage.read_keys:
+            self.coverage.read_keys[key] = mesh_position(sys._getframe())
 
     def notify_observers(self) -> None:
         """Run the observers before any other event."""

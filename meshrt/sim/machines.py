@@ -8,11 +8,13 @@ import sys
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, nullcontext
 from importlib import import_module
+from types import FunctionType
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.sim import failures, outages, patches
 from meshrt.sim.build_entry import BuildEntry
 from meshrt.sim.builds import BUILDS, TEST_BUILD, Build, build_at
+from meshrt.sim.coverage import ACTION_SECONDS
 from meshrt.sim.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import Incarnation, Machine, Waiter, mesh_position, sim
 from meshrt.sim.linking import ENTRY_MODULE, Copy, copy_of
@@ -37,6 +39,7 @@ _RUNTIME: Final = (
 )
 
 _CALL_SECONDS: Final = 60.0
+_ACTION_POLL_MS: Final = 50
 
 # The delay of `Sim.on`, in which a machine that has just started gets to run its `main`.
 _CALL_DELAY: Final = 0.001
@@ -202,7 +205,7 @@ def restart_after_outages() -> None:
 def _main(me: Process) -> Generator[Any, Any, None]:
     from meshrt.crash.report import check_end
     from meshrt.loader import EVALUATING_LETS
-    from meshrt.process import ExitSignal
+    from meshrt.process import ExitSignal, Suspending
     from meshrt.process.core.entry_points import code_of
     from meshrt.process.core.suspending import call
 
@@ -219,14 +222,30 @@ def _main(me: Process) -> Generator[Any, Any, None]:
             _post_when_started(incarnation, action)
         copy = _functions[incarnation]
         function = _main_of_build() if copy is None else copy.load()
-        check_end((yield from call(me, function)), code_of(function, ()), of_main=True)
+        value = yield from call(me, function)
+        check_end(value, code_of(function, ()), of_main=True)
+        if incarnation.name != TEST and isinstance(value, FunctionType | Suspending | BuildEntry):
+            message = (
+                f'the program of the machine "{incarnation.name}" returned a function instead of '
+                "calling it. Pass that function itself, without `fn ->` around it"
+            )
+            sim.fail("panic", message)
     except (Exception, ExitSignal, SystemExit) as failure:
         if incarnation.name == TEST:
             failures.fail_with(failure)
         _exit_causes.setdefault(incarnation, failure)
         raise
     if incarnation.name == TEST:
+        yield from _await_actions(me)
         _finish()
+
+
+def _await_actions(me: Process) -> Generator[Any, Any, None]:
+    """Let the functions of `Sim.at` that have begun finish, so that their checks count."""
+    sim.has_test_returned = True
+    deadline = sim.now + ACTION_SECONDS
+    while sim.running_actions and sim.now < deadline:
+        yield from me.sleep(_ACTION_POLL_MS)
 
 
 def _main_of_build() -> Any:
@@ -263,6 +282,14 @@ def _patch_lifecycle(module: Any) -> None:
         _exit_causes.setdefault(sim.running, request)
         return plain_status_of(request)
 
+    async def finish_requests() -> None:
+        start, seconds = sim.now, module._FINISHING_SECONDS
+        await plain_finish_requests()
+        if sim.now >= start + seconds:
+            text = f"the shutdown gives up on the work in flight after {seconds:g} s"
+            sim.record(sim.running.name, "failure", text)
+
+    plain_finish_requests = patches.replace(module, "_finish_requests", finish_requests)
     plain_status_of = patches.replace(module, "_status_of", status_of)
     patches.replace(module, "_signals", signals)
     patches.replace(module, "discard_when_stalled", lambda: None)

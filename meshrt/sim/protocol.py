@@ -60,6 +60,7 @@ class Verdict:
         error: The reason why the simulator could not perform the request, or "".
         has_unchecked_code: Whether that field of any `Result` is true.
         truncations: The seeds that were truncated, in order.
+        first_truncated: The result of the first of those seeds, with its trace, or None.
         coverage: The coverage of the seeds that did not fail.
         regression: The run with a script that has repeated the failure, or None.
         has_sought_regression: Whether the search has looked for such a run.
@@ -75,6 +76,7 @@ class Verdict:
     error: str = ""
     has_unchecked_code: bool = False
     truncations: list[Truncation] = field(default_factory=list)
+    first_truncated: Result | None = None
     coverage: Coverage = field(default_factory=Coverage)
     regression: Options | None = None
     has_sought_regression: bool = False

@@ -5,12 +5,18 @@ from __future__ import annotations
 import shlex
 import textwrap
 from collections.abc import Callable, Sequence
+from typing import Final
 
+from meshrt.sim import diagram
+from meshrt.sim.coverage import Coverage
 from meshrt.sim.explanation import explain
 from meshrt.sim.regression import as_mesh
 from meshrt.sim.results import Event, Options, Position, Result, settings_text
+from meshrt.sim.selection import last_rows
 from meshrt.system.redaction import hide_passwords
-from meshrt.system.terminal import escape_controls, escape_lines
+from meshrt.system.terminal import escape_controls, escape_lines, safe_line
+
+_LAST_EVENTS: Final = 6
 
 
 def describe(
@@ -59,12 +65,25 @@ def describe(
         textwrap.wrap(summary, max(width, 40) - 2),
         [f"  {line}" for line in as_mesh(script)] if script else [],
         *explain(result.trace, failure, source_line, width - 2, ascii_only),
+        textwrap.wrap(blocked_text(result.coverage), max(width, 40) - 2, break_long_words=False),
         [f"Replay: {replay}"]
         + [f"{'Diagram' if path.endswith('.mmd') else 'Trace'}: {path}" for path in files],
     ]
     body = "\n\n".join("\n".join(map(escape_controls, lines)) for lines in paragraphs if lines)
     heading = escape_controls(place) + escape_lines(hide_passwords(failure.message.rstrip()))
     return f"{heading}\n\n{textwrap.indent(body, '  ')}"
+
+
+def blocked_text(coverage: Coverage | None) -> str:
+    """Return a sentence with the first blocked run of a workflow and its reason, or ""."""
+    for (seed, run), reason in coverage.blocked_runs.items() if coverage else ():
+        return f"The run {run} is blocked at the end of seed {seed}: {safe_line(reason)}"
+    return ""
+
+
+def last_events(trace: Sequence[Event], width: int, ascii_only: bool) -> list[str]:
+    """Return the lines of a diagram of the last events of a truncated run."""
+    return diagram.draw(last_rows(trace, _LAST_EVENTS), width, ascii_only)
 
 
 def _fault_summary(result: Result) -> str:

@@ -9,7 +9,8 @@ from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import boundaries, faults
-from meshrt.sim.coverage import Anchor
+from meshrt.sim.coverage import Anchor, without_module
+from meshrt.sim.isolates import IMPORTER
 from meshrt.sim.kernel import Incarnation, Waiter, mesh_position, sim
 from meshrt.sim.results import TEST, Statement, with_machine
 from meshrt.values import Panic
@@ -27,23 +28,28 @@ _MAX_HOLD: Final = 1.0
 
 @dataclass(eq=False)
 class _Trap:
-    """A call of `Sim.at` that waits for occurrence number `target` of its event.
+    """A call of `Sim.at` that waits for its event.
 
     Attributes:
+        occurrences: The number of times that the event has occurred since the call.
         machine: The machine that has reached the event, which is held there until `release_at`.
     """
 
     anchor: Anchor
-    target: int
     deadline: float
     waiter: Waiter
+    occurrences: int = 0
     machine: str | None = None
     release_at: float = inf
 
-    def is_due(self, event: str) -> bool:
-        """Return whether the event that a machine has just reached starts the action."""
-        is_waiting = self.machine is None and sim.now < self.deadline
-        return is_waiting and event == self.anchor[0] and boundaries.COUNTS[event] >= self.target
+    def count_event(self, names: tuple[str, str]) -> bool:
+        """Count an event by its full and its short name, and return whether the action is due."""
+        event, count, _ = self.anchor
+        if self.machine is not None or sim.now >= self.deadline or event not in names:
+            return False
+        self.occurrences += 1
+        sim.coverage.anchors[self.anchor] = max(self.occurrences, sim.coverage.anchors[self.anchor])
+        return self.occurrences == count
 
 
 _traps: Final[list[_Trap]] = []
@@ -70,6 +76,11 @@ def stop(me: Process, name: str) -> Generator[Any, Any, None]:
         yield from waiter.wait(1.0)
 
 
+def _record_modules() -> None:
+    modules = IMPORTER.active.build.modules
+    sim.coverage.modules.update(vars(sys.modules[name]).get("__mesh__", "") for name in modules)
+
+
 def at(event: str, count: int, seconds: float, action: Any) -> None:
     """Call `action(name)` in a new process when a machine reaches an event. See `Sim.at`."""
     from meshrt.process import spawn
@@ -78,7 +89,8 @@ def at(event: str, count: int, seconds: float, action: Any) -> None:
     if sim.running.name != TEST:
         raise Panic(f'Sim.at was called on the machine "{sim.running.name}". Call it in `Sim.run`')
     anchor = event, count, mesh_position(sys._getframe())
-    sim.coverage.anchors.setdefault(anchor, False)
+    sim.coverage.anchors.setdefault(anchor, 0)
+    _record_modules()
 
     @preemptible_in_callback
     def run(me: Process) -> Generator[Any, Any, None]:
@@ -89,9 +101,13 @@ def at(event: str, count: int, seconds: float, action: Any) -> None:
             _traps.remove(trap)
         if trap.machine is not None:
             trap.release_at = sim.now + _HOLD
-            yield from call(me, action, trap.machine)
+            try:
+                yield from call(me, action, trap.machine)
+                sim.coverage.finished_anchors.add(anchor)
+            finally:
+                sim.running_actions -= 1
 
-    trap = _Trap(anchor, boundaries.COUNTS[event] + count, sim.now + seconds, Waiter(spawn(run)))
+    trap = _Trap(anchor, sim.now + seconds, Waiter(spawn(run)))
     _traps.append(trap)
     if _hold_at_traps not in boundaries.LISTENERS:
         boundaries.LISTENERS.append(_hold_at_traps)
@@ -102,10 +118,15 @@ def _hold_at_traps(incarnation: Incarnation, event: str) -> None:
 
     They start together, because the machine never continues if one of them crashes it.
     """
-    due = [trap for trap in _traps if trap.is_due(event)]
+    if not _traps or sim.has_test_returned:
+        return
+    # The machine may run another build.
+    _record_modules()
+    names = event, without_module(event, sim.coverage.modules)
+    due = [trap for trap in _traps if trap.count_event(names)]
     for trap in due:
         trap.machine, trap.release_at = incarnation.name, sim.now + _MAX_HOLD
-        sim.coverage.anchors[trap.anchor] = True
+        sim.running_actions += 1
         trap.waiter.wake()
     for trap in due:
         while sim.now < trap.release_at:

@@ -99,6 +99,7 @@ def _count(result: Result, verdict: Verdict) -> None:
         verdict.time += result.time
     else:
         verdict.truncations.append(result.truncation)
+        verdict.first_truncated = verdict.first_truncated or result
 
 
 def _tasks(request: Request) -> Iterator[Task]:

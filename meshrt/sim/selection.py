@@ -89,6 +89,11 @@ def select(
     ]
 
 
+def last_rows(trace: Sequence[Event], count: int) -> list[Row]:
+    """Return the last `count` events that a report may show."""
+    return [*_candidates(trace)][-count:]
+
+
 def repeated_notes(notes: Sequence[Event]) -> list[int]:
     """Return the indexes of the notes with the last text that repeats, if repetitions are rare."""
     counts = Counter(note.text for note in notes)
@@ -212,6 +217,21 @@ class _Events:
                 # A small number is often a coincidence.
                 yield from self.around(index, mentions, rank + (2 if len(term) < 3 else 0.5), 1)
 
+    def request_before(self, index: int, rank: float) -> _Proposals:
+        """Propose the message from another machine that has just preceded the event at `index`."""
+        event = self.events[index]
+        neighbours = self.by_machine[event.machine]
+        for at in reversed(neighbours[: bisect_left(neighbours, index)]):
+            other = self.events[at]
+            if event.time - other.time >= _SLOW:
+                return
+            if other.kind == "message" and other.source.partition(" ")[0] not in (
+                "",
+                event.machine,
+            ):
+                yield rank, at
+                return
+
     def undisturbed(self, index: int, rank: float) -> _Proposals:
         """Propose the next event like the one at `index` and its sequel, for a comparison."""
         shape, end = self.shapes[index][1:], len(self.shapes)
@@ -266,6 +286,7 @@ def _checked_notes(events: _Events) -> _Proposals:
         for index in repeated or indexes[-1:]:
             neighbours = events.by_machine[events.events[index].machine]
             yield 1, index
+            yield from events.request_before(index, 1.5)
             yield from events.before(index, neighbours, 3, 1.5)
             yield from events.related(index, 3)
         for index in latest.values():

@@ -288,6 +288,9 @@ def _patch_session(module: Any) -> None:
 
         def _outage_error(self, sql: str, was_open: bool) -> Any:
             """Roll back and return an error if an outage fails `sql`. Otherwise return None."""
+            machine = sim.running.machine
+            if machine.is_external and (connection := self._connection()) is not None:
+                machine.uses_database |= files.is_shared(connection.file)
             connection = self._connection() if outages.ACTIVE and sql else None
             if (
                 connection is None
@@ -362,6 +365,7 @@ def _patch_store(module: Any) -> None:
         database = store._database
         if database not in queues:
             queues[database] = _Queue(lock_timeout, lambda: database._connection)
+        sim.running.machine.uses_database = sim.running.machine.is_external
         reply_event, results = trio.Event(), []
         name, on_commit = sim.running.name, commit_events.take_commit() if request[0] else None
 

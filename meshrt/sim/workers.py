@@ -172,7 +172,7 @@ class Workers:
             sys.breakpointhook = _debugger_hook() if task.debugs else self._note_breakpoint
             result = self._watch(task)
             signal.setitimer(signal.ITIMER_PROF, 0)
-            if result.failure is None and not task.with_trace:
+            if result.failure is None and result.truncation is None and not task.with_trace:
                 result = result._replace(trace=[])
             writing.send((result, {*self.lines}, self.has_breakpoint))
             _exit(0)

@@ -312,6 +312,7 @@ def outage(names: List) -> None:
 
     Until `Sim.heal`, their queries and writes fail, and their open transactions roll back. A write
     that is in flight may take effect although it fails. Opening a pool and changing a schema work.
+    Panics for an external machine that has not used such a database yet.
 
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.outage(["a"]),
         Timer.sleep(10)] end) == ()
@@ -320,6 +321,13 @@ def outage(names: List) -> None:
     machines = [_machine("outage", name).name for name in names]
     if not machines:
         raise Panic("Sim.outage: the list is empty. Name the machines that lose their databases")
+    for machine in (_machine("outage", name) for name in machines):
+        if machine.is_external and not machine.uses_database:
+            raise Panic(
+                f'Sim.outage cuts a machine off from its databases, but "{machine.name}" has not '
+                "used any, and would keep answering. To make it unavailable, call `Sim.crash`, "
+                "`Sim.pause` or `Sim.partition`"
+            )
     _inject("outage", machines)
 
 
@@ -389,7 +397,8 @@ def at(event: str, action: Callable[[str], Any]) -> None:
 
     An event is a boundary such as `"before commit Order.pay"`. The action runs in a new process.
     The machine stands at the event for the action's first millisecond, so a fault strikes exactly
-    there. The test fails if no seed reaches the event, and lists the events that did occur.
+    there. A name may omit its module. The test fails if no seed reaches the event, or if the action
+    finishes in no seed. A run waits for it at most 30 virtual seconds after the test has returned.
 
     Example: Sim.run(1, fn -> [Sim.at("after note up", Sim.crash),
         Sim.start("a", fn -> Sim.note("up", "") end), Timer.sleep(10)] end) == ()
@@ -447,12 +456,16 @@ def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
 
 
 def _chaos(me: Process, ms: int, kinds: list[str] | None) -> Generator[Any, Any, None]:
-    _simulation("chaos")
+    coverage = _simulation("chaos").coverage
     _check_duration("chaos", ms)
     from meshrt.sim.chaos import run
     from meshrt.sim.fault_plan import KINDS
+    from meshrt.sim.kernel import mesh_position
 
+    position = mesh_position(sys._getframe())
+    coverage.chaos_calls[position] = None
     yield from run(me, ms, KINDS if kinds is None else kinds)
+    coverage.finished_chaos_calls.add(position)
 
 
 # ---------------------------------------------------------------- files
@@ -496,7 +509,7 @@ def notes(key: str) -> Map:
     Example: Sim.run(1, fn -> Test.assert(Sim.notes("role").size() == 0) end) == ()
     """
     sim = _simulation("notes")
-    sim.reads[key] = sim.now
+    sim.record_read(key)
     last = sim.notes.get(key, {})
     return Map.from_pairs((name, last[name]) for name in sim.machines if name in last)
 
@@ -510,7 +523,7 @@ def history(key: str) -> List:
     Example: Sim.run(1, fn -> Test.assert(Sim.history("role") == []) end) == ()
     """
     sim = _simulation("history")
-    sim.reads[key] = sim.now
+    sim.record_read(key)
     from meshrt.sim import invariants
 
     return List.adopt([*invariants.HISTORY.get(key, ())])

@@ -92,7 +92,7 @@ class Record:
         called_exit: Whether the test called `exit`.
         snapshots: The number of snapshot assertions so far.
         summaries: A description of each simulation that has not failed.
-        warnings: A description of each simulation that has truncated seeds.
+        warnings: The warnings of its simulations, for example about truncated seeds.
         is_inconclusive: Whether truncation has left a simulation without a verdict.
     """
 

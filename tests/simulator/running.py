@@ -25,11 +25,13 @@ class Outcome:
         failure: The failure messages, each as `FILE:LINE: message`. It is empty if the test passed.
         output: The test's output, which is the trace with `--sim-seed`.
         summary: The number of seeds and the virtual time of its passing simulations.
+        warnings: The warnings of its simulations, each on its own lines.
     """
 
     failure: str
     output: str
     summary: str
+    warnings: str = ""
 
 
 @functools.cache
@@ -69,6 +71,7 @@ def outcomes(file: str, *options: str, **environment: str) -> dict[str, Outcome]
             "\n".join("{file}:{line}: {message}".format(**f) for f in event.get("failures", ())),
             event.get("output", ""),
             event.get("summary", ""),
+            "\n".join(event.get("warnings", ())),
         )
         for event in events
         if "test" in event and event["action"] != "run"

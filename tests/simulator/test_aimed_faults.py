@@ -18,11 +18,22 @@ def test_sim_at_and_the_rules_of_chaos() -> None:
     results = dict(outcomes(AIMED, "-j", "1"))
     assert re.match(
         r'aimed.test.mpl:\d+: Sim.at had no effect: no machine reached "after note frist". '
-        r'These events occurred:\n  "after note first"\n  "after note second"',
+        r'The most similar events that occurred are:\n  "after note first"\n  "after note second"',
         results.pop("Sim.at with an unknown event").failure,
     )
     late = results.pop("Sim.at does nothing after its limit").failure
-    assert re.fullmatch(r'\S+ Sim.at had no effect: "after note first" occurred at most 5 .*', late)
+    assert 'its count is 3, but "after note first" occurred at most 2 times between' in late
+    assert (
+        "did not become true" in results.pop("an action fails after the test has returned").failure
+    )
+    assert "did not finish in any seed" in results.pop("an action never finishes").failure
+    assert "returned a function" in results.pop("a machine returns a function").failure
+    mistakes = results.pop("likely mistakes")
+    assert not mistakes.failure
+    chaos, key = mistakes.warnings.splitlines()
+    assert re.match(r"aimed.test.mpl:\d+: Sim.chaos did not finish in any seed", chaos)
+    assert key.endswith('"frist", but no seed has any. Did you mean "first"?')
+    assert not results["chaos lets a stopped machine drain"].warnings
     assert "Call it in `Sim.run`" in results.pop("Sim.at on a machine").failure
     assert [result.failure for result in results.values()] == [""] * 6
     assert results["Sim.at strikes exactly at the event"].summary.endswith("; faults: 3 crash")
@@ -41,7 +52,14 @@ def test_overlapping_faults() -> None:
 
 
 def test_outages_and_short_timeouts() -> None:
-    results = outcomes("faults/databases.test.mpl", "-j", "1")
+    results = dict(outcomes("faults/databases.test.mpl", "-j", "1"))
+    outage = results.pop("an outage of external machines").failure
+    assert '"mail.example" has not used any' in outage
+    blocked = results.pop("a run in a module is blocked")
+    assert not blocked.failure and blocked.summary.endswith("; 1 blocked run")
+    assert re.search(
+        r'subscribe\("ada"\) is blocked at the end of seed 0: .* fire', blocked.warnings
+    )
     assert [result.failure for result in results.values()] == [""] * 10
     assert results["a write can take effect although it fails"].summary.endswith("faults: 1 outage")
     summary = results["some seeds shorten the timeouts that the test has not set"].summary

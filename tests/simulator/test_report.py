@@ -11,6 +11,7 @@ import pytest
 from meshc.cli.options.test import add_options
 from meshc.cli.parser import Parser
 from meshrt.sim import diagram, report
+from meshrt.sim.coverage import Coverage
 from meshrt.sim.explanation import explain
 from meshrt.sim.regression import trials
 from meshrt.sim.results import Event, Failure, Fault, Result
@@ -257,3 +258,18 @@ def test_replay_command_survives_the_shell_and_selects_the_test(name: str) -> No
     options = parser.parse_args(words)
     assert options.path == "./-my tests/a.test.mpl"
     assert options.only == (name if name.isprintable() else "long")
+
+
+def test_diagram_shows_the_requests_that_led_to_a_repeated_note() -> None:
+    trace = []
+    for start in (100, 300):
+        trace += [*traffic(start - 100, start), message(start, "a", "bank", f"POST key-{start}")]
+        trace += [Event(start, "bank", "output", word) for word in "abcdefghij"]
+        trace.append(Event(start, "bank", "note", "charged = ada", "charged"))
+    assert "POST key-100" in drawn(trace, "always", "charged")
+
+
+def test_report_has_the_whole_reason_of_a_blocked_run() -> None:
+    reason = " ".join(f"word{number}" for number in range(99))
+    coverage = Coverage(blocked_runs={(9, "order(1)"): reason})
+    assert reason in " ".join(described(failed([], "late")._replace(coverage=coverage)).split())

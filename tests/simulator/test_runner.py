@@ -19,7 +19,7 @@ from meshc.cli import main
 from meshc.cli.testing import sim_client
 from meshc.sim_options import SimOptions
 from meshrt.sim.protocol import Verdict
-from meshrt.sim.results import Truncation
+from meshrt.sim.results import Event, Result, Truncation
 from meshrt.std import test
 from tests.simulator.running import Outcome, meshc_test, outcomes, project
 from tests.support import forking
@@ -96,7 +96,10 @@ def test_run_that_makes_progress_is_truncated(tmp_path: Path) -> None:
     assert f"? truncated in each seed (1 seed truncated)\n    {heading}" in done.stdout
     assert f"of virtual time; 1 seed truncated)\n    {heading}" in done.stdout
     assert "✓ truncated in one seed (1 seed, " in done.stdout
-    assert re.search(r"0 passed, 1 inconclusive in .* \(2 tests, 2 with truncated", done.stdout)
+    assert re.search(r"0 passed, 1 inconclusive in .* \(2 tests, 2 with warnings", done.stdout)
+    assert "-k 'truncated in each seed' --sim-seed 0 --sim-limit 1\n" in done.stdout
+    for path in re.findall("Trace: (.*)", done.stdout):
+        assert "started" in (project(ENDLESS) / path).read_text()
     cases = ElementTree.parse(report).iter("testcase")
     assert [case.find("skipped") is not None for case in cases] == [True, False]
 
@@ -111,18 +114,28 @@ def test_run_that_makes_progress_is_truncated(tmp_path: Path) -> None:
     ],
 )
 def test_outcome_of_a_search_with_a_truncated_seed(
-    passed: int, held: bool, is_strict: bool, action: str, monkeypatch: pytest.MonkeyPatch
+    passed: int,
+    held: bool,
+    is_strict: bool,
+    action: str,
+    monkeypatch: pytest.MonkeyPatch,
+    tmp_path: Path,
 ) -> None:
     record = test.Record("long")
     monkeypatch.setattr(test, "_running", record)
     monkeypatch.setattr(test.SETTINGS, "strict", is_strict)
-    client = sim_client.SimClient({}, "", SimOptions(), "", "", frozenset(), 1, "", None, None, 0)
+    places = "a.test.mpl", SimOptions(), str(tmp_path), ""
+    client = sim_client.SimClient({}, *places, frozenset(), 1, "", None, None, 0)
     truncations = [Truncation(2, 90.0, ("a.test.mpl", 7))]
-    client._record(
-        Verdict(passed, sometimes={"x": (held, None)}, truncations=truncations), record, None
-    )
+    verdict = Verdict(passed, sometimes={"x": (held, None)}, truncations=truncations)
+    trace = [Event(second, "a", "output", f"try {second}.") for second in range(90)]
+    verdict.first_truncated = Result(None, trace, [], 0, {}, 90.0, 0, 0)
+    client._record(verdict, record, None)
     (text,) = record.failures if action == "fail" else record.warnings
     assert text.startswith("a.test.mpl:7: truncated: 1 seed ")
+    assert "try 89." in text and "try 9." not in text
+    assert "Replay: meshc test -k long --sim-seed 2\n" in text
+    assert "try 9." in (tmp_path / re.search("Trace: (.*)", text)[1]).read_text()
     assert "Seed 2 was waiting at this line after 90.0 s" in text
     assert ('Sim.sometimes("x")' in text) != held
     assert (bool(record.failures), record.is_inconclusive) == (is_strict, action == "inconclusive")

@@ -182,8 +182,8 @@ def _summarize(run: Runner, results: list[FileResult], seconds: float) -> None:
     failed = run.style_text("1;31", f"{bad} failed") + ", " if bad else ""
     count = sum(len(result.tests) for result in results)
     tests = f"{count} test" + ("" if count == 1 else "s")
-    if truncated := sum(bool(test.warnings) for result in results for test in result.tests):
-        tests += f", {truncated} with truncated seeds"
+    if warned := sum(bool(test.warnings) for result in results for test in result.tests):
+        tests += f", {warned} with warnings"
     write_stdout(f"\n{failed}{passed} in {seconds:.2f}s ({tests})\n")
     if run.options.slowest:
         longest = sorted(

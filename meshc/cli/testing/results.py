@@ -18,7 +18,7 @@ class TestResult:
         number: The test's index in its file. All cases of a `for` share one index.
         line: The test's first line.
         summary: The number of seeds and the virtual time of the test's simulations.
-        warnings: A description of each simulation that has truncated seeds.
+        warnings: The warnings of its simulations, for example about truncated seeds.
         is_inconclusive: Whether the test has neither failed nor passed, because of truncation.
     """
 

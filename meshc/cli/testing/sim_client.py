@@ -186,10 +186,13 @@ class SimClient:
         for name, (held, position) in verdict.sometimes.items():
             if position is not None:
                 verdict.sometimes[name] = held, (position[0].removeprefix(prefix), position[1])
-        verdict.coverage.anchors = {
-            (event, count, place and (place[0].removeprefix(prefix), place[1])): is_reached
-            for (event, count, place), is_reached in verdict.coverage.anchors.items()
-        }
+        if verdict.first_truncated is not None:
+            verdict.first_truncated = verdict.first_truncated.replacing(prefix, "")
+        for coverage in filter(
+            None, (verdict.coverage, verdict.result and verdict.result.coverage)
+        ):
+            for run, reason in coverage.blocked_runs.items():
+                coverage.blocked_runs[run] = reason.replace(prefix, "")
         for index, truncation in enumerate(verdict.truncations):
             if (at := truncation.position) is not None:
                 at = at[0].removeprefix(prefix), at[1]
@@ -217,7 +220,29 @@ class SimClient:
                     test.record_failed(message, None, position or call_site)
             # Like `Sim.sometimes`, this is a property of many seeds.
             for message, position in verdict.coverage.missed_anchors() if result is None else ():
-                test.record_failed(message, None, position or call_site)
+                test.record_failed(message, None, self._relative(position or call_site))
+            self._record_warnings(verdict, record, call_site)
+
+    def _relative(self, position: Position | None) -> Position | None:
+        prefix = os.path.join(os.path.abspath(self.directory), "")
+        return position and (position[0].removeprefix(prefix), position[1])
+
+    def _record_warnings(
+        self, verdict: Verdict, record: test.Record, call_site: Position | None
+    ) -> None:
+        """Record the warnings of a search in which no seed failed."""
+
+        def is_in_source(key: str) -> bool:
+            paths = (os.path.join(self.directory, code.co_filename) for code in self.codes.values())
+            return any(f'note("{key}"' in "".join(linecache.getlines(path)) for path in paths)
+
+        # A replay or a truncated seed does not show how far the other seeds get.
+        is_search = verdict.result is None and verdict.passed
+        warnings = [*verdict.coverage.warnings(is_in_source)] if is_search else []
+        if blocked := report.blocked_text(verdict.coverage):
+            warnings.append((blocked, None))
+        for message, position in warnings:
+            record.warnings.append(_place(self._relative(position or call_site)) + message)
 
     def _record_truncations(
         self, verdict: Verdict, record: test.Record, call_site: Position | None
@@ -237,17 +262,28 @@ class SimClient:
             lines.append("No seed ran to its end, so the test's later checks never ran.")
         unmet = [name for name, (held, _) in verdict.sometimes.items() if not held]
         lines += [f'Sim.sometimes("{name}") was never true up to the limit.' for name in unmet]
+        missed = [message for message, _ in verdict.coverage.missed_anchors() if verdict.passed]
+        lines += missed
         lines.append(
             "Raise --sim-limit or shorten the test, and check that it does not wait forever."
         )
-        place = position or call_site
-        text = ("{}:{}: ".format(*place) if place else "") + "\n  ".join(lines)
+        if (result := verdict.first_truncated) is not None:
+            options = verdict.options._replace(seed=seed)
+            lines += report.last_events(result.trace, _width() - 2, _is_ascii_only())
+            lines.append(f"Replay: {escape_controls(self._replay(options, record.name))}")
+            try:
+                (path,) = self._save(result, record.name, seed)
+                lines.append(f"Trace: {escape_controls(path)}")
+            except (OSError, ProjectError) as error:
+                lines.append(f"The trace could not be saved: {error}")
+        text = _place(position or call_site) + "\n  ".join(lines)
         record.summaries += _summaries(verdict)
         if test.SETTINGS.strict:
             test.fail(text)
         else:
             record.warnings.append(text)
-            record.is_inconclusive |= bool(unmet) or not verdict.passed
+            record.is_inconclusive |= bool(unmet or missed) or not verdict.passed
+        self._record_warnings(verdict, record, call_site)
 
     def _request(self, function: bytes, count: int) -> Request:
         options = self.options
@@ -337,31 +373,35 @@ class SimClient:
             process.wait()
             shutil.rmtree(scratch, ignore_errors=True)
 
-    def _describe(self, verdict: Verdict, result: Result, name: str) -> str:
-        """Save the trace and the diagram of a failed run, and return its report."""
-        seed = verdict.options.seed
-        words = ["--sim-seed", report.seed_argument(verdict.options)]
+    def _replay(self, options: Options, name: str) -> str:
+        """Return the command that repeats a run of the test `name`."""
+        words = ["--sim-seed", report.seed_argument(options)]
         if self.options.limit != DEFAULT_LIMIT:
             words += ["--sim-limit", str(self.options.limit)]
         words += arguments_for(self.disabled_passes)
+        # Outside a project, `meshc test` accepts no path.
+        in_project = project_root(os.path.join(self.directory, self.root)) is not None
+        return report.replay_command(self.file if in_project else "", name, *words)
+
+    def _describe(self, verdict: Verdict, result: Result, name: str) -> str:
+        """Save the trace and the diagram of a failed run, and return its report."""
+        seed = verdict.options.seed
         try:
             files, problem = self._save(result, name, seed), ""
         except (OSError, ProjectError) as error:
             files, problem = [], f"\nThe trace could not be saved: {error}"
-        # Outside a project, `meshc test` accepts no path.
-        in_project = project_root(os.path.join(self.directory, self.root)) is not None
         text = report.describe(
             result,
             seed=seed,
             passed=verdict.passed,
-            replay=report.replay_command(self.file if in_project else "", name, *words),
+            replay=self._replay(verdict.options, name),
             files=files,
             source_line=lambda at: linecache.getline(os.path.join(self.directory, at[0]), at[1]),
             regression=verdict.regression,
             has_sought_regression=verdict.has_sought_regression,
             needs_more_seeds=verdict.needs_more_seeds,
-            width=_columns() - 4 if test.SETTINGS.terminal else 100,
-            ascii_only=not (sys.stdout.encoding or "utf").lower().startswith("utf"),
+            width=_width(),
+            ascii_only=_is_ascii_only(),
         )
         return text + problem
 
@@ -374,9 +414,10 @@ class SimClient:
             stem += "+"
         self._saved.add(stem)
         paths = []
-        assert result.failure is not None
-        mermaid = diagram.mermaid(diagram.rows_of(result.trace, result.failure))
-        for suffix, text in (".txt", report.trace_text(result.trace)), (".mmd", mermaid):
+        texts = {".txt": report.trace_text(result.trace)}
+        if result.failure is not None:
+            texts[".mmd"] = diagram.mermaid(diagram.rows_of(result.trace, result.failure))
+        for suffix, text in texts.items():
             path = writable(root, "target", "sim", stem + suffix)
             os.makedirs(os.path.dirname(path), exist_ok=True)
             with open(path, "w", encoding="utf-8") as saved:
@@ -398,6 +439,18 @@ def _summaries(verdict: Verdict) -> Iterator[str]:
     yield from verdict.coverage.summaries()
     if verdict.has_unchecked_code:
         yield "C code was not checked, because seccomp is not available"
+
+
+def _place(position: Position | None) -> str:
+    return "{}:{}: ".format(*position) if position else ""
+
+
+def _width() -> int:
+    return _columns() - 4 if test.SETTINGS.terminal else 100
+
+
+def _is_ascii_only() -> bool:
+    return not (sys.stdout.encoding or "utf").lower().startswith("utf")
 
 
 def _columns() -> int:

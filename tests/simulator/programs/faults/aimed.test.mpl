@@ -123,3 +123,34 @@ test("a killed chaos injects no more faults") do
     assert_eq(texts("up").length(), 1)
   end)
 end
+
+fn at_first_note(action) do
+  Sim.at("after note first", action)
+  Sim.start("a", fn -> Sim.note("first", "") end)
+  Timer.sleep(10)
+end
+
+test("an action fails after the test has returned") do
+  Sim.run(1, fn -> at_first_note(fn _ -> Sim.eventually("never", 2000, fn -> false end) end) end)
+end
+
+test("an action never finishes") do
+  Sim.run(1, fn -> at_first_note(fn _ -> Timer.sleep(60000) end) end)
+end
+
+test("likely mistakes") do
+  Sim.run(1, fn ->
+    at_first_note(fn _ -> Timer.sleep(2000) end)
+    Sim.start("b", fn -> Timer.sleep(60000) end)
+    Job.async(fn -> Sim.chaos(30000, [:skew]) end)
+    assert_eq(texts("frist") ++ texts("second"), [])
+    Timer.sleep(10)
+  end)
+end
+
+test("a machine returns a function") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn -> slow_exit end)
+    Timer.sleep(10)
+  end)
+end

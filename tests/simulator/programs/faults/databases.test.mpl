@@ -1,3 +1,5 @@
+from Billing import subscribe
+
 fn open(file :: String) = Pool.open("sqlite:${file}", 1, 1, 5000).unwrap()
 
 fn rows(db :: PoolHandle) = Pool.query(db, "SELECT n FROM t", []).map(fn rows -> rows.length() end)
@@ -193,5 +195,22 @@ test("a panic because an outage has failed a commit does not fail the run") do
     prepare()
     Sim.at("before sql COMMIT", fn machine -> Sim.outage([machine]) end)
     assert(Sim.on("a", fn -> insert_in_transaction().unwrap() end).is_err())
+  end)
+end
+
+test("an outage of external machines") do
+  Sim.run(1, fn ->
+    Sim.external("bank.example", fn -> rows(open(Sim.shared("db"))).is_ok() end)
+    Sim.external("mail.example", fn -> () end)
+    Sim.outage(["bank.example", "mail.example"])
+  end)
+end
+
+test("a run in a module is blocked") do
+  Sim.run(1, fn ->
+    Sim.allow_panic("on fire")
+    Sim.start("a", serve)
+    Sim.at("before step charge", fn _ -> () end)
+    Sim.on("a", fn -> Workflow.await(Workflow.start("ada", subscribe), 5000).is_ok() end).unwrap()
   end)
 end
