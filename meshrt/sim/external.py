@@ -37,11 +37,12 @@ def start(me: Process, host: str, function: Callable[[], Any]) -> Generator[Any,
     machines.install(machine, function)
     machines.boot(machine)
     deadline = sim.now + _START_SECONDS
-    while machine.incarnation.alive and not _servers(host) and sim.now < deadline:
+    while machine.incarnation.alive and not servers(host) and sim.now < deadline:
         yield from me.sleep(_INTERVAL)
 
 
-def _servers(name: str, address: str = environment.ANY_ADDRESS) -> list[network.Listener]:
+def servers(name: str, address: str = environment.ANY_ADDRESS) -> list[network.Listener]:
+    """Return the HTTP listeners of the machine `name` for `address`, oldest first."""
     return [other for other in network.listeners(name, address) if other.scheme.startswith("http")]
 
 
@@ -51,11 +52,11 @@ def front(name: str, address: str, port: int) -> network.Listener | None:
     An external machine acts as if a proxy forwarded the default ports to its first server. Any
     other closed port is a mistake in the test, which a refused connection could hide.
     """
-    servers = _servers(name, address) if sim.machines[name].is_external else []
-    if servers and port not in _DEFAULT_PORTS:
-        advice = f"The machine listens on port {servers[0].port}. Serve the port of the URL instead"
+    server = next(iter(servers(name, address)), None) if sim.machines[name].is_external else None
+    if server and port not in _DEFAULT_PORTS:
+        advice = f"The machine listens on port {server.port}. Serve the port of the URL instead"
         guard.reject(f'port {port} of "{name}"', advice)
-    return next(iter(servers), None)
+    return server
 
 
 @patches.on_start

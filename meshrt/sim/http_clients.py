@@ -12,6 +12,7 @@ import sys
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
+from difflib import get_close_matches
 from typing import Any, Final
 
 import trio
@@ -38,11 +39,23 @@ def _locate(host: str) -> tuple[str, str]:
         if host.endswith(".invalid"):
             raise
     guard.CALLER[0] = _positions.get(sim.running)
+    similar = get_close_matches(host, sim.machines, 1, cutoff=0.8)
     guard.reject(
         f'the host "{host}"',
         f'Start a fake with `Sim.external("{host}", fn -> HTTP.serve(router, 80) end)` before the '
-        "first request",
+        "first request" + "".join(f'. A machine is named "{name}"' for name in similar),
     )
+
+
+def _explain_refusal(host: str, name: str, port: int) -> None:
+    """Record the likely mistake if the machine `name` refuses a connection although it is up."""
+    if servers := external.servers(name):
+        text = f"{name} listens on {servers[0].address}:{servers[0].port}, not on {host}:{port}"
+    elif name == sim.running.name and host != name:
+        text = f'"{host}" is the machine {name} itself, which has no server'
+    else:
+        return
+    sim.record(sim.running.name, "failure", text)
 
 
 @contextmanager
@@ -68,6 +81,8 @@ class _Stream(trio.abc.Stream):
         name, address = _locate(host)
         await network.round_trip(name, HttpSocket)
         listener = network.find_listener(name, address, port) or external.front(name, address, port)
+        if listener is None:
+            _explain_refusal(host, name, port)
         return cls(host, listener)
 
     async def start_tls(self) -> None:

@@ -12,6 +12,7 @@ HTTP = "http/http.test.mpl"
 
 ERRORS = {
     "an unknown host": 'not simulated: the host "api.example.com". Start a fake with `Sim.external',
+    "hints": 'A machine is named "bank.exmaple"',
     "a wrong port": 'not simulated: port 9000 of "bank.example". The machine listens on port 8080',
     "a URL as the host": 'Sim.external: "https://bank.example" is not a valid host name',
     "an idle server does not hide a deadlock": "deadlock: every process is waiting",
@@ -39,6 +40,10 @@ def test_requests_cross_the_simulated_network_and_appear_in_the_trace() -> None:
     assert set(failures.values()) == {""}, "\n".join(failures.values())
     trace = re.sub(r" +", " ", results["requests and responses get lost"].output)
     assert re.search("(?s:.*)".join(EVENTS), trace), trace
+    trace = results["hints"].output
+    assert "a listens on 0.0.0.0:80, not on a:81" in trace
+    assert '"localhost" is the machine test itself' in trace
+    assert "the shutdown gives up on the work in flight after 10 s" in trace
     trace = results["faults affect the requests of the test"].output
     assert "GET http://a:8080/ticks failed: Connection reset" in trace
     # A request that the partition has held back arrives after its client has timed out.

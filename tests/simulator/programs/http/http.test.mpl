@@ -192,3 +192,20 @@ test("an idle server does not hide a deadlock") do
     Job.await(Job.async(fn -> HTTP.serve(router(), 80) end))
   end)
 end
+
+test("hints") do
+  Sim.run(1, fn ->
+    Sim.start("a", fn ->
+      HTTP.router()
+        |> HTTP.on_get("/", fn _ -> HTTP.response(200, "${idle()}") end)
+        |> HTTP.serve(80)
+    end)
+    Timer.sleep(100)
+    assert(HTTP.get("http://a:81/").is_err() and HTTP.get("http://localhost/").is_err())
+    Job.async(fn -> HTTP.get("http://a/").is_ok() end)
+    Timer.sleep(100)
+    Sim.stop("a")
+    Sim.external("bank.exmaple", serve)
+    HTTP.get("http://bank.example/")
+  end)
+end
