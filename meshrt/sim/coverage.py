@@ -38,7 +38,7 @@ class Coverage:
         events: The largest number of times that each event has occurred in one run.
         anchors: For each `Sim.at`, the most occurrences of its event that it has seen in one run.
         finished_anchors: The calls of `Sim.at` whose functions have returned.
-        modules: The Mesh names of the program's modules, if it has called `Sim.at`.
+        module_names: The Mesh names of the program's modules, if it has called `Sim.at`.
         chaos_calls, finished_chaos_calls: The calls of `Sim.chaos`, and those that have returned.
         read_keys, noted_keys: The keys of the notes that were read, and of those that were made.
         blocked_runs: The reason for each seed and run of a workflow that is blocked.
@@ -50,7 +50,7 @@ class Coverage:
     events: Counter[str] = field(default_factory=Counter)
     anchors: dict[Anchor, int] = field(default_factory=dict)
     finished_anchors: set[Anchor] = field(default_factory=set)
-    modules: set[str] = field(default_factory=set)
+    module_names: set[str] = field(default_factory=set)
     chaos_calls: dict[_Position, None] = field(default_factory=dict)
     finished_chaos_calls: set[_Position] = field(default_factory=set)
     read_keys: dict[str, _Position] = field(default_factory=dict)
@@ -66,7 +66,7 @@ class Coverage:
         for anchor, occurrences in other.anchors.items():
             self.anchors[anchor] = max(occurrences, self.anchors.get(anchor, 0))
         self.finished_anchors |= other.finished_anchors
-        self.modules |= other.modules
+        self.module_names |= other.module_names
         self.chaos_calls |= other.chaos_calls
         self.finished_chaos_calls |= other.finished_chaos_calls
         self.read_keys |= other.read_keys
@@ -104,7 +104,9 @@ class Coverage:
 
     def _reason(self, event: str, count: int, occurrences: int) -> str:
         name = format_value(event)
-        short_names = {other: without_module(other, self.modules) for other in sorted(self.events)}
+        short_names = {
+            other: without_module(other, self.module_names) for other in sorted(self.events)
+        }
         if event in short_names or event in short_names.values():
             period = "between the call and its timeout or the end of the test"
             if not occurrences:

@@ -78,7 +78,9 @@ def stop(me: Process, name: str) -> Generator[Any, Any, None]:
 
 def _record_modules() -> None:
     modules = IMPORTER.active.build.modules
-    sim.coverage.modules.update(vars(sys.modules[name]).get("__mesh__", "") for name in modules)
+    sim.coverage.module_names.update(
+        vars(sys.modules[name]).get("__mesh__", "") for name in modules
+    )
 
 
 def at(event: str, count: int, seconds: float, action: Any) -> None:
@@ -122,7 +124,7 @@ def _hold_at_traps(incarnation: Incarnation, event: str) -> None:
         return
     # The machine may run another build.
     _record_modules()
-    names = event, without_module(event, sim.coverage.modules)
+    names = event, without_module(event, sim.coverage.module_names)
     due = [trap for trap in _traps if trap.count_event(names)]
     for trap in due:
         trap.machine, trap.release_at = incarnation.name, sim.now + _MAX_HOLD
