@@ -182,9 +182,11 @@ end
 fn query(key :: String) do
   let name = "q${Random.int(0..1000000000000)}"
   record(name, "start ${name} query ${key}")
-  let result = case stored_balance(key).unwrap() do
-    Some(balance) -> "${balance.count}"
-    None -> "absent"
+  let result = case stored_balance(key) do
+    Ok(Some(balance)) -> "${balance.count}"
+    Ok(None) -> "absent"
+    Err(text) when text.contains("the connection to the database was lost") -> "Unavailable"
+    Err(text) -> panic("a query failed: ${text}")
   end
   record(name, "end ${name} ${result}")
 end
@@ -280,8 +282,9 @@ end
 fn check_history(removed :: String) -> (List<String>, List<Book>) do
   Sim.allow_panic("planted panic")
   let env = %{
-    "MESH_STORE" => "sqlite:${Sim.shared("store.db")}",
     "MESH_LEASE_MS" => "${lease_ms}",
+    # The short timeouts of `Sim.chaos` last a second, which hardly any of these faults exceeds.
+    "MESH_NET_TICKTIME_MS" => pick(["${lease_ms}", "60000"]),
     "MESH_ENTITIES_MAX" => pick(["1", "100", "100"])
   }
   for name in nodes do

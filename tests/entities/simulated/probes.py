@@ -51,13 +51,12 @@ def violations(events: list[str], books: str, pause_ms: int) -> list[str]:
 
 
 class FaultyStore:
-    """A store behind a connection that fails at random, which `Sim.chaos` does not simulate."""
+    """A store that fails or delays single operations. `Sim.chaos` has only complete outages."""
 
     def __init__(self, store: Any, lease: float) -> None:
         self._store = store
         self._lease = lease
         self._fault_rate = random.choice((0, 0.02, 0.05))
-        self._down_until = 0.0
         self._members: set[int] = set()
         # The store rejects each commit that writes this key, until the time is up.
         self._rejected_key = random.choice((None, None, None, b"sk0"))
@@ -72,10 +71,9 @@ class FaultyStore:
             if name == "commit":
                 _check_commit(*arguments)
                 self._check_rejection(*arguments)
-            is_down = time.monotonic() < self._down_until
             may_fail = name != "aclose" and not is_calm()
-            if may_fail and (is_down or random.random() < self._fault_rate):
-                return await self._fail(lambda: operation(*arguments), is_down)
+            if may_fail and random.random() < self._fault_rate:
+                return await self._fail(lambda: operation(*arguments))
             result = await operation(*arguments)
             if name == "resolve" and result is None:
                 _seen.add("fenced commit")
@@ -97,7 +95,7 @@ class FaultyStore:
             _seen.add("rejected commit")
             raise StoreFailure("planted rejection")
 
-    async def _fail(self, operation: Callable[[], Awaitable[Any]], is_down: bool) -> Any:
+    async def _fail(self, operation: Callable[[], Awaitable[Any]]) -> Any:
         from meshrt.entities.store.interface import StoreError, StoreUnavailable
         from meshrt.process.core.scheduler import scheduler
 
@@ -107,9 +105,7 @@ class FaultyStore:
                 await operation()
 
         delay = self._lease * random.choice((0.02, 0.3, 3))
-        match "" if is_down else random.choice(("outage", "lost answer", "late", "slow answer")):
-            case "outage":
-                self._down_until = time.monotonic() + delay
+        match random.choice(("lost request", "lost answer", "late", "slow answer")):
             case "lost answer":
                 await operation()
             case "late":
@@ -134,12 +130,10 @@ def _check_commit(commit: Any) -> None:
 
 
 def economize() -> None:
-    """Give the calling machine fewer shards and polls, which makes a seed several times cheaper."""
+    """Reduce the calling machine's heartbeats and views, which a short lease makes frequent."""
     from meshrt.entities import writer
-    from meshrt.entities.rules import placement
     from meshrt.entities.rules.settings import Settings
 
-    placement.SHARDS = 8
     Settings.heartbeat = property(lambda self: self.lease / 3)
     writer._VIEW_INTERVAL = 0.06
 

@@ -8,13 +8,14 @@ let nodes = ["a", "b"]
 # These keys are written once, so their rows depend on the fill.
 let resting_keys = (100..110).to_list()
 
-# The errors of an incomplete view, of a build without the view, and of a paused machine.
+# The errors of an incomplete view, a build without the view, a paused machine and an outage.
 let expected_errors = [
   "the view tally is incomplete",
   "no such table: tally",
   "this build has no view tally",
   "it was not admitted in time",
-  "did not finish within"
+  "did not finish within",
+  "the connection to the database was lost"
 ]
 
 struct Tally do
