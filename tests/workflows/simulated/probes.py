@@ -61,7 +61,7 @@ _requests: set[bytes] = set()
 
 @dataclass
 class _Plan:
-    """The counts of commits, and the faults to aim at later ones.
+    """The counts of commits, and the boundary at which a later one crashes.
 
     Attributes:
         commits: The commits that have changed an entity.
@@ -71,7 +71,6 @@ class _Plan:
     commits: int = 0
     saga_commits: int = 0
     boundary: int | None = None
-    lost_reply: str = ""
 
 
 _plan = _Plan()
@@ -91,11 +90,6 @@ def was_blocked(id: str) -> bool:
 
 def commit_count() -> int:
     return _plan.commits
-
-
-def lose_next_reply(entity_type: str) -> None:
-    """Make the note "lost reply" when a body's next request to this type is committed."""
-    _plan.lost_reply = entity_type
 
 
 def choose_boundary() -> None:
@@ -267,9 +261,6 @@ async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: An
     if _plan.boundary == 2 * number + 1:
         invariants.note("boundary", f"after commit {number}")
         await trio.sleep_forever()
-    if any(row.type == _plan.lost_reply for row in commit.requests):
-        invariants.note("lost reply", _plan.lost_reply)
-        _plan.lost_reply = ""
     return receipt
 
 

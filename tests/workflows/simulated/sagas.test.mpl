@@ -13,7 +13,6 @@ fn begin_step(step :: String, subject :: String, key :: String) -> String
 @python("probes.was_blocked", :here) fn was_blocked(id :: String) -> Bool
 @python("probes.resume_blocked_runs", :here) fn resume_blocked_runs()
 @python("probes.violations", :here) fn violations() -> List<String>
-@python("probes.lose_next_reply", :here) fn lose_next_reply(entity_type :: String)
 @python("probes.choose_boundary", :here) fn choose_boundary()
 @python("probes.commit_count", :here) fn commit_count() -> Int
 
@@ -227,23 +226,30 @@ fn notes_of(key :: String, step :: String) = Sim.history(key)
 
 fn is_late() = Timer.now_ms() > 4 * chaos_ms
 
-# Pauses a node between the end of a step and its commit, until another node repeats the step.
-fn supersede_an_attempt() -> () do
-  Sim.eventually("a step ends", hour, fn -> notes_of("ended", "ship") != [] or is_late() end)
-  for (name, _) in notes_of("ended", "ship").take(1) do
-    let count = notes_of("begun", "ship").length()
-    Sim.pause(name)
-    Sim.eventually("a step begins", hour, fn ->
-      notes_of("begun", "ship").length() > count or is_late()
-    end)
-    Sim.resume(name)
-  end
+# Calls `fault` with the first machine that reaches `event`, and waits until it has returned.
+fn strike_at(event :: String, fault :: Fun(String) -> ()) do
+  Sim.at(event, 1, 3 * chaos_ms, fn name ->
+    Sim.note("strike", event)
+    fault(name)
+    Sim.note("repair", event)
+  end)
+  Sim.eventually("the repair", hour, fn ->
+    Sim.history("repair") != [] or (Sim.history("strike") == [] and is_late())
+  end)
 end
 
-# Takes all nodes down for longer than an `id:` lasts, after a request whose reply is lost.
-fn outage(nodes :: List<String>, entity_type :: String) -> () do
-  lose_next_reply(entity_type)
-  Sim.eventually("a request", hour, fn -> Sim.history("lost reply") != [] or is_late() end)
+# Pauses a node until another node repeats its step.
+fn supersede_attempt(name :: String) do
+  let count = notes_of("begun", "ship").length()
+  Sim.pause(name)
+  Sim.eventually("a step begins", hour, fn ->
+    notes_of("begun", "ship").length() > count or is_late()
+  end)
+  Sim.resume(name)
+end
+
+# Takes all nodes down for longer than an `id:` lasts.
+fn black_out(nodes :: List<String>) do
   for name in nodes do
     Sim.crash(name)
   end
@@ -251,6 +257,7 @@ fn outage(nodes :: List<String>, entity_type :: String) -> () do
   for name in nodes do
     Sim.restart(name)
   end
+  Sim.note("blackout", "over")
 end
 
 # `removed` names the safeguard that the nodes lack, or is "".
@@ -259,7 +266,12 @@ fn check_chaos(removed :: String, scenario :: String) do
   Sim.allow_panic("the store keeps rejecting")
   Sim.allow_panic("planted rejection")
   let nodes = pick([["a", "b"], ["a", "b"], ["a", "b"], ["a", "b", "c"]])
-  let env = %{"MESH_LEASE_MS" => "${lease_ms}", "MESH_WORKFLOW_SLOTS" => pick(["1", "8", "8"])}
+  let env = %{
+    "MESH_LEASE_MS" => "${lease_ms}",
+    # The short timeouts of `Sim.chaos` last a second, which none of these faults exceeds.
+    "MESH_NET_TICKTIME_MS" => pick(["${lease_ms}", "60000"]),
+    "MESH_WORKFLOW_SLOTS" => pick(["1", "8", "8"])
+  }
   for name in nodes do
     Sim.start(name, env, fn -> node(removed) end)
   end
@@ -274,9 +286,13 @@ fn check_chaos(removed :: String, scenario :: String) do
   check_sagas(nodes, orders, fn ->
     let saboteur = Job.async(fn ->
       case scenario do
-        "superseded attempt" -> supersede_an_attempt()
-        "outage after a call" -> outage(nodes, "Main.Ledger")
-        "outage after a signal" -> outage(nodes, "@workflow Main.tally")
+        "superseded attempt" -> strike_at("after step ship", supersede_attempt)
+        "blackout after a call" -> strike_at("after commit Ledger.add", fn _ ->
+          black_out(nodes)
+        end)
+        "blackout after a signal" -> strike_at("after commit tally.signal", fn _ ->
+          black_out(nodes)
+        end)
         _ -> ()
       end
     end)
@@ -299,8 +315,8 @@ fn any_scenario() = pick([
   "",
   "",
   "superseded attempt",
-  "outage after a call",
-  "outage after a signal"
+  "blackout after a call",
+  "blackout after a signal"
 ])
 
 test("sagas survive random faults") do
@@ -309,7 +325,7 @@ test("sagas survive random faults") do
     let results = Sim.history("result").map(Tuple.second)
     Sim.sometimes("a run is cancelled", results.any(fn text -> text.ends_with("None") end))
     Sim.sometimes("a charge is refunded", notes_of("ended", "refund") != [])
-    Sim.sometimes("a run resumes after a day", Sim.history("lost reply") != [])
+    Sim.sometimes("a run resumes after a day", Sim.history("blackout") != [])
     for event in [
       "failover",
       "step that another node repeats",
@@ -334,11 +350,11 @@ test("removed: the fence") do
 end
 
 test("removed: the deduplication of calls") do
-  Sim.run(30, fn -> check_chaos("deduplication", "outage after a call") end)
+  Sim.run(30, fn -> check_chaos("deduplication", "blackout after a call") end)
 end
 
 test("removed: the retention of replies") do
-  Sim.run(30, fn -> check_chaos("retention", "outage after a signal") end)
+  Sim.run(30, fn -> check_chaos("retention", "blackout after a signal") end)
 end
 
 # Commit boundaries.
@@ -376,7 +392,7 @@ end
 
 test("boundaries of a saga that is cancelled") do
   let is_wrapping = fn -> notes_of("begun", "wrap") != [] end
-  Sim.run(54, fn ->
+  Sim.run(58, fn ->
     check_boundary("lost1", Some(fn -> Sim.eventually("wrap", hour, is_wrapping) end))
   end)
 end
