@@ -70,13 +70,13 @@ def _code(
     positions = [failure.position]
     positions += [e.position for e in events if is_problem(e) or e.kind == "timeout"]
     positions += [e.position for e in events if e.kind == "note" and e.source in failure.keys]
-    lines = [
-        line
+    lines = {
+        line.partition(": ")[0]: line
         for position in dict.fromkeys(positions)
         if position is not None
         for line in _excerpt(position, source_line, is_check=position == failure.position)
-    ]
-    return [*dict.fromkeys(lines)][:_MAX_CODE_LINES]
+    }
+    return [*lines.values()][:_MAX_CODE_LINES]
 
 
 def _excerpt(

@@ -20,6 +20,9 @@ from meshrt.sim.results import TEST, Event, Failure
 # The seconds from which an operation is slow, so that its start is an event of its own.
 _SLOW: Final = 0.25
 
+# The seconds within which a fault strikes once a machine has reached its boundary.
+_SIMULTANEOUS: Final = 0.002
+
 # The number of events that may mention a value before it no longer identifies anything.
 _MAX_MENTIONS: Final = 16
 
@@ -254,6 +257,9 @@ def _faults(events: _Events) -> _Proposals:
     for age, index in enumerate(reversed(events.faults[-30:])):
         yield age / 3, index
         rank = 3 + age / 2
+        # A fault at a boundary directly follows the operation that it has interrupted.
+        if index and events.events[index].time - events.events[index - 1].time < _SIMULTANEOUS:
+            yield 0.5 + age, index - 1
         yield from events.around(index, range(len(events.rows)), rank + 2, 1.5)
         for name in re.findall(r"[\w-]+", events.events[index].text):
             if indexes := events.by_machine.get(name):
@@ -268,8 +274,12 @@ def _problems(events: _Events) -> _Proposals:
     problems = [
         series for series in events.by_shape.values() if is_problem(events.events[series[0]])
     ]
+    # An outage causes the same failure on every machine, and one of them is enough to show.
+    earliest = {events.shapes[series[0]][1:]: series[0] for series in reversed(problems)}
     for age, series in enumerate(reversed(problems[-30:])):
-        first, rank = series[0], 1 + age / 2
+        first = series[0]
+        is_echo = len(series) > 3 and earliest[events.shapes[first][1:]] != first
+        rank = 1 + age / 2 + 6 * is_echo
         yield rank, first
         yield rank + 5, series[-1]
         yield from events.related(first, rank + 2)
@@ -340,6 +350,10 @@ def _last_events(events: _Events) -> _Proposals:
     yield from events.before(end, range(end), 1 if is_sudden else 7, 0.6 if is_sudden else 3)
     for index in range(max(end - 3, 0), end):
         yield from events.related(index, 4 if is_sudden else 11)
+        # If the check has just read an entity, its last writes explain the state.
+        history = events.by_term.get(events.events[index].subject, []) if is_sudden else []
+        writes = [at for at in history if events.events[at].text.startswith("commits ")]
+        yield from events.before(end, writes[-3:], 1, 0.5)
     # The values that only one side of a comparison has are its difference.
     message = events.failure.message
     # The first line of a failed assertion is its source code.

@@ -181,6 +181,26 @@ def test_diagram_follows_interrupted_work_to_its_second_execution() -> None:
     assert "Order(x)" in text and "Order(250)" not in text
 
 
+def failures(start: int, count: int) -> list[Event]:
+    """Return different failures, which compete for the rows of a diagram."""
+    return [Event(start + n, "a", "failure", f"{'x' * (n + 1)} failed") for n in range(count)]
+
+
+def test_diagram_shows_the_operation_that_a_fault_has_interrupted() -> None:
+    trace = [*traffic(100, 200), Event(200, "a", "sql", "UPDATE jobs")]
+    trace += [Event(200, "", "fault", "outage a, b"), *failures(201, 30)]
+    assert "UPDATE jobs" in drawn([*trace, *traffic(301, 400)])
+
+
+def test_diagram_shows_the_last_writes_of_the_entity_that_the_check_has_read() -> None:
+    writes = [
+        Event(200, "a", "commit", f"commits Plan().set({v})", subject="Plan()") for v in "xyz"
+    ]
+    trace = [*traffic(100, 200), *writes, *failures(201, 30), *traffic(301, 400)]
+    text = drawn([*trace, Event(400, "b", "commit", "reads Plan().get()", subject="Plan()")])
+    assert all(write.text in text for write in writes)
+
+
 def test_diagram_shows_both_occurrences_of_a_repeated_note_and_what_preceded_them() -> None:
     trace = []
     for number, event in enumerate(traffic(100, 400)):
