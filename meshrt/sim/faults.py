@@ -18,7 +18,7 @@ def _record(text: str) -> None:
 
 
 def _record_at_event(text: str, names: Sequence[str]) -> None:
-    """Record a fault, with the boundary at which one of the machines `names` is standing."""
+    """Record a fault, with the boundary at which one of the machines `names` is waiting."""
     event = next(filter(None, map(boundaries.current_event, names)), "")
     _record(f"{text} ({event})" if event else text)
 

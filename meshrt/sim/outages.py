@@ -1,4 +1,4 @@
-"""Outages of the store and of the shared databases, which stand for a database server."""
+"""Outages of the store and of the shared databases, which represent a database server."""
 
 from __future__ import annotations
 

@@ -59,7 +59,7 @@ def settings_text(variables: Variables) -> str:
 
 
 def event_digest(event: str) -> str:
-    """Return six hexadecimal digits that stand for the event of a boundary on a command line."""
+    """Return six hexadecimal digits that identify the event of a boundary on a command line."""
     return f"{crc32(event.encode(errors='replace')) & 0xFFFFFF:06x}"
 
 
@@ -84,7 +84,7 @@ class Options(NamedTuple):
         anchors: For the faults that must strike at a fixed event: the number of the fault, the
             `event_digest`, and the event's count since the call of `Sim.chaos`.
         script: The statements to run instead of `Sim.chaos`, or None.
-        timeouts: The variables that give all machines shorter timeouts than the defaults.
+        timeouts: The variables that shorten the timeouts of all machines.
     """
 
     seed: int
@@ -135,7 +135,7 @@ class Fault(NamedTuple):
     Attributes:
         number: The number by which `Options.faults` selects it.
         call: The index of its call of `Sim.chaos` in `Result.chaos_calls`.
-        machine: The machine for which `MACHINE` stands in the arguments.
+        machine: The machine that replaces `MACHINE` in the arguments.
         offset, duration: The milliseconds from that call to the fault, and from then to its repair.
         event: The last event that the machine had reached, or "" if the fault is not tied to one.
         occurrence: The count of that event since the call.

@@ -396,7 +396,7 @@ def at(event: str, action: Callable[[str], Any]) -> None:
     """Call `action` with the name of the next machine that reaches `event`. Return at once.
 
     An event is a boundary such as `"before commit Order.pay"`. The action runs in a new process.
-    The machine stands at the event for the action's first millisecond, so a fault strikes exactly
+    The machine waits at the event for the action's first millisecond, so a fault strikes exactly
     there. A name may omit its module. The test fails if no seed reaches the event, or if the action
     finishes in no seed. A run waits for it at most 30 virtual seconds after the test has returned.
 

@@ -183,11 +183,11 @@ def test_diagram_follows_interrupted_work_to_its_second_execution() -> None:
 
 def failures(start: int, count: int) -> list[Event]:
     """Return different failures, which compete for the rows of a diagram."""
-    return [Event(start + n, "a", "failure", f"{'x' * (n + 1)} failed") for n in range(count)]
+    return [Event(start + n, "a", "failure", "x" * n + " failed" * 40) for n in range(count)]
 
 
 def test_diagram_shows_the_operation_that_a_fault_has_interrupted() -> None:
-    trace = [*traffic(100, 200), Event(200, "a", "sql", "UPDATE jobs")]
+    trace = [*traffic(100, 200), Event(200, "c", "sql", "UPDATE jobs" + " of any kind" * 20)]
     trace += [Event(200, "", "fault", "outage a, b"), *failures(201, 30)]
     assert "UPDATE jobs" in drawn([*trace, *traffic(301, 400)])
 
