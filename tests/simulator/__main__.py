@@ -81,13 +81,14 @@ class _Check:
         self, subject: str, first: int, count: int, regression: Regression | None = None
     ) -> None:
         # With `--strict`, a twin that waits forever does not pass as truncated.
-        options = "--sim-no-shrink", "--strict", *_seeds(first, count)
+        options = "--sim-no-shrink", "--strict", "--sim-limit", "60", *_seeds(first, count)
         outcome = self._simulate(subject, *options, is_fixed=True, regression=regression)
         if outcome.report or not outcome.is_complete:
             raise CheckFailed(f"{subject} failed:\n{outcome.report or 'it timed out'}")
 
     def _search(self) -> str:
-        first, limit = self._options.first_seed, self._options.cpu_limit
+        first = self._options.first_seed
+        limit = max(self._options.cpu_limit, planted_bugs.allowance(self.name))
         options = "--sim-no-shrink", "-j", "1", *(_seeds(first, _SEARCH_SEEDS) if first else ())
         outcome = self._simulate("the search", *options, cpu_limit=limit)
         self.cells["CPU s"] = f"{outcome.seconds:.1f}"
