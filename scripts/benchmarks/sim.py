@@ -2,7 +2,7 @@
 
     ./scripts/bench sim [--quick] [--rounds N] [--markdown]
 
-It runs each test of `sim_programs/workloads.test.mpl` with `meshc test -j 1`. The rates include the
+It runs each test in the folder `sim_programs` with `meshc test -j 1`. The rates include the
 start of the simulator and the repeated runs of the reproducibility check, but not the compilation.
 They are in wall-clock time, so the machine must be idle.
 """
@@ -20,7 +20,7 @@ from pathlib import Path
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 
-PROGRAM = Path(__file__).parent / "sim_programs" / "workloads.test.mpl"
+PROGRAMS = sorted((Path(__file__).parent / "sim_programs").glob("*.test.mpl"))
 
 WORKLOADS = {
     "one node, a race": 400,
@@ -36,9 +36,10 @@ WORKLOADS = {
 def seconds(name: str, seeds: int) -> float:
     """Run one test in a new project, and return its duration. Raises RuntimeError if it fails."""
     with tempfile.TemporaryDirectory() as directory:
-        shutil.copy(PROGRAM, directory)
+        program = next(path for path in PROGRAMS if f'test("{name}")' in path.read_text())
+        shutil.copy(program, directory)
         (Path(directory) / "main.mpl").write_text("fn main() = ()\n")
-        options = ["-k", name, "--sim-seeds", str(seeds), "-j", "1", "--json"]
+        options = ["-k", name, "--sim-seeds", str(seeds), "-j", "1", "--json", "--strict"]
         command = [sys.executable, "-m", "meshc", "test", directory, *options]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode:

@@ -10,7 +10,8 @@ from scripts.benchmarks import sim
 
 
 def test_every_workload_has_a_test() -> None:
-    assert re.findall(r'^test\("(.*)"\)', sim.PROGRAM.read_text(), re.MULTILINE) == [*sim.WORKLOADS]
+    source = "".join(path.read_text() for path in sim.PROGRAMS)
+    assert sorted(re.findall(r'^test\("(.*)"\)', source, re.MULTILINE)) == sorted(sim.WORKLOADS)
 
 
 @pytest.mark.slow

@@ -62,27 +62,6 @@ fn lease() do
   Sim.chaos(120000, [:crash, :pause, :skew])
 end
 
-@entity service Tally do
-  fn init(_key :: Int) = 0
-
-  call Add() :: Int do |n|
-    (n + 1, n)
-  end
-end
-
-fn entities() do
-  for name in ["a", "b", "c"] do
-    Sim.start(name, fn ->
-      let _ = Node.start_from_env()
-      while true do
-        let _ = Entity.attempt(fn -> Tally.add(Random.int(0..20)) end)
-        Timer.sleep(500)
-      end
-    end)
-  end
-  Sim.chaos(10000)
-end
-
 test("one node, a race") do
   Sim.run(race)
 end
@@ -93,10 +72,6 @@ end
 
 test("three nodes, SQLite lease, 120 virtual s") do
   Sim.run(lease)
-end
-
-test("three nodes with entities, 10 virtual s of faults") do
-  Sim.run(entities)
 end
 
 test("three nodes, 2 virtual hours") do
