@@ -48,7 +48,7 @@ from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import names
-from meshrt.node.wire.connection import SERVES_CLIENTS, TRACING
+from meshrt.node.wire.connection import EXTENDED, SERVES_CLIENTS, TRACING
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
 from meshrt.node.wire.peer_log import PREFIX, Reporter
@@ -212,7 +212,7 @@ class Node:
         if name.port == 0:
             name = name.with_port(listener.port)
         codec = MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
-        flags = SERVES_CLIENTS | (TRACING if _IS_TRACING else 0)
+        flags = EXTENDED | SERVES_CLIENTS | (TRACING if _IS_TRACING else 0)
         identity = Identity(name.text, creation, cookie, flags)
         ticktime = self.cluster.settings.ticktime
         self._wire = TransportConfig(

@@ -24,6 +24,9 @@ CLIENT = 4
 SERVES_CLIENTS = 8
 """The handshake flag of a node that accepts clients."""
 
+EXTENDED = 16
+"""The handshake flag of a peer that accepts the messages that were added after Mesh 0.3.0."""
+
 
 @dataclass(frozen=True, slots=True)
 class PeerInfo:
@@ -50,6 +53,11 @@ class PeerInfo:
     def is_client(self) -> bool:
         """Whether the peer is a client."""
         return self.is_tool and bool(self.flags & CLIENT)
+
+    @property
+    def is_extended(self) -> bool:
+        """Whether the peer accepts the messages that were added after Mesh 0.3.0."""
+        return bool(self.flags & EXTENDED)
 
 
 class Connection(Protocol):
