@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from meshrt.node.wire.messages import PidTriple, WireReason
 from meshrt.node.wire.outbox import NO_OUTBOX, SMALL_TERM
+from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
@@ -108,6 +109,11 @@ class RemotePid(Pid):
                 outbox.add(data)
                 return
         self.router.send(self, message)
+
+    def record_drop(self, site: str = "") -> None:
+        cluster, node = self.router.cluster, self.triple.node
+        has_restarted = node == cluster.name or cluster.sessions.find(node) is not None
+        record_dead_letter(self, "old_incarnation" if has_restarted else "not_connected", site)
 
     def check(self, message: object) -> None:
         self.router.check(self, message)

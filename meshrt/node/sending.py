@@ -81,6 +81,7 @@ class Sender:
             self._park(sender, session.connection)
             session = find(triple)
         if session is None:
+            pid.record_drop()
             return
         try:
             running = scheduler.running

@@ -16,6 +16,7 @@ from meshrt.observe.metrics import REGISTRY, Labels, Metric
 from meshrt.observe.runtime_metrics import COLLECTORS, Sample, batches, collector
 from meshrt.process.behaviours import event_counts
 from meshrt.process.behaviours.definitions import qualified_definition
+from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
@@ -92,6 +93,7 @@ def _scheduler_samples() -> Iterator[Sample]:
         (metrics.CRASHES, event_counts.CRASHES),
         (metrics.RESTARTS, event_counts.RESTARTS),
         (metrics.CALL_TIMEOUTS, event_counts.CALL_TIMEOUTS),
+        (metrics.DEAD_LETTERS, DEAD_LETTERS),
     ):
         for name, count in counts.items():
             yield metric, (name,), count

@@ -34,6 +34,7 @@ class WatchedMailbox(deque[Any]):
 def _send(self: Process, message: object) -> None:
     mailbox = self.mailbox
     if mailbox is CLOSED:
+        self.record_drop()
         return
     if mailbox is EMPTY:
         mailbox = self.mailbox = WatchedMailbox()

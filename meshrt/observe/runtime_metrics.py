@@ -117,6 +117,7 @@ SPAWNED = _counter("mesh_spawned_total", "Processes spawned.")
 CRASHES = _counter("mesh_crashes_total", "Panics that were not caught.", "definition")
 RESTARTS = _counter("mesh_restarts_total", "Children restarted by a supervisor.", "definition")
 CALL_TIMEOUTS = _counter("mesh_call_timeouts_total", "Calls that timed out.", "definition")
+DEAD_LETTERS = _counter("mesh_dead_letters_total", "Undeliverable messages.", "cause")
 
 RUNNABLE = _gauge("mesh_runnable_processes", "Length of the run queue.")
 TIMERS = _gauge("mesh_timers", "Active timers.")

@@ -5,11 +5,14 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 import trio
 
+from meshrt.process.core.dead_letters import send_from, sender_site
 from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.convert import wrong
@@ -44,14 +47,18 @@ class PidHandle:
         if self.pid.is_routed and not is_in_scheduler:
             _deliver(self.pid, copy_for_thread(mesh_message))
             return
+        pid = self.pid
+        send: Callable[[object], None] = pid.send
+        if pid.__class__ is not Process or not pid.number:
+            send = partial(send_from, sender_site(), pid)
         if threading.get_ident() == scheduler.thread:
-            scheduler.hooks.in_turn(self.pid.send, mesh_message)
+            scheduler.hooks.in_turn(send, mesh_message)
             return
         if self._token is None:
             return
         mesh_message = copy_for_thread(mesh_message)
         with suppress(trio.RunFinishedError):
-            self._token.run_sync_soon(scheduler.post, lambda: self.pid.send(mesh_message))
+            self._token.run_sync_soon(scheduler.post, lambda: send(mesh_message))
 
     def __eq__(self, other: object) -> bool:
         return other.__class__ is PidHandle and other.pid == self.pid

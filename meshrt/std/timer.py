@@ -76,18 +76,27 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
 
 
 class _Delivery:
-    """The action of a timer that sends `message`. `interval` is in seconds, or 0 to send once."""
+    """The action of a timer that sends `message`. `interval` is in seconds, or 0 to send once.
 
-    __slots__ = ("interval", "message")
+    `site` is the source line that started the timer, if the receiver is remote.
+    """
 
-    def __init__(self, message: object, interval: float) -> None:
+    __slots__ = ("interval", "message", "site")
+
+    def __init__(self, message: object, interval: float, site: str) -> None:
         self.message = message
         self.interval = interval
+        self.site = site
 
     def __call__(self, timer: Timer) -> None:
         pid, interval = timer.pid, self.interval
         assert pid is not None
-        pid.send(self.message)
+        if self.site:
+            from meshrt.process.core.dead_letters import send_from
+
+            send_from(self.site, pid, self.message)
+        else:
+            pid.send(self.message)
         if interval and pid.maybe_alive:
             from meshrt.process import scheduler
 
@@ -104,16 +113,20 @@ def _start(pid: Pid, ms: int, message: object, number: int, *, repeats: bool = F
     from meshrt.process import Process, scheduler
 
     pid.check(message)
-    if pid.__class__ is Process:
-        if not pid.maybe_alive:
-            return number
-    elif (repeats or ms > _SHORT) and pid not in _watchers:
+    site = ""
+    if pid.__class__ is not Process:
         from meshrt.process import spawn
+        from meshrt.process.core.dead_letters import sender_site
         from meshrt.process.core.run_state import per_run
 
-        per_run(_watchers)[pid] = spawn(_watch, pid)
+        site = sender_site()
+        if (repeats or ms > _SHORT) and pid not in _watchers:
+            per_run(_watchers)[pid] = spawn(_watch, pid)
+    elif not pid.maybe_alive:
+        pid.record_drop()
+        return number
     seconds = max(ms, 0) / 1000
-    action = _Delivery(message, seconds if repeats else 0)
+    action = _Delivery(message, seconds if repeats else 0, site)
     scheduler.timers.start(monotonic() + seconds, action, pid=pid, number=number)
     scheduler.wake()
     return number
@@ -131,6 +144,8 @@ def _watch(me: Process, pid: Pid) -> Generator[Any, Any, None]:
         assert isinstance(timer.action, _Delivery)
         # A lost node may reconnect before a one-shot timer is due.
         if timer.action.interval or reason != NOCONNECTION.text:
+            if not pid.maybe_alive:
+                pid.record_drop(timer.action.site)
             scheduler.timers.cancel(timer)
 
 

@@ -37,6 +37,7 @@ from typing import Any, ClassVar, Final, Protocol
 
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
+from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
@@ -274,6 +275,10 @@ class Handler:
         server = pid.role
         if server.__class__ is Server and server.service is self.service:
             pid.send(Request(self, arguments, None))
+        elif pid.alive:
+            record_dead_letter(pid, "wrong_service")
+        else:
+            pid.record_drop()
 
     def record_failure(self, arguments: tuple[Any, ...], reason: str) -> None:
         """Record that a local call failed with `reason`. Only a twin has anything to record."""

@@ -3,6 +3,7 @@
 pid             the interface of local and remote processes
 process         local processes
 mailbox         empty and closed mailboxes
+dead_letters    the count and the log of undeliverable messages
 system_messages the notifications that the runtime sends to a process
 reason          exit reasons and `ExitSignal`
 links           the effect of an exit signal on its receiver

@@ -39,12 +39,12 @@ class CustomMailbox(deque[Any]):
 
 
 class _Closed(tuple[Any, ...]):
-    """A mailbox that is always empty."""
+    """A mailbox that is always empty.
+
+    It has no `append`, so that `Process.send` detects the null pid outside of its fast path.
+    """
 
     __slots__ = ()
-
-    def append(self, message: object) -> None:
-        """Discard `message`."""
 
     def extend(self, messages: object) -> None:
         """Discard `messages`."""

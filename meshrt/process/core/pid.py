@@ -32,6 +32,9 @@ class Pid:
         """Append `message` to the mailbox. It is dropped if the process does not exist."""
         raise TypeError(f"{type(self).__name__} cannot receive messages")
 
+    def record_drop(self, site: str = "") -> None:
+        """Record the loss of a message to this dead or unreachable process. See `dead_letters`."""
+
     def check(self, message: object) -> None:
         """Raise `Panic` if `message` cannot be sent to this process. Used for delayed sends."""
 

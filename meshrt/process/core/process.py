@@ -30,6 +30,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from greenlet import getcurrent
 
+from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.exit_signals import send_exit_signals
 from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.instrument import INSTRUMENTS
@@ -211,7 +212,14 @@ class Process(Pid):
             try:
                 self.mailbox.append(message)
             except AttributeError:
-                self.mailbox = deque((message,))
+                if self.mailbox is EMPTY:
+                    self.mailbox = deque((message,))
+                else:
+                    self.record_drop()
+
+    def record_drop(self, site: str = "") -> None:
+        if not self.number:
+            record_dead_letter(self, "null_pid", site)
 
     def send_all(self, messages: tuple[Any, ...]) -> None:
         """Send each of `messages`, in order."""

@@ -135,6 +135,7 @@ actor scenario() do
     end
   end
   Metric.time(packing, [], fn -> Timer.sleep(1) end)
+  send(Process.whereis("missing"), 1)
   println(scrape())
   exit(0)
 end
@@ -159,6 +160,7 @@ def test_process_metrics_are_labelled_by_definition(tmp_path: Path) -> None:
         "mesh_crashes_total Main.deaf": 0,
         "mesh_restarts_total Main.worker": 1,
         "mesh_call_timeouts_total Main.Till": 1,
+        "mesh_dead_letters_total null_pid": 1,
         "mesh_processes Main.deaf": 2,
         "mesh_mailbox_messages Main.deaf": 5,
         "mesh_mailbox_longest Main.deaf": 3,

@@ -24,7 +24,6 @@ class TestMailbox:
         assert len(box) == 3
 
     def test_closed_mailbox_drops_messages(self) -> None:
-        CLOSED.append(1)
         CLOSED.extend((1, 2))
         assert len(CLOSED) == 0 and not CLOSED
 
