@@ -9,6 +9,7 @@ sending, receiving          messages to and from remote processes
 responsiveness              early detection of a hung peer
 pending_requests            requests of local processes that wait for another node
 groups                      publications and queries of process groups
+group_events                events for the members of groups on other nodes
 rpc_server                  spawns and calls on behalf of other nodes
 placement                   rendezvous hashing of keys to nodes
 bootstrap                   node configuration from environment variables

@@ -31,6 +31,7 @@ from meshrt.node.state.name_table import is_global_name
 from meshrt.node.state.session import CONNECTED, REFUSED
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
+from meshrt.process.behaviours import subscriptions
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
@@ -187,6 +188,13 @@ def demonitor(name: str) -> int:
     node, number = program_node(), current().number
     node.monitor_messages.get(number, {}).pop(name, None)
     return 0 if node.cluster.demonitor_node(number, name) else 1
+
+
+def subscribe(joined: Callable[[str], Any], left: Callable[[str], Any]) -> None:
+    """Send the caller `joined(name)` and `left(name)` for each node in `nodes()`, now and later."""
+    cluster = _hosting_node("use `Node.subscribe`").cluster
+    subscriptions.FEEDS.setdefault(subscriptions.NODES, subscriptions.Feed(cluster.nodes()))
+    subscriptions.subscribe(subscriptions.NODES, joined, left)
 
 
 def spawn(

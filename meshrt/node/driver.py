@@ -28,6 +28,7 @@ from meshrt.node.bootstrap import bind_address, describe_bind
 from meshrt.node.client.current import IS_SERVER, is_client
 from meshrt.node.client_server import ClientServer
 from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
+from meshrt.node.group_events import GroupEvents
 from meshrt.node.groups import SERVICE, Groups
 from meshrt.node.metrics import measure
 from meshrt.node.pending_requests import Requests
@@ -54,6 +55,7 @@ from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Reque
 from meshrt.node.wire.peer_log import PREFIX, Reporter
 from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
+from meshrt.process.behaviours.subscriptions import FEEDS, NODES
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
@@ -129,6 +131,8 @@ class Node:
         self.request = self._requests.request
         self.resolve = self._requests.resolve
         self.groups = Groups(self, self._requests)
+        self.group_events = GroupEvents(self)
+        self.receive_group_message = self.group_events.receive
         self.start_call = partial(start_call, self)
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
@@ -406,6 +410,7 @@ class Node:
             self._connections.discard(connection)
         else:
             self.nursery.start_soon(connection.run, self)
+            self.group_events.connection_opened(connection)
             entity_hooks.connections_changed()
             report_gap(f"the node {connection.peer.name} was not connected until now")
         scheduler.wake()
@@ -487,6 +492,10 @@ class Node:
                     self._actions[effect.__class__](effect)
         finally:
             self._flushing = False
+        if (feed := FEEDS.get(NODES)) is not None:
+            nodes = dict.fromkeys(self.cluster.nodes())
+            feed.update([name for name in feed.members if name not in nodes], False)
+            feed.update(nodes, True)
         self._announce_change()
         if self.cluster.is_started:
             self._set_alarm()
@@ -509,6 +518,7 @@ class Node:
             self.nursery.start_soon(self._dial, self._wire, effect.name, effect.attempt)
 
     def _close(self, effect: do.Close) -> None:
+        self.group_events.connection_closed(effect.connection)
         if effect.abort:
             effect.connection.abort(effect.reason)
         else:

@@ -12,6 +12,7 @@ from meshrt.node.groups import receive_publication
 from meshrt.node.wire.messages import (
     Call,
     CallReply,
+    GroupMessage,
     Message,
     Request,
     Send,
@@ -52,6 +53,9 @@ class Host(Protocol):
 
     def serve(self, connection: Connection, request: Request) -> None:
         """Deliver a call or cast. Its target may be dead or may not be a service."""
+
+    def receive_group_message(self, connection: Connection, message: GroupMessage, /) -> None:
+        """Handle a message of a subscription to a group."""
 
     def start_call(self, connection: Connection, call: Call, /) -> None:
         """Run a function for the peer, and reply when it returns."""
@@ -95,6 +99,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
             host.start_call(connection, message)
         elif message.__class__ is TracedRequest:
             host.serve(connection, message)
+        elif isinstance(message, GroupMessage):
+            host.receive_group_message(connection, message)
         else:
             others = True
             cluster.receive(connection, message, host.now)

@@ -1,11 +1,12 @@
 """The members of process groups on this node. `meshrt.node.groups` connects the nodes.
 
-A group exists while it has members. Nothing is replicated, as in Phoenix's PubSub.
+A group exists while it has members. Publications need no replicated state, as in Phoenix's PubSub.
 """
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, Protocol
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from meshrt.process.core.run_state import per_run
 
@@ -31,16 +32,37 @@ MEMBERS: Final[dict[Key, dict[Process | Relay, None]]] = per_run({})
 
 _joined: Final[dict[Process, dict[Key, None]]] = per_run({})
 
+Watcher = Callable[[Iterable[Any], bool], None]
+"""A function that is called with processes, and with whether they have joined or left."""
+
+_watchers: Final[dict[Key, dict[object, Watcher]]] = per_run({})
+
+
+def watch(key: Key, owner: object, watcher: Watcher) -> None:
+    """Report the current members of a group and all changes, until `unwatch(key, owner)`."""
+    _watchers.setdefault(key, {})[owner] = watcher
+    watcher(MEMBERS.get(key, ()), True)
+
+
+def unwatch(key: Key, owner: object) -> None:
+    """Cancel `watch`."""
+    del _watchers[key][owner]
+    if not _watchers[key]:
+        del _watchers[key]
+
 
 def join(key: Key, process: Process) -> None:
     """Add a process to a group until it leaves or exits."""
-    if not process.alive:
+    if not process.alive or key in _joined.get(process, ()):
         return
     if process not in _joined:
         _joined[process] = {}
         process.at_exit(_leave_all)
     _joined[process][key] = None
     MEMBERS.setdefault(key, {})[process] = None
+    if key in _watchers:
+        for watcher in _watchers[key].values():
+            watcher((process,), True)
 
 
 def leave(key: Key, process: Process) -> None:
@@ -59,6 +81,9 @@ def _remove(key: Key, process: Process) -> None:
     del MEMBERS[key][process]
     if not MEMBERS[key]:
         del MEMBERS[key]
+    if key in _watchers:
+        for watcher in _watchers[key].values():
+            watcher((process,), False)
 
 
 def deliver(key: Key, message: object) -> None:

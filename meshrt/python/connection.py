@@ -11,6 +11,7 @@ from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.names import is_loopback
 from meshrt.node.wire.statuses import OK, REFUSED, with_timeout
+from meshrt.process.behaviours.subscriptions import FEEDS, HAS_SUBSCRIBERS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.groups import MEMBERS
 from meshrt.program import check_host_settings
@@ -79,6 +80,8 @@ def connect(
         # The program must still be a client, or else it would host the store in `MESH_STORE`.
         HOST_CLIENT[None] = TEST_WITHOUT_FIXTURE
         return
+    if FEEDS:
+        raise ClientError(HAS_SUBSCRIBERS)
     if not is_client() and _has_local_members():
         raise ClientError(
             "this program has members of a group, which would get no messages from the cluster. "

@@ -6,7 +6,9 @@ import sys
 
 from meshrt.library.functions import mesh
 from meshrt.process import groups
+from meshrt.process.behaviours import subscriptions
 from meshrt.process.core.commit_hook import defer_until_commit
+from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.sendable import sendable
@@ -16,7 +18,7 @@ from meshrt.values.structs.typed_names import Group, known_type
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
     from typing import Any
 
     from meshrt.node.client.current import Client
@@ -156,3 +158,46 @@ def members(me: Process, group: Group) -> Generator[Any, Any, List]:
         return pids
     remote = yield from node.groups.members(me, (group.text, group.type))
     return List.adopt([*local(group), *map(node.pid, remote)])
+
+
+@mesh("Group.subscribe", "(Group<T>, (Pid<T>) -> M, (Pid<T>) -> M) -> ()", process=True)
+def subscribe(group: Group, joined: Callable[[Pid], Any], left: Callable[[Pid], Any]) -> None:
+    """Subscribe the calling process to the members of a group on all connected nodes.
+
+    The process receives `joined(pid)` for each current member and each later one. It receives
+    `left(pid)` when that member leaves or exits, or when its node disconnects. The two messages
+    alternate for each member, and `Process.limit` never drops them. The model is `pg:monitor` in
+    OTP.
+
+    The functions are usually variants of the caller's message type. They run in a separate process,
+    one event at a time. If one panics, the subscriber crashes. Subscribing again only replaces the
+    functions. The call is allowed where `receive` is, and in a service that has a `receive`. Panics
+    in a client.
+
+    Example: Group.subscribe(Group.of("a"), fn _pid :: Pid<Int> -> "in" end, fn _ -> "out" end)
+        == ()
+    """
+    if _client() is not None:
+        raise Panic("a client cannot use `Group.subscribe`. Call a service on a node that does it")
+    key = group.text, group.type
+    if key not in subscriptions.FEEDS:
+        feed = subscriptions.FEEDS[key] = subscriptions.Feed((), lambda: _close_feed(key))
+        groups.watch(key, None, feed.update)
+        if (node := _node()) is not None:
+            node.group_events.subscribe(key)
+    subscriptions.subscribe(key, joined, left)
+
+
+def _close_feed(key: tuple[str, str]) -> None:
+    groups.unwatch(key, None)
+    if (node := entity_hooks.node.value) is not None:
+        node.group_events.unsubscribe(key)
+
+
+@mesh("Group.unsubscribe", "(Group<T>) -> ()", process=True)
+def unsubscribe(group: Group) -> None:
+    """Cancel the calling process's `Group.subscribe`, if any, and discard its unread events.
+
+    Example: (fn news :: Group<Int> -> Group.unsubscribe(news) end)(Group.of("a")) == ()
+    """
+    subscriptions.unsubscribe((group.text, group.type))

@@ -283,6 +283,35 @@ def demonitor(name: str) -> int:
     return api.demonitor(name)
 
 
+@mesh("Node.subscribe", "((String) -> M, (String) -> M) -> ()", process=True)
+def subscribe(joined: Callable[[str], Any], left: Callable[[str], Any]) -> None:
+    """Subscribe the calling process to the changes of `Node.list()`.
+
+    The process receives `joined(name)` for each node that is in the list or enters it later, and
+    `left(name)` when the node leaves the list. The two messages alternate for each name. The call
+    may precede `Node.start`. The model is `net_kernel:monitor_nodes` in OTP.
+
+    The functions are usually variants of the caller's message type, and follow the rules of
+    `Group.subscribe`. Panics in a client.
+
+    Example: Node.subscribe(fn name -> "${name} joined" end, fn name -> "${name} left" end) == ()
+    """
+    from meshrt.node import api
+
+    api.subscribe(joined, left)
+
+
+@mesh("Node.unsubscribe", "() -> ()", process=True)
+def unsubscribe() -> None:
+    """Cancel the calling process's `Node.subscribe`, if any, and discard its unread events.
+
+    Example: Node.unsubscribe() == ()
+    """
+    from meshrt.process.behaviours import subscriptions
+
+    subscriptions.unsubscribe(subscriptions.NODES)
+
+
 @mesh("Node.spawn", "(String, F) -> Pid", suspends=True)
 def spawn(
     me: Process,

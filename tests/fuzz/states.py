@@ -107,6 +107,9 @@ class World:
     def serve(self, connection: Connection, request: Request) -> None:
         return
 
+    def receive_group_message(self, connection: Connection, message: object) -> None:
+        return
+
     def start_call(self, connection: Connection, call: Call) -> None:
         return
 

@@ -136,6 +136,7 @@ PREEMPTED = {
     "actors/preemption_in_callbacks.mpl",
     "actors/services/busy_service.mpl",
     "actors/services/infinite_to_string.mpl",
+    "actors/subscriptions.mpl",
     "data/regex_long_search.mpl",
     "python/processes/with_busy_processes.mpl",
 }

@@ -73,6 +73,10 @@ def test_nodes_detect_failures_and_recover() -> None:
     )
 
 
+def test_subscribers_follow_the_members_of_groups_and_of_the_cluster() -> None:
+    traces("cluster/subscriptions.test.mpl", "--sim-seed", "0")
+
+
 def test_typed_monitors_work_across_nodes() -> None:
     traces("cluster/monitors.test.mpl", "--sim-seed", "0")
 

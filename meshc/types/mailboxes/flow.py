@@ -35,6 +35,7 @@ from meshc.types.environment.refs import (
 from meshc.types.mailboxes.uses import SENDING, MailboxUse, agree, mailbox_use, message_type
 from meshc.types.resolution.process_callbacks import CALLBACK_MODULES
 from meshc.types.resolution.sendable import may_hold_function
+from meshc.types.resolution.typed_monitors import SUBSCRIPTIONS
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, GENERIC, Scheme, TFun, TVar, Type
 from meshc.types.terms.term import children as subterms
@@ -54,7 +55,7 @@ def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
         node.span.start
         for node in module.types
         if isinstance(node, tree.Receive | tree.SelfPid)
-        or (isinstance(node, tree.Name | tree.Field) and node.name == "monitor")
+        or (isinstance(node, tree.Name | tree.Field) and node.name in ("monitor", "subscribe"))
     ]
     modules = Modules(module, others)
     summaries: _Summaries = {}
@@ -234,6 +235,8 @@ class _Flow:
         library = ref.function.name if isinstance(ref, LibraryRef) else ""
         if library in SENDING:
             self._send(arguments[0], arguments[-1], values[-1])
+        elif library in SUBSCRIPTIONS:
+            self.escapes += [_Escape(use, node, None) for use in passed]
         elif passed and isinstance(ref, ClientRef):
             pid = node if ref.name == "start" else arguments[0]
             self._arrive(passed, node, message_type(self._module.types.get(pid)))

@@ -11,7 +11,7 @@ from meshc.types.matching.system_messages import (
     alternatives,
     system_kinds,
 )
-from meshc.types.resolution.typed_monitors import typed_monitor
+from meshc.types.resolution.typed_monitors import delivered_type, typed_monitor
 from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, expand_pid, prune
@@ -38,8 +38,11 @@ def mailbox_use(module: TypedModule, node: tree.Node, parent: tree.Node) -> Mail
         message = next((module.types.get(part) for part in trusting), None)
     elif isinstance(node, tree.SelfPid) and not _is_untyped_operand(module, node, parent):
         message = message_type(module.types.get(node))
-    elif isinstance(node, tree.Call | tree.Pipe) and typed_monitor(module.refs.get(node.callee)):
-        message = module.types.get(module.application(node)[1][-1])
+    elif isinstance(node, tree.Call | tree.Pipe) and (
+        name := typed_monitor(module.refs.get(node.callee))
+    ):
+        last = module.types.get(module.application(node)[1][-1])
+        message = None if last is None else delivered_type(name, last)
     return None if message is None else MailboxUse(node, message)
 
 

@@ -68,7 +68,7 @@ from meshc.types.resolution.derived_functions import (
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
 from meshc.types.resolution.sendable import note_sent
 from meshc.types.resolution.shared_variants import defer_variant, variant_for
-from meshc.types.resolution.typed_monitors import TYPED_MONITORS
+from meshc.types.resolution.typed_monitors import TYPED_MONITORS, call_text
 from meshc.types.resolution.unknown_names import (
     report_no_member,
     report_undefined,
@@ -206,9 +206,7 @@ def use(
             value = library_function(value.function.name, arity) or value
         if value.function.name in TYPED_MONITORS and not called:
             name = value.function.name.partition("/")[0]
-            cx.unavailable(
-                f"uses of `{name}(…, message)` as a value", node.span, "call it directly"
-            )
+            cx.unavailable(f"uses of `{call_text(name)}` as a value", node.span, "call it directly")
             return ERROR
         cx.refs[node] = LibraryRef(value.function)
         if value.function.name == "Entity.key":

@@ -1,7 +1,8 @@
-"""Typed monitors: `Process.monitor(pid, message)` and `Node.monitor(name, message)`.
+"""Typed monitors: `Process.monitor(pid, message)`, `Node.monitor(name, message)` and subscriptions.
 
 The runtime delivers the message to the calling process, so it must have that process's message
-type. Like `self()`, the functions are therefore available only where that type is known.
+type. Like `self()`, the functions are therefore available only where that type is known. The
+messages of a subscription are the results of its last two arguments, which have the same type.
 """
 
 from __future__ import annotations
@@ -14,9 +15,10 @@ from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.environment.refs import LibraryRef, MethodRef, Ref
 from meshc.types.environment.scopes import Frame
 from meshc.types.resolution.process_callbacks import report_outside_actor
-from meshc.types.terms.term import TCon, TVar, Type, prune
+from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
 
-TYPED_MONITORS: Final = frozenset({"Process.monitor/2", "Node.monitor/2"})
+SUBSCRIPTIONS: Final = frozenset({"Group.subscribe", "Node.subscribe"})
+TYPED_MONITORS: Final = SUBSCRIPTIONS | {"Process.monitor/2", "Node.monitor/2"}
 
 
 def typed_monitor(ref: Ref | None) -> str | None:
@@ -27,8 +29,19 @@ def typed_monitor(ref: Ref | None) -> str | None:
     return None
 
 
-def check_typed_monitor(cx: Context, frame: Frame, callee: tree.Expr, message: Type) -> None:
-    """If `callee` is a typed monitor, set its parameter `message` to the caller's message type.
+def delivered_type(name: str, last: Type) -> Type:
+    """Return the type that the typed monitor `name` delivers, given that of its last argument."""
+    function = prune(last)
+    return function.result if name in SUBSCRIPTIONS and isinstance(function, TFun) else last
+
+
+def call_text(name: str) -> str:
+    """Format a call of the typed monitor `name` for an error message."""
+    return f"{name}(…)" if name in SUBSCRIPTIONS else f"{name}(…, message)"
+
+
+def check_typed_monitor(cx: Context, frame: Frame, callee: tree.Expr, last: Type) -> None:
+    """If `callee` is a typed monitor, make its `last` parameter deliver the caller's messages.
 
     If that type is still unknown, `link_typed_monitor` does so after the arguments are checked.
     """
@@ -37,22 +50,23 @@ def check_typed_monitor(cx: Context, frame: Frame, callee: tree.Expr, message: T
         return
     if frame.message is not None:
         if not isinstance(prune(frame.message), TVar):
-            cx.unify(message, frame.message, callee.span)
+            cx.unify(delivered_type(name, last), frame.message, callee.span)
     elif not frame.receives:
-        _report_no_mailbox(cx, frame, f"{name}(…, message)", callee.span)
+        _report_no_mailbox(cx, frame, call_text(name), callee.span)
 
 
 def link_typed_monitor(
-    cx: Context, frame: Frame, callee: tree.Expr, message: Type, span: Span
+    cx: Context, frame: Frame, callee: tree.Expr, last: Type, span: Span
 ) -> None:
-    """If `callee` is a typed monitor, unify its checked `message` with the caller's message type.
+    """If `callee` is a typed monitor, unify its checked message with the caller's message type.
 
     A message such as `:gone` waits for the `receive`, so that a wrong one is reported at `span` and
     not at every arm. A value of a project's type selects among the variants in later patterns.
     """
     mailbox = frame.message
-    if mailbox is None or typed_monitor(cx.refs.get(callee)) is None:
+    if mailbox is None or (name := typed_monitor(cx.refs.get(callee))) is None:
         return
+    message = delivered_type(name, last)
 
     def link(_: Type | None = None) -> None:
         failure = cx.unify(mailbox, message, span)

@@ -13,6 +13,7 @@ from meshrt.node.client.driver import ClientDriver
 from meshrt.node.client.requests import Delivery, Outcome, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.statuses import OK, REFUSED
+from meshrt.process.behaviours.subscriptions import FEEDS, HAS_SUBSCRIBERS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -81,6 +82,8 @@ def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any
             "this program is a node or hosts entities, so it cannot be a client. Start the client "
             "before the first call of an entity or a workflow, and do not start a node"
         )
+    if FEEDS:
+        return Err(HAS_SUBSCRIBERS)
     if CONNECT_POLICY.mode == "refuse":
         PROGRAM_CLIENT.value = TEST_WITHOUT_FIXTURE
         return Err(TEST_WITHOUT_FIXTURE.reason)

@@ -521,6 +521,38 @@ class HomeReply(Message):
     code: U32
 
 
+# -------------------------------------------------------------------- group events
+
+
+@message(0x6A)
+class GroupSubscribe(Message):
+    """A request to report the receiver's members of a group, and all changes, with `GroupChange`.
+
+    The sender never reuses `id`, so it recognizes the late changes of a cancelled subscription.
+    """
+
+    id: U64
+    text: str
+    type: str
+
+
+@message(0x6B)
+class GroupUnsubscribe(Message):
+    id: U64
+
+
+@message(0x6C)
+class GroupChange(Message):
+    """Up to 1024 of the sender's processes have joined or left the group of a subscription."""
+
+    id: U64
+    has_joined: bool
+    numbers: tuple[U64, ...]
+
+
+GroupMessage = GroupSubscribe | GroupUnsubscribe | GroupChange
+
+
 # --------------------------------------------------------------------- admin tools
 
 

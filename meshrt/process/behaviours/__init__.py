@@ -8,6 +8,7 @@ supervisor       the supervisor process
 restart_policy   restart strategies and restart intensity, without processes
 bounded_mailbox  mailbox limits, and the rejection of messages and calls
 group_relay      the member of a group that passes its messages to a subscriber
+subscriptions    events for the members of a group, and for the nodes of the cluster
 stopping         `Service.stop`, `terminate` blocks and shutdown timeouts
 shutdown_order   the order in which trees and services stop at the end of the program
 job              jobs and their results

@@ -16,7 +16,9 @@ IN_TEST = [
     "Entity.advance",
     "Entity.database",
     "Entity.restart",
+    "Group.subscribe",
     "Node.monitor/2",
+    "Node.subscribe",
     "Process.monitor/2",
 ]
 IN_WORKFLOW = [

@@ -34,6 +34,7 @@ def errors(check: Check, definitions: str, body: str) -> list[str]:
     return [report.code for report in checked.diagnostics if report.severity == "error"]
 
 
+RECEIVES_INT = "receive do 1 -> () end\nend"
 TWO_TYPES = "send(p, 1)\nsend(p, 1.5)"
 MAKER = """
 interface Maker do
@@ -92,6 +93,16 @@ def test_a_function_that_hides_state_has_one_type(check: Check, start: str) -> N
         ("fn helper(p) = Process.monitor(p, 1)", "E0015"),
         ("service S do\ncast Watch(p) do |n| Process.monitor(p, 1) end\nend", "E0015"),
         ("let watch :: Fun(Pid, Int) -> Int = Process.monitor", "P0002"),
+        (f"actor a() do\nNode.subscribe(String.trim, String.trim)\n{RECEIVES_INT}", "E0001"),
+        (f"actor a() do\nNode.subscribe(String.length, String.trim)\n{RECEIVES_INT}", "E0001"),
+        (f"actor a(g) do\ng |> Group.subscribe(Some, Some)\n{RECEIVES_INT}", "E0001"),
+        (f"actor a(g :: Group<Int>) do\ng.subscribe(Some, Some)\n{RECEIVES_INT}", "E0001"),
+        ("fn helper(g) = Group.subscribe(g, Some, Some)", "E0015"),
+        ("let subscribe = Node.subscribe", "P0002"),
+        (
+            "actor a() do\nNode.subscribe(String.length, fn _ -> receive do n -> n end end)\nend",
+            "E0063",
+        ),
     ],
 )
 def test_a_monitor_delivers_only_the_message_type_of_its_caller(
