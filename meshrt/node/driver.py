@@ -139,6 +139,7 @@ class Node:
             do.Dial: self._dial_soon,
             do.Close: self._close,
             do.Notify: self._notify,
+            do.MembershipChanged: lambda _effect: None,
             do.AddLink: lambda e: local(e.number).add_link(self.pid(e.remote)),
             do.DropLink: lambda e: local(e.number).remove_link(self.pid(e.remote)),
             do.SignalExit: self._signal_exit,
@@ -254,9 +255,16 @@ class Node:
         if self._listener is not None and (warning := self._listener.loopback_warning(*hosts)):
             self.report(warning)
 
+    def announce_stop(self) -> None:
+        """Leave the peers' `Node.list()`, at the start of a graceful stop."""
+        self.cluster.announce_stop()
+        self.flush()
+        self.push()
+
     async def stop(self, reason: str) -> bool:
         """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
         if self.cluster.is_started:
+            self.announce_stop()
             await self.clients.drain()
         if self.cluster.is_started and entity_hooks.node_stopping is not None:
             await entity_hooks.node_stopping()

@@ -157,6 +157,8 @@ class _Program:
             self.status = self.signalled or status
             scheduler.draining = True
             self.finished.set()
+            if (node := entity_hooks.node.value) is not None:
+                node.announce_stop()
 
     def on_request(self, request: BaseException) -> None:
         """Stop the program because a process called `exit(status)` or raised SystemExit.

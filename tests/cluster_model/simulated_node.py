@@ -21,6 +21,7 @@ from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.session import Outcome, Session
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.codec import MessageCodec
+from meshrt.node.wire.connection import EXTENDED
 from meshrt.node.wire.handshake import Established, Identity
 from meshrt.node.wire.messages import Call, Message, PidTriple, Request, Send, Spawn, WireReason
 from meshrt.node.wire.terms import TermCodec
@@ -64,7 +65,7 @@ class SimulatedNode:
         self.met: set[tuple[str, int]] = set()
         self._find = find
         self._log = log
-        self.identity = Identity(name, creation, COOKIE)
+        self.identity = Identity(name, creation, COOKIE, EXTENDED)
         self.certificate = hashlib.sha256(f"{name} {creation}".encode()).digest()
         self._numbers = 0
         self._references = 0
@@ -88,6 +89,7 @@ class SimulatedNode:
             do.Dial: self._dial,
             do.Close: self._close,
             do.Notify: self._notify,
+            do.MembershipChanged: lambda _effect: None,
             do.AddLink: self._add_link,
             do.DropLink: self._drop_link,
             do.SignalExit: self._signal_exit,
@@ -187,6 +189,7 @@ class SimulatedNode:
 
     def stop(self) -> None:
         """Shut down gracefully and notify the peers, as an exiting program does."""
+        self.cluster.announce_stop()
         for number in list(self.processes):
             self.exit(number, WireReason("shutdown", "shutdown"))
         self.cluster.stop("stop", self.now)

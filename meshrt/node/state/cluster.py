@@ -20,6 +20,7 @@ from meshrt.node.state.effects import (
     Announce,
     Close,
     Effect,
+    MembershipChanged,
     Report,
     Resolve,
     StartProcess,
@@ -46,6 +47,7 @@ from meshrt.node.wire.messages import (
     Demonitor,
     Exit,
     Goodbye,
+    Leaving,
     Link,
     LostPeer,
     Message,
@@ -93,6 +95,7 @@ class Cluster:
         self.settings = settings
         self.name = NO_NODE
         self.creation = 0
+        self.is_leaving = False
         self.alive = alive
         self._effects: list[Effect] = []
         emit = self._effects.append
@@ -133,6 +136,21 @@ class Cluster:
         self.sessions.own_name = name
         self._names.rename(name, creation, now)
 
+    def announce_stop(self) -> None:
+        """Leave the peers' `Node.list()`. Call this before a graceful stop affects any process.
+
+        The notice precedes the exit signals on each connection, so a supervisor on another node
+        does not choose this node for the restart.
+        """
+        if self.is_started and not self.is_leaving:
+            self.is_leaving = True
+            for session in self.sessions.all():
+                self._send_extended(session, Leaving())
+
+    def _send_extended(self, session: Session, message: Message) -> None:
+        if session.connection.peer.is_extended:
+            self._emit(Transmit(session.connection, message))
+
     def stop(self, reason: str, now: float) -> None:
         """Send `Goodbye` to all peers and stop the node."""
         for session in self.sessions.all():
@@ -140,13 +158,13 @@ class Cluster:
         self.calls.session_closed(None)
         self._membership.clear()
         self.sessions.clear()
-        self.name, self.creation = NO_NODE, 0
+        self.name, self.creation, self.is_leaving = NO_NODE, 0, False
         self.sessions.own_name = ""
         self._names.rename(NO_NODE, 0, now)
 
     def nodes(self) -> list[str]:
-        """Return the names of the connected nodes, sorted."""
-        return self.sessions.ready_names()
+        """Return the names of the connected nodes that are not leaving, sorted."""
+        return sorted(session.name for session in self.sessions.all() if session.is_listed)
 
     def pending_peers(self) -> list[str]:
         """Return the nodes that are about to be dialled, are connecting or are being synced."""
@@ -261,6 +279,10 @@ class Cluster:
                     self._membership.forget(session.name)
                 elif message.reason == PARTITION:
                     self._membership.dropped_by(session)
+            case Leaving():
+                if session.is_listed:
+                    self._emit(MembershipChanged(session.name, has_joined=False))
+                session.is_leaving = True
             case PeerList():
                 self._membership.peers_of(session, message.names, now)
             case LostPeer():
@@ -286,11 +308,15 @@ class Cluster:
     # --------------------------------------------------------------- session callbacks
 
     def session_opened(self, session: Session, now: float) -> None:
+        if self.is_leaving:
+            self._send_extended(session, Leaving())
         self._membership.on_session_opened(session)
         self._names.on_session_opened(session)
 
     def session_ready(self, session: Session, now: float) -> None:
         self._node_monitors.up(session.name)
+        if session.is_listed:
+            self._emit(MembershipChanged(session.name, has_joined=True))
         if self.on_ready is not None:
             self.on_ready(session.name)
         self._emit(Announce(f"{session.name} joined"))
@@ -301,6 +327,8 @@ class Cluster:
         self._spawns.session_closed(session)
         self.calls.session_closed(session)
         self._status_requests.session_closed(session)
+        if session.is_listed:
+            self._emit(MembershipChanged(session.name, has_joined=False))
         if session.ready:
             self._node_monitors.down(session.name)
             if cause in (Cause.LOST, Cause.RESTARTED):

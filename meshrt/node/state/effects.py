@@ -64,6 +64,14 @@ class Notify(Effect):
 
 
 @dataclass(frozen=True, slots=True)
+class MembershipChanged(Effect):
+    """Notify the subscribers that the node `name` has entered or left `Node.list()`."""
+
+    name: str
+    has_joined: bool
+
+
+@dataclass(frozen=True, slots=True)
 class AddLink(Effect):
     """Add the local side of a link between the process `number` and `remote`."""
 

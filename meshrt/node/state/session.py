@@ -142,6 +142,7 @@ class Session:
     Attributes:
         alive_from: The earliest time from which the heartbeat timeout is measured.
         ready: Whether the peer is visible to the program.
+        is_leaving: Whether the peer has begun a graceful stop.
         round_trip: The last measured round-trip time, in seconds.
         claims: For each other incarnation that claims the name, the time at which the peer was last
             pinged because of it.
@@ -154,11 +155,17 @@ class Session:
     alive_from: float
     opened_at: float
     ready: bool = False
+    is_leaving: bool = False
     pinged_at: float = 0.0
     round_trip: float | None = None
     links: SessionLinks = field(default_factory=SessionLinks)
     claims: dict[int, float] = field(default_factory=dict)
     contested: bool = False
+
+    @property
+    def is_listed(self) -> bool:
+        """Whether the peer is in `Node.list()`."""
+        return self.ready and not self.is_leaving
 
     def triple(self, number: int) -> PidTriple:
         """Return the triple of the peer's process `number`."""
@@ -237,10 +244,6 @@ class Sessions:
     def all(self) -> list[Session]:
         """Return all sessions, oldest first."""
         return list(self._by_connection.values())
-
-    def ready_names(self) -> list[str]:
-        """Return the sorted names of the peers that are visible to the program."""
-        return sorted(s.name for s in self._by_connection.values() if s.ready)
 
     def state(self, name: str) -> State:
         """Return the connection state for the peer `name`."""

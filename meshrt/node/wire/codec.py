@@ -268,8 +268,14 @@ def _fields_getter(cls: type) -> Callable[[Any], list[Any]]:
     return lambda record: [*fields(record)]
 
 
+def _message_getter(cls: type[Message]) -> Callable[[Any], tuple[Any, ...]]:
+    names = _field_names(cls)
+    # With a single name, `attrgetter` does not return a tuple.
+    return attrgetter("tag", *names) if names else lambda _message: (cls.tag,)
+
+
 _GETTERS: dict[type, Callable[[Any], tuple[Any, ...]]] = {
-    cls: attrgetter("tag", *_field_names(cls)) for cls in MESSAGES.values()
+    cls: _message_getter(cls) for cls in MESSAGES.values()
 }
 _CHECKS: dict[int, tuple[type[Message], list[Check]]] = {
     tag: (cls, _field_checks(cls)) for tag, cls in MESSAGES.items()

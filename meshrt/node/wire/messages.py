@@ -216,6 +216,11 @@ class Goodbye(Message):
     stops: bool
 
 
+@message(0x60)
+class Leaving(Message):
+    """The sender has begun a graceful stop. The connection stays open until its `Goodbye`."""
+
+
 @message(0x12)
 class PeerList(Message):
     """Up to 1024 nodes that the sender is connected to. The receiver dials those that it lacks."""

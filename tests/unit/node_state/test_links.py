@@ -247,6 +247,7 @@ def test_node_loss_effects_are_ordered(lab: Lab) -> None:
         do.SignalExit(2, REMOTE, NOCONNECTION, True),
         do.SignalDown(1, 7, REMOTE, NOCONNECTION),
         do.DropMonitor(3, 9, REMOTE),
+        do.MembershipChanged(PEER, has_joined=False),
         do.Notify(1, "nodedown", PEER),
     ]
 

@@ -180,7 +180,7 @@ def test_new_incarnation_replaces_an_unresponsive_one() -> None:
     new = lab.connection(HIGHER, 2)
     effects = lab.take()
     kinds = [type(effect) for effect in effects]
-    assert kinds[:4] == [do.Report, do.Close, do.SignalDown, do.Notify]
+    assert kinds[:5] == [do.Report, do.Close, do.SignalDown, do.MembershipChanged, do.Notify]
     assert old.closed
     assert lab.cluster.nodes() == []
     lab.hear(new, SYNCED)

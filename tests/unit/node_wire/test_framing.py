@@ -128,7 +128,7 @@ def test_field_count_and_types_are_validated(cls: type[Message]) -> None:
     codec = make_codec()
     whole = msgpack.unpackb(codec.encode(sample_message(cls)), use_list=False, strict_map_key=False)
     assert whole[0] == cls.tag
-    for wrong in (whole[:-1], (*whole, 1)):
+    for wrong in filter(None, (whole[:-1], (*whole, 1))):
         with pytest.raises(ProtocolError, match=cls.__name__):
             message_of(wrong)
     for at, field in enumerate(dataclasses.fields(cls), 1):  # type: ignore[arg-type]
