@@ -76,7 +76,7 @@ def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any
     """Implement `Node.start_client`. None selects the environment's value."""
     if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.
-        return Ok(())
+        return Ok(None)
     if entity_hooks.is_node_or_host():
         return Err(
             "this program is a node or hosts entities, so it cannot be a client. Start the client "
@@ -110,7 +110,7 @@ def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any
             yield from _greet(me, client)
     finally:
         client.is_started = status == OK
-    return Ok(()) if status == OK else Err(text)
+    return Ok(None) if status == OK else Err(text)
 
 
 def _greet(me: Process, client: _ProgramClient) -> Generator[Any, Any, Outcome]:
