@@ -8,15 +8,14 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.node import service_requests
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.sending import unsendable_message
-from meshrt.node.wire.messages import ClientEvent, ClientRequest, PidTriple, ProtocolError
+from meshrt.node.wire.messages import ClientEvent, ClientRequest, ProtocolError
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
-from meshrt.process import groups
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
-from meshrt.values import List, Panic
+from meshrt.values import Panic
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -95,9 +94,7 @@ def _publish(_me: Process, _connection: Connection, request: ClientRequest) -> S
 @operation("group.members")
 def _members(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     """Take the text and the type of a group, and return its members on all nodes."""
-    key, node = _group_key(request), _node()
-    remote: list[PidTriple] = yield from node.groups.members(me, key)
-    return _encode(List.adopt([*groups.MEMBERS.get(key, ()), *map(node.pid, remote)]))
+    return _encode((yield from _reporting(_node().groups.members(me, _group_key(request)))))
 
 
 @operation("subscribe")

@@ -7,11 +7,14 @@ ordinary `Send`, which is batched and stays in order with the publisher's other 
 from __future__ import annotations
 
 from collections.abc import Generator
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final, Protocol
+from weakref import WeakValueDictionary
 
 from meshrt.node import responsiveness
 from meshrt.node.sending import unsendable_message
 from meshrt.node.wire.messages import CallReply, PidTriple, Request, Send
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.groups import MEMBERS, Key, deliver
@@ -23,6 +26,7 @@ if TYPE_CHECKING:
     from meshrt.node.state.session import Session
     from meshrt.node.wire.codec import MessageCodec
     from meshrt.node.wire.connection import Connection
+    from meshrt.process.core.pid import Pid
 
 SERVICE: Final = "Group"
 """The service name in a query."""
@@ -39,6 +43,13 @@ class Host(Protocol):
     @property
     def codec(self) -> MessageCodec:
         """The message codec of the started node."""
+
+    @property
+    def now(self) -> float:
+        """The current time in seconds, on the connections' clock."""
+
+    def pid(self, triple: PidTriple, /) -> Pid:
+        """Convert a triple to a pid."""
 
     def report(self, text: str, /) -> None:
         """Write a line to the node's log."""
@@ -60,12 +71,29 @@ def receive_publication(term: object) -> None:
         deliver(key, term[1])
 
 
+def _request(me: Process, query: str, key: Key, session: Session, id_: int) -> Request:
+    return Request(id_, me.number, 0, session.creation, SERVICE, query, "", (key,))
+
+
+def _are_process_numbers(value: Any) -> bool:
+    return value.__class__ is List and all(item.__class__ is int and item > 0 for item in value)
+
+
+class _Query:
+    """A query for the members on all peers. `outcome` becomes them, or the reason of a failure."""
+
+    outcome: list[Pid] | str | None = None
+
+
 class Groups:
     """The part of a node that exchanges the messages of groups with its peers."""
 
     def __init__(self, host: Host, requests: Requests) -> None:
         self._host = host
         self._requests = requests
+        # For each group with a query in flight, the processes that wait until it has finished.
+        self._waiters: dict[Key, list[Process]] = {}
+        self._unsent: WeakValueDictionary[Key, _Query] = WeakValueDictionary()
 
     def _sessions(self) -> list[Session]:
         return sorted(self._host.cluster.sessions.all(), key=lambda session: session.name)
@@ -101,31 +129,71 @@ class Groups:
             for session in self._sessions():
                 self._host.responsiveness.pace(session.connection)
 
-    def members(self, me: Process, key: Key) -> Generator[Any, Any, list[PidTriple]]:
-        """Return the members of a group on the responsive peers."""
-        return [
-            PidTriple(session.name, session.creation, number)
-            for session, numbers in (yield from self._query_peers(me, "members", key))
-            if numbers.__class__ is List
-            for number in numbers
-            if number.__class__ is int and number > 0
-        ]
+    def members(self, me: Process, key: tuple[str, str]) -> Generator[Any, Any, List]:
+        """Return the members of a group on this node and on all peers.
+
+        A group has one query in flight at a time. The callers that arrive meanwhile share the next
+        one, because the current one may miss a member that joined just before their call.
+
+        Raises `CallFailed` unless each peer replies or disconnects within `MAX_SILENCE`.
+        """
+        end = self._host.now + responsiveness.MAX_SILENCE
+        query = self._unsent.setdefault(key, _Query())
+        while query.outcome is None:
+            if key in self._waiters:
+                self._waiters[key].append(me)
+                me.awaiting = self
+                yield
+                continue
+            self._unsent.pop(key, None)
+            waiters = self._waiters[key] = []
+            try:
+                query.outcome = yield from self._remote_members(me, key, end)
+            finally:
+                # If this process was killed, another caller repeats the query.
+                del self._waiters[key]
+                for waiter in waiters:
+                    waiter.resume(self, None)
+        if isinstance(query.outcome, str):
+            raise CallFailed(query.outcome)
+        return List.adopt([*MEMBERS.get(key, ()), *query.outcome])
+
+    def _remote_members(
+        self, me: Process, key: tuple[str, str], end: float
+    ) -> Generator[Any, Any, list[Pid] | str]:
+        """Return the members on all peers, or a reason in the form of `call_failure`."""
+        request = partial(_request, me, "members", key)
+        replies: dict[Session, CallReply | None] = {}
+        # A peer may connect or reconnect during the wait.
+        while unasked := [session for session in self._sessions() if session not in replies]:
+            replies |= yield from self._requests.request_all(me, unasked, request, end)
+        pids: list[Pid] = []
+        for session in self._sessions():
+            subject = f"the members of the group `{key[0]}` on {session.name} are unknown"
+            if (reply := replies[session]) is None:
+                return f"timeout: {subject}: no reply within {responsiveness.MAX_SILENCE:g} s"
+            if not reply.ok or not _are_process_numbers(reply.value):
+                return f"exit: {subject}: its reply is not a list of processes"
+            pids += [self._host.pid(session.triple(number)) for number in reply.value]
+        return pids
 
     def backlogs(self, me: Process, key: Key) -> Generator[Any, Any, list[int]]:
-        """Return the backlog in bytes of each responsive peer that has clients in a room."""
-        replies = yield from self._query_peers(me, "backlog", key)
-        return [size for _, size in replies if size.__class__ is int]
+        """Return the backlog in bytes of each responsive peer that has clients in a room.
 
-    def _query_peers(
-        self, me: Process, query: str, key: Key
-    ) -> Generator[Any, Any, list[tuple[Session, Any]]]:
-        is_responsive = self._host.responsiveness.is_responsive
-        return self._requests.request_all(
+        The result only paces a sender, which must not wait for the clients of a hung peer.
+        """
+
+        def is_responsive(session: Session) -> bool:
+            return self._host.responsiveness.is_responsive(session.connection)
+
+        replies = yield from self._requests.request_all(
             me,
-            self._sessions(),
-            lambda to, id_: Request(id_, me.number, 0, to.creation, SERVICE, query, "", (key,)),
-            lambda session: is_responsive(session.connection),
+            [*filter(is_responsive, self._sessions())],
+            partial(_request, me, "backlog", key),
+            self._host.now + responsiveness.MAX_SILENCE,
+            is_responsive,
         )
+        return [reply.value for reply in replies.values() if reply and reply.value.__class__ is int]
 
     def serve(self, connection: Connection, request: Request) -> None:
         """Answer a peer's query."""

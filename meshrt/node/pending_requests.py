@@ -205,17 +205,15 @@ class Requests:
         me: Process,
         sessions: list[Session],
         request: Callable[[Session, int], Request],
-        is_responsive: Callable[[Session], bool],
-    ) -> Generator[Any, Any, list[tuple[Session, Any]]]:
-        """Send `request(session, key)` on each session, and return the successful replies.
+        end: float,
+        is_awaited: Callable[[Session], bool] = lambda _session: True,
+    ) -> Generator[Any, Any, dict[Session, CallReply | None]]:
+        """Send `request(session, key)` on each session, and return the reply on each one.
 
-        Omits a peer that is unresponsive, or that does not reply within `MAX_SILENCE`.
+        It is None if it has not arrived by the time `end`, or when `is_awaited` returned False.
         """
         calls = self._host.cluster.calls
-        end = self._now() + responsiveness.MAX_SILENCE
-        sessions_by_key = {
-            next(self._keys): session for session in sessions if is_responsive(session)
-        }
+        sessions_by_key = {next(self._keys): session for session in sessions}
         replies = _Replies(me, len(sessions_by_key))
         try:
             for key, session in sessions_by_key.items():
@@ -226,7 +224,7 @@ class Requests:
                 calls.expect(key, session, inf)
                 self._waiting[key] = (replies, key)
             while self._now() < end and any(
-                key not in replies and is_responsive(session)
+                key not in replies and is_awaited(session)
                 for key, session in sessions_by_key.items()
             ):
                 yield from me.sleep(round(responsiveness.CHECK_INTERVAL * 1000))
@@ -234,8 +232,7 @@ class Requests:
             for key, session in sessions_by_key.items():
                 calls.finish(session, key)
                 self._waiting.pop(key, None)
-        session_replies = [(session, replies.get(key)) for key, session in sessions_by_key.items()]
-        return [(session, reply.value) for session, reply in session_replies if reply and reply.ok]
+        return {session: replies.get(key) for key, session in sessions_by_key.items()}
 
     def _exchange(
         self, me: Process, session: Session | None, message: Call | Request, timeout: float

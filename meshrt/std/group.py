@@ -143,7 +143,8 @@ def local(group: Group) -> List:
 def members(me: Process, group: Group) -> Generator[Any, Any, List]:
     """Return the members of a group on all connected nodes, starting with those on this node.
 
-    Omits the members on a node that is silent for a second, or that does not reply in 10 seconds.
+    The list is never partial. If a connected node does not reply in 10 seconds, the function fails
+    like a service call, so `Service.attempt` returns `Err(Timeout)`.
     A member in a client is represented by a process on its node, which passes messages on.
 
     Example: Group.members(Group.of("prices")).all(fn pid -> send(pid, 450) == () end)
@@ -156,8 +157,7 @@ def members(me: Process, group: Group) -> Generator[Any, Any, List]:
 
         pids: List = yield from client_groups.members(me, client, group)
         return pids
-    remote = yield from node.groups.members(me, (group.text, group.type))
-    return List.adopt([*local(group), *map(node.pid, remote)])
+    return (yield from node.groups.members(me, (group.text, group.type)))
 
 
 @mesh("Group.subscribe", "(Group<T>, (Pid<T>) -> M, (Pid<T>) -> M) -> ()", process=True)

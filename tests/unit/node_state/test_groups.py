@@ -13,8 +13,10 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.messages import CallReply, PidTriple, Request, Send, SendMany
 from meshrt.node.wire.terms import TermCodec
 from meshrt.process import groups
+from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import spawn
 from meshrt.std import group
 from meshrt.values import List, Panic
@@ -92,29 +94,50 @@ def test_slow_peer_that_answers_pings_is_ignored_and_then_disconnected(
     with_peers(test)
 
 
-def test_members_omits_a_silent_node_and_invalid_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(responsiveness, "CHECK_INTERVAL", 0.001)
-    monkeypatch.setattr(responsiveness, "PING_TIMEOUT", 0)
+def queries(line: Line) -> list[Request]:
+    return [message for message in line.sent if isinstance(message, Request)]
 
-    def test(me: Process, node: Node, hung: Line, healthy: Any) -> Steps:
-        def answer(_me: Process) -> Steps:
-            numbers = List.adopt([5, "x", -1, 0])
-            receive(node, healthy, [CallReply(healthy.sent[-1].request, True, numbers, "")])
-            yield from ()
 
-        # The healthy peer answers every ping.
-        healthy.last_received = float("inf")
-        send = healthy.send
+def answer(me: Process, node: Node, line: Any, value: object, count: int = 1) -> Steps:
+    """Wait until the peer has received `count` queries, and reply to the last one."""
+    while len(queries(line)) < count:
+        yield me.yield_turn()
+    receive(node, line, [CallReply(queries(line)[-1].request, True, value, "")])
 
-        def send_and_answer(message: object, sender: int | None = None) -> None:
-            if isinstance(message, Request):
-                send(message)
-                spawn(answer)
 
-        healthy.send = send_and_answer
-        group.join(NEWS, me)
-        members = yield from group.members(me, NEWS)
-        assert [*members] == [me, node.pid(PidTriple(healthy.peer.name, 7, 5))]
+@pytest.mark.parametrize("value", [None, (5,), List.adopt([5, "x"]), List.adopt([0])])
+def test_members_fails_if_a_reply_is_malformed(value: object) -> None:
+    def test(me: Process, node: Node, first: Line, second: Line) -> Steps:
+        spawn(answer, node, first, List.adopt([5]))
+        spawn(answer, node, second, value)
+        with pytest.raises(CallFailed, match="`news` on b@h:1 are unknown: its reply is not"):
+            yield from group.members(me, NEWS)
+
+    with_peers(test)
+
+
+def test_concurrent_callers_of_members_share_a_query_that_follows_their_calls() -> None:
+    started, results = [], []
+
+    def ask(me: Process) -> Steps:
+        started.append(me)
+        results.append(len((yield from group.members(me, NEWS))))
+
+    def test(me: Process, node: Node, lost: Any, peer: Line) -> Steps:
+        callers = [spawn(ask) for _ in range(200)]
+        while len(started) < 200:
+            yield me.yield_turn()
+        yield from answer(me, node, peer, List.adopt([5]))
+        node.connection_lost(lost, "reset")
+        while len(queries(peer)) < 2:
+            yield me.yield_turn()
+        # This caller has sent the query for all others.
+        started[1].interrupt(KILLED)
+        yield from answer(me, node, peer, List.adopt([5, 6]), 3)
+        for caller in callers:
+            me.watch(caller)
+            yield from me.receive()
+        assert (results, len(queries(peer))) == ([1] + [2] * 198, 3)
 
     with_peers(test)
 

@@ -102,3 +102,41 @@ test("subscribers follow exits, partitions, crashes and stops") do
     await_mirrors(["b"])
   end)
 end
+
+fn count_members() = Service.attempt(fn -> Group.members(online()).length() end)
+
+test("Group.members waits for a slow node, and fails if it stays silent") do
+  Sim.run(fn ->
+    start_cluster(60000)
+    Sim.start("client", %{"MESH_CONNECT" => "a:4370"}, fn ->
+      Sim.note("client", "${Node.start_client_from_env()}")
+      Timer.sleep(1000000)
+    end)
+    Sim.eventually("the client starts", 5000, fn -> Sim.notes("client").values() == ["Ok(())"] end)
+    for machine in ["a", "client"] do
+      Sim.pause("c")
+      assert_eq(on(machine, count_members), Err(Timeout))
+      let caller = Job.async(fn -> on(machine, count_members) end)
+      Timer.sleep(3000)
+      Sim.resume("c")
+      assert_eq(Job.await(caller), Ok(Ok(3)))
+    end
+  end)
+end
+
+test("a client cannot subscribe, and a subscriber cannot become a client") do
+  Sim.run(1, fn ->
+    start_cluster(60000)
+    Sim.allow_panic("a client cannot use")
+    Sim.start("client", fn ->
+      let mirror = Mirror.start()
+      assert("${Node.start_client_from_env()}".contains("has called `Group.subscribe`"))
+      Service.stop(mirror)
+      assert_eq(Node.start_client_from_env(), Ok(()))
+      assert(Job.await(Job.async(fn -> Group.subscribe(online(), Joined, Left) end)).is_err())
+      assert(Job.await(Job.async(fn -> Node.subscribe(Up, Down) end)).is_err())
+      Sim.note("client", "done")
+    end)
+    Sim.eventually("the client finishes", 5000, fn -> Sim.notes("client").size() == 1 end)
+  end)
+end

@@ -81,7 +81,8 @@ fn tangle() do
     end
     Group.publish(news(), "${Crypto.uuid4()} ${DateTime.utc_now()}")
     let squares = Job.map(Node.list(), fn node -> Node.call(node, square, 3) end)
-    println("${Node.list()} ${squares} ${Group.members(news())}")
+    let members = Service.attempt(fn -> Group.members(news()) end)
+    println("${Node.list()} ${squares} ${members}")
     Timer.sleep(Random.int(2000..10000))
   end
 end
