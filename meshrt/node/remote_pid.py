@@ -90,6 +90,10 @@ class RemotePid(Pid):
         return (str(self),)
 
     @property
+    def remote_node(self) -> str:
+        return self.triple.node
+
+    @property
     def maybe_alive(self) -> bool:
         return self.router.cluster.session_with(self.triple) is not None
 

@@ -69,7 +69,8 @@ def start_child_with(
 def stop_child(me: Process, supervisor: Pid, child: Pid) -> Generator[Any, Any, Any]:
     """Stop a child within its shutdown timeout, without restarting it.
 
-    Returns 0, or 1 if the process is not a running child of this supervisor.
+    If the child waits for a restart, pass its last pid to cancel that restart. Returns 0, or 1 if
+    the process is not a child of this supervisor.
 
     Example: Supervisor.stop_child(spawn(Fleet), Process.self()) == 1
     """

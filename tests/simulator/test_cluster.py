@@ -77,6 +77,10 @@ def test_subscribers_follow_the_members_of_groups_and_of_the_cluster() -> None:
     traces("cluster/subscriptions.test.mpl", "--sim-seed", "0")
 
 
+def test_supervisors_back_off_and_survive_the_loss_of_a_node() -> None:
+    traces("cluster/supervisors.test.mpl", "--sim-seed", "0")
+
+
 def test_typed_monitors_work_across_nodes() -> None:
     traces("cluster/monitors.test.mpl", "--sim-seed", "0")
 

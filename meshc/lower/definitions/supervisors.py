@@ -18,6 +18,7 @@ from meshc.syntax import tree
 _STRATEGY = "one_for_one"
 _MAX_RESTARTS = 3
 _MAX_SECONDS = 5
+_MAX_BACKOFF = 30_000
 _RESTART = "permanent"
 _SHUTDOWN = 5000
 
@@ -35,7 +36,13 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     seconds = node.max_seconds.value if node.max_seconds is not None else _MAX_SECONDS
     supervise = f.runtime("meshrt.process.behaviours.supervisor", "supervise")
     settings = [py.constant(value) for value in (node.name, strategy, restarts, seconds)]
-    started = py.call(supervise, [py.name("me"), *settings, py.list_(children)])
+    arguments = [py.name("me"), *settings, py.list_(children)]
+    if node.backoff is not None:
+        first = node.backoff.value
+        longest = max(first, _MAX_BACKOFF) if node.max_backoff is None else node.max_backoff.value
+        backoff = f.runtime("meshrt.process.behaviours.supervisor", "Backoff")
+        arguments.append(py.call(backoff, [py.constant(first), py.constant(longest)]))
+    started = py.call(supervise, arguments)
     body.append(py.expression(py.yield_from(started)))
     name = module.own_exports.names[("supervisor", node.name)]
     result = py.function(name, py.arguments(["me", *params]), body)

@@ -41,6 +41,8 @@ _SUPERVISOR_SETTINGS: dict[str, tuple[str, tuple[type[Any], ...]]] = {
     "strategy": ("a name", (Name,)),
     "max_restarts": ("an integer", (Int,)),
     "max_seconds": ("an integer", (Int,)),
+    "backoff": ("an integer", (Int,)),
+    "max_backoff": ("an integer", (Int,)),
 }
 _CHILD_SETTINGS: dict[str, tuple[str, tuple[type[Any], ...]]] = {
     "start": ("an expression", ()),
@@ -186,6 +188,8 @@ def _supervisor(cx: TreeBuilder, n: Node) -> SupervisorDef:
         settings.get("strategy"),
         settings.get("max_restarts"),
         settings.get("max_seconds"),
+        settings.get("backoff"),
+        settings.get("max_backoff"),
         tuple(children),
         doc_comment(cx, n),
     )
@@ -197,7 +201,7 @@ def _child(cx: TreeBuilder, n: Node) -> ChildSpec:
         cx.problem(
             word,
             f"unexpected `{cx.word(word.start)}` in a supervisor",
-            help="a supervisor has `strategy`, `max_restarts`, `max_seconds` and children",
+            help="a supervisor has settings, such as `strategy: one_for_one`, and `child` blocks",
         )
     settings: dict[str, Any] = {}
     for line in lines.children:

@@ -1,7 +1,7 @@
 """Type inference and validation of supervisor definitions and their child specifications.
 
 Reports E0018 (start function does not return a pid), E0019 (unknown strategy or duplicate child
-name), E0020 (invalid restart type) and E0021 (invalid shutdown value).
+name), E0020 (invalid restart type) and E0021 (invalid shutdown or backoff value).
 """
 
 from __future__ import annotations
@@ -75,6 +75,7 @@ def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> 
                 f"valid strategies are {', '.join(STRATEGIES)}",
             ],
         )
+    _check_backoff(cx, definition.backoff, definition.max_backoff)
     is_dynamic = strategy is not None and strategy.name == "simple_one_for_one"
     names: dict[str, Span] = {}
     for child in definition.children:
@@ -89,6 +90,25 @@ def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> 
                 helps=["use a unique name for each child"],
             )
         _check_child(cx, env, child, is_template=is_dynamic)
+
+
+def _check_backoff(cx: Context, first: tree.Int | None, longest: tree.Int | None) -> None:
+    if first is not None and first.value <= 0:
+        cx.error(
+            "E0021",
+            f"invalid backoff value `{first.value}`",
+            first.span,
+            label="not a valid delay",
+            helps=["write a positive number of milliseconds, or omit `backoff` to restart at once"],
+        )
+    elif longest is not None and (first is None or longest.value < first.value):
+        cx.error(
+            "E0021",
+            f"`max_backoff` {'needs' if first is None else 'is less than'} `backoff`",
+            longest.span,
+            label="the longest delay",
+            helps=["set `backoff` to the first delay in milliseconds, at most `max_backoff`"],
+        )
 
 
 def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: bool) -> None:

@@ -6,17 +6,32 @@ start and exit, and executes the `Plan` that is returned.
 The strategies, restart types and restart intensity follow Erlang/OTP (Design Principles,
 "Supervisor Behaviour"). The intensity is a sliding window: the supervisor fails after more than
 `max_restarts` failures within `max_seconds`. A failure counts once, regardless of how many children
-it restarts.
+it restarts. A restart that fails is another failure. Two rules go beyond OTP:
+
+* The loss of a node is one failure, regardless of how many children ran there.
+* With a `Backoff`, the limit also applies to each child on a clock that stops during its delays.
+  Otherwise long delays would spread a crash loop beyond the window, and it would never escalate.
 """
 
 from __future__ import annotations
 
 from collections import OrderedDict, deque
 from collections.abc import Callable, Iterable
-from typing import Any
+from typing import Any, NamedTuple
 
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason
+
+
+class Backoff(NamedTuple):
+    """Exponential backoff from `first` up to `longest` milliseconds."""
+
+    first: int
+    longest: int
+
+    def delay(self, earlier_restarts: int) -> float:
+        """Return the delay of a restart in seconds."""
+        return min(self.first << min(earlier_restarts, 64), self.longest) / 1000
 
 
 class Child:
@@ -30,9 +45,26 @@ class Child:
             it immediately.
         pid: The child's process, or None while it is not running.
         starts: The number of times that the child has been started.
+        last_pid: The child's most recent process, even if it has exited.
+        plan: The plan that will restart the child, or None.
+        is_lost: Whether the node of its process is gone, and that failure has been counted.
+        waited: The sum of its backoff delays, in seconds.
+        history: Its own recent restarts, on a clock without those delays. Only backoff uses it.
     """
 
-    __slots__ = ("name", "pid", "restart", "shutdown", "start", "starts")
+    __slots__ = (
+        "history",
+        "is_lost",
+        "last_pid",
+        "name",
+        "pid",
+        "plan",
+        "restart",
+        "shutdown",
+        "start",
+        "starts",
+        "waited",
+    )
 
     pid: Pid | None
     starts: int
@@ -46,6 +78,11 @@ class Child:
         self.shutdown = shutdown
         self.pid = None
         self.starts = 0
+        self.last_pid: Pid | None = None
+        self.plan: Plan | None = None
+        self.is_lost = False
+        self.waited = 0.0
+        self.history: RestartIntensity | None = None
 
     def copy(self) -> Child:
         """Return a new child with the same specification."""
@@ -78,18 +115,22 @@ class RestartIntensity:
         times.append(now)
         return True
 
+    @property
+    def count(self) -> int:
+        """The number of restarts in the window, as of the last call of `allows`."""
+        return len(self._times)
+
     def __str__(self) -> str:
         return f"{self.max_restarts} restarts in {self.seconds} seconds"
 
 
 class Plan:
-    """A supervisor's response to an exit: stop the children in `stop`, then start those in
-    `start`.
+    """A response to a failure: stop the children in `stop`, wait `delay` seconds, start `start`.
 
     If `failure` is set, the supervisor exits with that reason instead of starting any child.
     """
 
-    __slots__ = ("failure", "start", "stop")
+    __slots__ = ("delay", "failure", "start", "stop")
 
     def __init__(
         self,
@@ -100,6 +141,7 @@ class Plan:
         self.stop = list(stop)
         self.start = list(start)
         self.failure = failure
+        self.delay = 0.0
 
 
 class Supervision:
@@ -108,11 +150,18 @@ class Supervision:
     With `simple_one_for_one`, the first declared child is only a template and is never started.
     """
 
-    __slots__ = ("_children", "_of", "limit", "strategy", "template")
+    __slots__ = ("_children", "_of", "_restarting", "backoff", "limit", "strategy", "template")
 
     template: Child | None
 
-    def __init__(self, strategy: str, limit: RestartIntensity, children: Iterable[Child]) -> None:
+    def __init__(
+        self,
+        strategy: str,
+        limit: RestartIntensity,
+        children: Iterable[Child],
+        backoff: Backoff | None = None,
+    ) -> None:
+        self.backoff = backoff
         self.strategy = strategy
         self.limit = limit
         # Children are removed at any time, and lookups start at the front. A `dict` would have to
@@ -123,6 +172,8 @@ class Supervision:
             self.template = next(iter(self._children))
             self._children.clear()
         self._of: dict[Pid, Child] = {}
+        # The children that have a plan, by their last pid.
+        self._restarting: dict[Pid | None, Child] = {}
 
     @property
     def children(self) -> list[Child]:
@@ -148,7 +199,8 @@ class Supervision:
 
     def record_start(self, child: Child, pid: Pid) -> None:
         """Record that `child` runs as `pid`, which must not belong to another child."""
-        child.pid = pid
+        self.cancel_restart(child)
+        child.pid = child.last_pid = pid
         child.starts += 1
         self._of[pid] = child
 
@@ -157,6 +209,15 @@ class Supervision:
         if child.pid is not None:
             del self._of[child.pid]
             child.pid = None
+
+    def cancel_restart(self, child: Child) -> None:
+        """Remove `child` from its plan, if it has one."""
+        child.plan = None
+        self._restarting.pop(child.last_pid, None)
+
+    def restarting_child_of(self, pid: Pid) -> Child | None:
+        """Return the child that last ran as `pid` and waits for its restart, or None."""
+        return self._restarting.get(pid)
 
     def child_of(self, pid: Pid) -> Child | None:
         """Return the running child whose process is `pid`, or None."""
@@ -188,8 +249,34 @@ class Supervision:
             if child.restart == "temporary" or self.template is not None:
                 self.forget(child)
             return Plan()
-        if not self.limit.allows(now):
-            return Plan(self.running(), failure=f"restart limit exceeded: {self.limit}")
+        if reason.kind == "noconnection" and pid.remote_node and not child.is_lost:
+            for other_pid, other in self._of.items():
+                other.is_lost |= other_pid.remote_node == pid.remote_node
+        return self.on_failure(child, now)
+
+    def on_failure(self, child: Child, now: float) -> Plan:
+        """Count an exit or a failed restart of `child` at `now` (seconds), and return the response.
+
+        The plan replaces any earlier plan of the children that it starts.
+        """
+        limit, delay = self.limit, 0.0
+        is_allowed = child.is_lost or limit.allows(now)
+        if is_allowed and self.backoff is not None:
+            child.history = child.history or RestartIntensity(limit.max_restarts, limit.seconds)
+            is_allowed = child.history.allows(now - child.waited)
+            delay = self.backoff.delay(child.history.count - 1)
+        if not is_allowed:
+            return Plan(self.running(), failure=f"restart limit exceeded: {limit}")
+        plan = self._apply_strategy(child)
+        plan.delay = delay
+        for member in plan.start:
+            member.plan = plan
+            member.is_lost = False
+            member.waited += delay
+            self._restarting[member.last_pid] = member
+        return plan
+
+    def _apply_strategy(self, child: Child) -> Plan:
         if self.strategy == "one_for_all":
             return self._together(self.children)
         if self.strategy == "rest_for_one":

@@ -12,6 +12,9 @@ exception is `main`, which may return normally and leave its actors running. A s
 started by a remote call is owned by the remote caller, because the process that runs the call exits
 as soon as the function returns.
 
+A restart that is delayed or repeated arrives as a message, like `try_again_restart` in OTP's
+`supervisor`. The supervisor therefore handles queries and exit signals between the attempts.
+
 To stop a child, the supervisor sends it a `shutdown` exit signal and kills it after its shutdown
 timeout. This leaves a nested supervisor time to stop its own children. The node of a remote
 child does the same on the supervisor's behalf.
@@ -28,7 +31,13 @@ from meshrt.crash.report import report
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.event_counts import RESTARTS
-from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
+from meshrt.process.behaviours.restart_policy import (
+    Backoff,
+    Child,
+    Plan,
+    RestartIntensity,
+    Supervision,
+)
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.mailbox import Signal
@@ -42,6 +51,7 @@ from meshrt.process.core.system_messages import DOWN, SystemMessage
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 __all__ = [
+    "Backoff",
     "Child",
     "start_supervisor",
     "stop_timeout",
@@ -63,6 +73,15 @@ class _Exit(Signal):
         self.sender = sender
         self.reason = reason
         self.linked = linked
+
+
+class _Restart(Signal):
+    """A supervisor's reminder to start the children of `plan`."""
+
+    __slots__ = ("plan",)
+
+    def __init__(self, plan: Plan) -> None:
+        self.plan = plan
 
 
 class _Supervisors(Service):
@@ -163,6 +182,7 @@ def supervise(
     max_restarts: int,
     max_seconds: int,
     children: Iterable[Child],
+    backoff: Backoff | None = None,
 ) -> Generator[Any, Any, None]:
     """Start the children and run the supervisor's message loop."""
     me.trap_exit = True
@@ -173,9 +193,13 @@ def supervise(
         # early must come from `spawn_link`.
         state.owner = next(iter(me.links), None)
     state.name = name
-    supervision = Supervision(strategy, RestartIntensity(max_restarts, max_seconds), children)
-    state.supervision = supervision
-    yield from _start_all(me, state, list(supervision.children))
+    limit = RestartIntensity(max_restarts, max_seconds)
+    state.supervision = Supervision(strategy, limit, children, backoff)
+    for child in state.supervision.children:
+        failure = yield from _start(me, state, child)
+        if failure is not None:
+            yield from _stop(me, state, state.supervision.running())
+            _escalate(state, _NotStarted("error", f"child {child.name} did not start: {failure}"))
     state.ready()
     yield from serve(me, server)
 
@@ -186,9 +210,14 @@ def supervise(
 def _other(
     me: Process, state: SupervisorState, message: object
 ) -> Generator[Any, Any, SupervisorState]:
+    if isinstance(message, _Restart) and not scheduler.stopping:
+        yield from _restart(me, state, message.plan)
     if message.__class__ is not _Exit:
         return state
     assert isinstance(message, _Exit)
+    if message.sender is NULL_PID and message.reason.crashing:
+        # A `Node.spawn_link` has failed. The result of its start function decides what follows.
+        return state
     if message.linked and message.reason is PROGRAM_END and scheduler.stopping:
         # The program is stopping. A child is not restarted, and this tree waits for its turn.
         if (exited_child := state.supervision.child_of(message.sender)) is not None:
@@ -245,9 +274,10 @@ def _start_child(
 def _stop_child(
     me: Process, state: SupervisorState, pid: Pid
 ) -> Generator[Any, Any, tuple[SupervisorState, int]]:
-    child = state.supervision.child_of(pid)
+    child = state.supervision.child_of(pid) or state.supervision.restarting_child_of(pid)
     if child is None:
         return state, 1
+    state.supervision.cancel_restart(child)
     yield from _stop(me, state, [child])
     if state.supervision.template is not None:
         state.supervision.forget(child)
@@ -269,30 +299,45 @@ def _on_child_exit(
     me: Process, state: SupervisorState, pid: Pid, reason: Reason
 ) -> Generator[Any, Any, None]:
     child = state.supervision.child_of(pid)
+    if child is None:
+        return
     plan = state.supervision.on_exit(pid, reason, monotonic())
-    if child is not None and plan.start:
-        names = ", ".join(restarted_child.name for restarted_child in plan.start)
-        text = f"supervisor {state.name} restarts {names}: {child.name} {pid} exited: {reason.text}"
+    yield from _begin_plan(me, state, plan, f"{child.name} {pid} exited: {reason.text}")
+    if plan.delay:
+        _restart_later(me, plan)
+    else:
+        yield from _restart(me, state, plan)
+
+
+def _begin_plan(
+    me: Process, state: SupervisorState, plan: Plan, cause: str
+) -> Generator[Any, Any, None]:
+    """Log `plan` and stop its children. Exit if the plan is to give up."""
+    if plan.start:
+        names = ", ".join(child.name for child in plan.start)
+        delay = f" in {round(plan.delay * 1000)} ms" if plan.delay else ""
+        text = f"supervisor {state.name} restarts {names}{delay}: {cause}"
         log.write("info", text, logger="mesh.supervisor")
-    yield from _execute(me, state, plan)
-
-
-def _execute(me: Process, state: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
     yield from _stop(me, state, plan.stop)
     if plan.failure is not None:
         _escalate(state, error(plan.failure))
-    yield from _start_all(me, state, plan.start)
 
 
-def _start_all(
-    me: Process, state: SupervisorState, children: list[Child]
-) -> Generator[Any, Any, None]:
-    for child in children:
-        failure = yield from _start(me, state, child)
-        if failure is not None:
-            yield from _stop(me, state, state.supervision.running())
-            failure = f"child {child.name} did not start: {failure}"
-            _escalate(state, _NotStarted("error", failure))
+def _restart(me: Process, state: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
+    """Start the children that still belong to `plan`. Plan another attempt if one fails."""
+    for child in plan.start:
+        if child.plan is plan and (failure := (yield from _start(me, state, child))) is not None:
+            cause = f"child {child.name} did not start: {failure}"
+            retry = state.supervision.on_failure(child, monotonic())
+            if retry.failure is not None:
+                retry.failure += f" ({cause})"
+            yield from _begin_plan(me, state, retry, cause)
+            _restart_later(me, retry)
+            return
+
+
+def _restart_later(me: Process, plan: Plan) -> None:
+    scheduler.timers.start(monotonic() + plan.delay, lambda _timer: me.send(_Restart(plan)), pid=me)
 
 
 def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, Any, str | None]:
@@ -320,12 +365,10 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         return report(failure)
     finally:
         del STARTED[me]
-    if pid is NULL_PID:
-        return "noproc"
-    taken = _conflict_reason(me, state, pid)
-    if taken is not None:
+    rejection = _rejection(me, state, pid)
+    if rejection is not None:
         _discard(started)
-        return taken
+        return rejection
     state.supervision.record_start(child, pid)
     if child.starts > 1:
         RESTARTS[qualified_definition(pid) if isinstance(pid, Process) and pid.alive else ""] += 1
@@ -335,12 +378,8 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         if below is not None:
             below.owner = me
         return None
-    reason = pid.exit_reason or NOPROC
-    if isinstance(reason, _NotStarted):
-        state.supervision.record_stop(child)
-        return reason.text
     # The child has already exited. Simulate the exit signal that the link would have delivered.
-    me.send(_Exit(pid, reason, True))
+    me.send(_Exit(pid, pid.exit_reason or NOPROC, True))
     return None
 
 
@@ -349,8 +388,12 @@ def _discard(processes: list[Process]) -> None:
         process.interrupt(KILLED)
 
 
-def _conflict_reason(me: Process, state: SupervisorState, pid: Pid) -> str | None:
+def _rejection(me: Process, state: SupervisorState, pid: Pid) -> str | None:
     """Return the reason why `pid`, the result of a start function, cannot be a child, or None."""
+    if pid is NULL_PID:
+        return NOPROC.text
+    if isinstance(pid, Process) and isinstance(pid.exit_reason, _NotStarted):
+        return pid.exit_reason.text
     if pid is me:
         return "its process is the supervisor itself"
     other = state.supervision.child_of(pid)
@@ -431,5 +474,5 @@ def _escalate(state: SupervisorState, reason: Reason) -> None:
 
 
 # A start function can run for a long time, for example in the `init` of a service.
-for _function in (supervise, _other, _on_child_exit, _execute, _start_all, _start, _start_child):
+for _function in (supervise, _other, _on_child_exit, _restart, _start, _start_child):
     preemptible_in_callback(_function)

@@ -89,6 +89,11 @@ class Pid:
         raise TypeError(f"{type(self).__name__} is not a service")
 
     @property
+    def remote_node(self) -> str:
+        """The name of the process's node if that is another node, and otherwise empty."""
+        return ""
+
+    @property
     def maybe_alive(self) -> bool:
         """False if the process is known to have exited."""
         return True

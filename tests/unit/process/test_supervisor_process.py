@@ -141,7 +141,7 @@ def main(me):
     assert logged.endswith("[error] supervisor Sup gave up: child b did not start: not today")
 
 
-def test_failed_restart_terminates_the_supervisor(tree: Program) -> None:
+def test_failed_restarts_use_up_the_restart_limit(tree: Program) -> None:
     ran = tree("""
 starts = [lambda: spawn(quiet)]
 
@@ -152,12 +152,71 @@ def once():
 
 def main(me):
     pid = yield from start_supervisor(
-        me, sup("one_for_one", Child("a", once, "permanent", 10)), False)
+        me, sup("one_for_one", Child("a", once, "permanent", 10), seconds=600), False)
     me.watch(pid)
     (yield from S.child(me, pid, "a")).interrupt(KILLED)
     log.append((yield from receive(me))[3])
 """)
-    assert ran.log == ["child a did not start: no more"]
+    assert ran.log == [
+        "restart limit exceeded: 3 restarts in 600 seconds (child a did not start: no more)"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("strategy", "failure", "starts"),
+    [
+        ("one_for_one", "raise Panic('down')", "bbb"),
+        ("one_for_one", "return dead(999)", "bbb"),
+        ("one_for_all", "return NULL_PID", "abababc"),
+        ("rest_for_one", "return NULL_PID", "bbbc"),
+        ("simple_one_for_one", "return NULL_PID", "bbb"),
+    ],
+)
+def test_failed_restart_is_tried_again(
+    tree: Program, strategy: str, failure: str, starts: str
+) -> None:
+    ran = tree(f"""
+from functools import partial
+from meshrt.process.core.process import NULL_PID, dead
+
+pids = dict()
+
+def start(name):
+    log.append(name)
+    pids[name] = spawn(quiet)
+    if name == "b" and log.count("b") in (2, 3):
+        {failure}
+    return pids[name]
+
+def main(me):
+    children = [Child(name, partial(start, name), "transient", 10) for name in "abc"]
+    pid = yield from start_supervisor(me, sup("{strategy}", *children), False)
+    if not log:
+        for child in children:
+            yield from S.start_child(me, pid, child.start)
+    pids["b"].interrupt(KILLED)
+    while (yield from S.count(me, pid)) < 3 or log.count("b") < 4:
+        yield from me.sleep(1)
+""")
+    assert "".join(ran.log) == "abc" + starts
+
+
+def test_supervisor_answers_and_stops_between_failed_restarts(tree: Program) -> None:
+    ran = tree("""
+from meshrt.process.core.process import NULL_PID
+
+def main(me):
+    pids = [first := spawn(quiet)]
+    child = Child("a", lambda: pids.pop() if pids else NULL_PID, "permanent", 10)
+    pid = yield from start_supervisor(me, sup("one_for_one", child, most=10**9), False)
+    first.interrupt(KILLED)
+    while (yield from S.count(me, pid)):
+        pass
+    me.watch(pid)
+    pid.exit(me, SHUTDOWN, linked=False)
+    log.append((yield from receive(me))[3])
+""")
+    assert ran.log == ["shutdown"]
 
 
 # The code that a start function runs after it has spawned its process.

@@ -501,7 +501,7 @@ def _(n: tree.ChildSpec) -> str:
 
 @dump.register
 def _(n: tree.SupervisorDef) -> str:
-    settings = ("strategy", "max_restarts", "max_seconds")
+    settings = ("strategy", "max_restarts", "max_seconds", "backoff", "max_backoff")
     shown = [f"{s}: {dump(getattr(n, s))}" for s in settings if getattr(n, s) is not None]
     shown += [dump(child) for child in n.children]
     params = f"({_list(n.params)})" if n.params else ""

@@ -1,0 +1,151 @@
+# Supervisors with remote children and with backoff.
+
+from Nodes import connect, node, on, start
+
+actor worker() do
+  Sim.note("worker", "started")
+  receive do
+    :stop -> ()
+  end
+end
+
+supervisor Workers do
+  strategy: simple_one_for_one
+  max_seconds: 60
+  child worker do
+    restart: transient
+  end
+end
+
+supervisor Patient(start_worker :: Fun() -> Pid) do
+  strategy: rest_for_one
+  max_restarts: 5
+  backoff: 1000
+  max_backoff: 8000
+  child first do
+    start: fn -> spawn(worker) end
+  end
+
+  child second do
+    start: start_worker
+  end
+end
+
+fn top() = Process.whereis("top")
+
+fn count() = on("a", fn -> Supervisor.count(top()) end)
+
+fn starts(machine :: String) = Sim.history("worker")
+  .filter(fn ((m, _)) -> m == machine end)
+  .length()
+
+fn kill(child :: String) -> Pid do
+  let pid = Supervisor.child(top(), child)
+  Process.exit(pid, "kill")
+  pid
+end
+
+fn start_patient() do
+  start("a", %{})
+  on("a", fn -> Process.register("top", spawn(Patient, fn -> spawn(worker) end)) end)
+end
+
+fn assert_restart_after(ms :: Int) do
+  on("a", fn -> Process.alive(kill("second")) end)
+  Timer.sleep(ms - 200)
+  assert_eq(count(), 1)
+  Timer.sleep(400)
+  assert_eq(count(), 2)
+end
+
+test("the children of a node that stops or crashes count as one restart") do
+  Sim.run(fn ->
+    for machine in ["a", "b", "c", "d"] do
+      start(machine, %{})
+      connect("a", machine)
+    end
+    on("a", fn ->
+      Process.register("top", spawn(Workers))
+      for _ in 0..10 do
+        Supervisor.start_child(top(), fn -> Node.spawn(Node.list()[0], worker) end)
+      end
+      ()
+    end)
+    Sim.stop("b")
+    Sim.eventually("the children move to c", 5000, fn -> starts("c") == 10 end)
+    assert_eq(count(), 10)
+    Sim.crash("c")
+    Sim.eventually("the children move to d", 5000, fn -> starts("d") == 10 end)
+    assert_eq(count(), 10)
+  end)
+end
+
+test("a failed spawn_link is tried again until the node is back") do
+  Sim.run(fn ->
+    start("a", %{})
+    start("b", %{})
+    on("a", fn ->
+      Process.register("top", spawn(Patient, fn -> Node.spawn_link(node("b"), worker) end))
+    end)
+    Sim.stop("b")
+    Timer.sleep(4000)
+    assert_eq(count(), 1)
+    Sim.restart("b")
+    Sim.eventually("the child returns", 20000, fn -> count() == 2 end)
+  end)
+end
+
+test("the loss of a node during a spawn_link does not stop the supervisor") do
+  Sim.run(fn ->
+    start("a", %{})
+    start("b", %{})
+    on("a", fn ->
+      Process.register("top", spawn(Patient, fn -> Node.spawn_link(node("b"), worker) end))
+      Process.alive(kill("second"))
+    end)
+    Timer.sleep(500)
+    Sim.pause("b")
+    Timer.sleep(1000)
+    Sim.crash("b")
+    Sim.restart("b")
+    Sim.eventually("the child returns", 20000, fn -> count() == 2 end)
+  end)
+end
+
+test("the delay doubles up to its maximum, and a crash loop still reaches the limit") do
+  Sim.run(fn ->
+    start_patient()
+    for ms in [1000, 2000, 4000, 8000, 8000] do
+      assert_restart_after(ms)
+    end
+    on("a", fn -> Process.alive(kill("second")) end)
+    Sim.eventually("it gives up", 500, fn -> not on("a", fn -> Process.alive(top()) end) end)
+  end)
+end
+
+test("the delay is reset after the child has run for max_seconds") do
+  Sim.run(fn ->
+    start_patient()
+    assert_restart_after(1000)
+    assert_restart_after(2000)
+    Timer.sleep(5000)
+    assert_restart_after(1000)
+  end)
+end
+
+test("a later restart replaces a waiting one, and stop_child cancels it") do
+  Sim.run(fn ->
+    start_patient()
+    on("a", fn ->
+      kill("second")
+      Timer.sleep(500)
+      kill("first")
+      Timer.sleep(2000)
+      let last = kill("second")
+      Timer.sleep(500)
+      assert_eq(Supervisor.stop_child(top(), last), 0)
+    end)
+    Timer.sleep(10000)
+    assert_eq((starts("a"), count()), (4, 1))
+  end)
+end
