@@ -78,6 +78,7 @@ SUMMARIES: Final = {
     "Set": "immutable sets, in insertion order",
     "Signal": "typed names for the signals that a workflow receives",
     "Sim": "deterministic simulation of a cluster in a test",
+    "Singleton": "supervised processes that run on one node at a time",
     "Sql": "NULL, binary data and timestamps in SQL parameters and rows",
     "Sqlite": "SQLite connections",
     "String": "Unicode strings",

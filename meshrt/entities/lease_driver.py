@@ -165,8 +165,10 @@ def _current_watchdog() -> _Watchdog:
     return _watchdog.value
 
 
-def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
-    """Implement `Lease.hold`."""
+def hold(
+    me: Process, name: str, function: Callable[..., Any], *, is_spared: bool = False
+) -> Generator[Any, Any, Variant]:
+    """Implement `Lease.hold`. A drain kills the body unless `is_spared`."""
     encode_name(name, "lease name")
     if not name.isprintable():
         raise Panic("a lease name must contain only printable characters")
@@ -193,7 +195,9 @@ def hold(me: Process, name: str, function: Callable[..., Any]) -> Generator[Any,
         if isinstance(granted, str):
             return Err(granted)
         member, token = granted
-        body = watchdog.start(me, member, name, f"the lease `{name}`", function, token)
+        body = watchdog.start(
+            me, member, name, f"the lease `{name}`", function, token, is_spared=is_spared
+        )
     finally:
         scheduler.operations -= 1
         if body is None:

@@ -15,7 +15,7 @@ from __future__ import annotations
 import math
 import secrets
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -103,6 +103,10 @@ class Node:
         self.monitor_messages: dict[int, dict[str, object]] = {}
         self._flushing = False
         self.is_starting = False
+        # Whether `stop` has been called since the last start.
+        self.has_left = False
+        # The functions that `stop` awaits while the node is still connected, by their process.
+        self.before_stop: dict[Process, Callable[[], Awaitable[None]]] = {}
         self._wire: TransportConfig | None = None
         self._listener: Listener | None = None
         self.discovery: DiscoveryTask | None = None
@@ -237,6 +241,7 @@ class Node:
         self._expect_peers(name.host, DISCOVERY_SEED.get())
         self._serving = trio.CancelScope()
         self.started_at = self.now
+        self.has_left = False
         self.cluster.start(name.text, creation, self.started_at)
         log.CONTEXT["node"] = lambda: {"node": name.text} if self.cluster.is_started else {}
         scheduler.hold(HOLD)
@@ -265,7 +270,10 @@ class Node:
         """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
         if self.cluster.is_started:
             self.announce_stop()
+            self.has_left = True
             await self.clients.drain()
+            for hook in reversed([*self.before_stop.values()]):
+                await hook()
         if self.cluster.is_started and entity_hooks.node_stopping is not None:
             await entity_hooks.node_stopping()
         if not self.cluster.is_started:

@@ -73,7 +73,11 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
     }
     if settings.CLUSTER_COOKIE_FILE.name not in explicit:
         defaults[settings.CLUSTER_COOKIE.name] = "the cookie of a simulated cluster"
-    return defaults | dict(sim.options.timeouts) | explicit
+    variables = defaults | dict(sim.options.timeouts) | explicit
+    # An empty value unsets any other default, but would be an error for this one.
+    if not variables[settings.STORE.name]:
+        del variables[settings.STORE.name]
+    return variables
 
 
 @patches.once

@@ -44,32 +44,26 @@ service Hall do
 
   receive do |old|
     (:exit, pid, _) -> remove_guest(old, pid)
-    # Two nodes each started a hall before they were connected. This hall lost the global name, so
-    # it exits.
-    (:global_conflict, _) -> do
-      Process.trap_exit(false)
-      Process.exit(Process.self(), "another hall is already running")
-      old
+  end
+
+  # A link does not carry an orderly stop, as when the hall moves to another node.
+  terminate do |state|
+    for pid in Map.keys(state.guests) do
+      Process.exit(pid, "the hall has moved")
     end
   end
 end
 
 fn hall_name() -> Name<Hall> = Name.of("hall")
 
-# Return the hall that all nodes share, and start it if it is not running.
-pub fn hall() -> Pid<Hall> do
-  case Name.whereis(hall_name()) do
-    Some(pid) when Process.alive(pid) -> pid
-    _ -> do
-      let pid = Hall.start("chat.db")
-      # Another node may have registered its hall first.
-      if Name.register(hall_name(), pid).is_err() do
-        Process.exit(pid, "kill")
-      end
-      hall()
-    end
+# One node runs the hall, and the others stand by.
+pub supervisor Halls do
+  child hall do
+    start: fn -> Singleton.start(hall_name(), fn -> Hall.start("chat.db") end) end
   end
 end
+
+pub fn hall() -> Pid<Hall> = Singleton.get(hall_name())
 
 fn remove_guest(old :: State, pid :: Pid) -> State do
   let state = %{old | guests: Map.delete(old.guests, pid)}

@@ -10,7 +10,7 @@
 # Users at http://localhost:8081 share the same rooms. If one node stops, the other keeps running.
 # Messages are stored in `chat.db` in the working directory.
 
-from Hall import Guest, Hall, hall
+from Hall import Guest, Hall, Halls, hall
 
 # A request from the browser, encoded as JSON: {"tag": "Say", "fields": ["Hello!"]}
 type Request do
@@ -46,6 +46,7 @@ end
 fn serve(node :: String, port :: Int) do
   Node.start(node, "a long and random secret")
   Node.connect("chat@localhost:4100")
+  spawn_link(Halls)
   HTTP.router()
     |> HTTP.ws_route("/live", fn _ -> () end, on_message, fn _ -> () end)
     |> HTTP.static("/", "${Env.folder()}/public")

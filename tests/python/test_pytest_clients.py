@@ -130,7 +130,7 @@ from contextlib import suppress
 import pytest
 from app import Counter, Till, dial, prices
 from conftest import ADDRESS
-from meshrt.python import CallInDoubt, NotConnected, connect, disconnect
+from meshrt.python import CallInDoubt, CallUnavailable, NotConnected, connect, disconnect
 
 os.environ["SECRET_OF_THE_SERVER"] = "1"
 
@@ -148,16 +148,18 @@ def test_client(mesh_client):
     assert Counter.next(1, timeout=60_000) == 2
     assert [mesh_client.gateway()] == mesh_client.nodes() == names
 
+def quote(count):
+    # A request is in doubt until the client notices a failure. The lease then has to expire.
+    for _ in range(60):
+        with suppress(CallInDoubt, CallUnavailable):
+            return prices.Prices.named("prices").quote(count)
+
 def test_documented_service_survives_its_node(mesh_client):
     (first,) = mesh_client.start("app", setup=prices.open_prices)
-    service = prices.Prices.named("prices")
-    assert service.quote(1) == 450
+    assert quote(1) == 450
     mesh_client.start("app", setup="open_prices")
     mesh_client.kill(first)
-    # A request that is sent before the client notices the failure is in doubt.
-    with suppress(CallInDoubt):
-        service.quote(1)
-    assert service.quote(2) == 900
+    assert quote(2) == 900
 
 def test_node(mesh_cluster):
     connect(ADDRESS)

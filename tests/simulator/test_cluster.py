@@ -81,6 +81,11 @@ def test_supervisors_back_off_and_survive_the_loss_of_a_node() -> None:
     traces("cluster/supervisors.test.mpl", "--sim-seed", "0")
 
 
+@pytest.mark.parametrize("seed", ["0", pytest.param("1", marks=pytest.mark.slow)])
+def test_singleton_runs_once_and_moves(seed: str) -> None:
+    traces("cluster/singleton.test.mpl", "--sim-seed", seed)
+
+
 def test_typed_monitors_work_across_nodes() -> None:
     traces("cluster/monitors.test.mpl", "--sim-seed", "0")
 

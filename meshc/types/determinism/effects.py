@@ -26,7 +26,7 @@ _ACTIONS: Final = {
     **dict.fromkeys(("Http", "HTTP", "Ws"), "uses the network"),
     **dict.fromkeys(("Migration", "Pg", "Pool", "Repo", "Sqlite"), "uses a database"),
     **dict.fromkeys(("Global", "Group", "Job", "Name", "Node", "Process"), _PROCESSES),
-    **dict.fromkeys(("Service", "Supervisor"), _PROCESSES),
+    **dict.fromkeys(("Service", "Singleton", "Supervisor"), _PROCESSES),
     **dict.fromkeys(("Metric", "Trace"), "records or reads data outside of the journal"),
     **dict.fromkeys(("Entity.key", "Entity.delete", "Entity.cancel"), "needs an entity's handler"),
     "Entity.database": "reads the store",

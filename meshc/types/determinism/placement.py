@@ -30,7 +30,7 @@ _ELSEWHERE: Final = {
     "Workflow.sleep": "Timer.sleep",
 }
 # The prefixes of the library functions whose callbacks `uses` does not enter.
-_RUN_CALLBACKS: Final = ("Test.run", "Sim.", "Job.", "HTTP.", "Lease.")
+_RUN_CALLBACKS: Final = ("Test.run", "Sim.", "Job.", "HTTP.", "Lease.", "Singleton.")
 
 
 def uses_workflows(cx: Context) -> bool:

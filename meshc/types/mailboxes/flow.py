@@ -45,6 +45,9 @@ _Uses = frozenset[MailboxUse]
 """The uses that calling a value, or a function inside it, may run."""
 
 _Scope = Mapping[str, _Uses]
+# The library modules that call start functions in a process of their own.
+_STARTING = ("Singleton", "Supervisor")
+
 _NONE: Final[_Uses] = frozenset()
 
 
@@ -240,7 +243,7 @@ class _Flow:
         elif passed and isinstance(ref, ClientRef):
             pid = node if ref.name == "start" else arguments[0]
             self._arrive(passed, node, message_type(self._module.types.get(pid)))
-        elif passed and library.partition(".")[0] not in (*CALLBACK_MODULES, "Supervisor"):
+        elif passed and library.partition(".")[0] not in (*CALLBACK_MODULES, *_STARTING):
             summary = self._summary(node.callee, ref, values)
             if library:
                 # A library function may pass one of its arguments to another.

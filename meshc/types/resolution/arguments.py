@@ -61,7 +61,13 @@ from meshc.types.terms.term import (
 
 # Library functions that send their last argument to another process.
 _SENDING = frozenset(
-    {"Supervisor.start_child/2", "Timer.send_after", "Timer.start", "Timer.send_every"}
+    {
+        "Singleton.start",
+        "Supervisor.start_child/2",
+        "Timer.send_after",
+        "Timer.start",
+        "Timer.send_every",
+    }
 )
 
 # Library functions that run their last argument in another process and send back its result.

@@ -1,0 +1,63 @@
+"""`Singleton`: supervised processes that run on one node of a cluster at a time."""
+
+from __future__ import annotations
+
+from meshrt.library.functions import mesh
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Pid, Process
+    from meshrt.values.structs.typed_names import Name
+
+# This covers the eviction of a crashed node and the wait for its lease, at the default settings.
+_GET_TIMEOUT = 15_000
+
+
+@mesh("Singleton.start", "(Name<T>, () -> Pid<T>) -> Pid", suspends=True)
+def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[Any, Any, Pid]:
+    """Offer to run the singleton `name` on this node, and return the pid of its manager at once.
+
+    Call this on every node that may run it, usually as the `start` of a supervisor's child. One
+    node calls `function`, which must spawn a local process, and registers that instance as `name`.
+    The others stand by, and one of them takes over when that node leaves. State does not move.
+
+    If the instance exits or fails to start, the manager exits with the same reason. It does not
+    exit for a move. Stopping the manager stops the instance.
+
+    If `MESH_STORE` is set, the instance runs under a lease, as with `Lease.hold`. Otherwise each
+    side of a network partition runs an instance, and the newer one stops when they reconnect.
+
+    Panics in a client, and if the name is not printable or exceeds 500 bytes with its type.
+
+    Example: Process.alive(Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end)) == true
+    """
+    from meshrt import singleton
+
+    return (yield from singleton.start(me, name, function))
+
+
+@mesh("Singleton.get", "(Name<T>) -> Pid<T>", suspends=True)
+def get(me: Process, name: Name) -> Generator[Any, Any, Pid]:
+    """Return the current instance of a singleton. Wait up to 15 seconds while it starts or moves.
+
+    After that time, it fails like a service call, with `NoProcess`. Call it for each request,
+    because the pid changes. On a node, it reads only local memory.
+
+    Example: (fn name -> Singleton.start(name, fn -> spawn(Fleet) end) != Singleton.get(name) end)(
+        Name.of("vans"))
+    """
+    return (yield from get_within(me, name, _GET_TIMEOUT))
+
+
+@mesh("Singleton.get/2", "(Name<T>, Int) -> Pid<T>", suspends=True)
+def get_within(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
+    """Return the current instance of a singleton, with a timeout in milliseconds.
+
+    Example: Service.attempt(fn -> send(Singleton.get(Name.of("none"), 1), 7) end) == Err(NoProcess)
+    """
+    from meshrt import singleton
+
+    return (yield from singleton.get(me, name, ms))
