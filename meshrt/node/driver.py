@@ -177,7 +177,7 @@ class Node:
     async def start(self, text: str, cookie: str, cookie_file: str = "") -> int:
         """Start the node with the name `text`, and return the code for `Node.start`.
 
-        If `cookie` was read from `cookie_file`, the node reads that file again at each handshake.
+        If `cookie` was read from `cookie_file`, the node follows the changes of that file.
         """
         if self.cluster.is_started or self.is_starting:
             self.report("start: this node is already started")
@@ -194,6 +194,7 @@ class Node:
     async def _start(self, text: str, cookie: str, cookie_file: str) -> int:
         # These imports take 0.1 s, so only programs that start a node should pay for them.
         from meshrt.node.wire.codec import MessageCodec
+        from meshrt.node.wire.cookie_watcher import CookieWatcher
         from meshrt.node.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
         from meshrt.node.wire.handshake import Identity
         from meshrt.node.wire.terms import TermCodec
@@ -224,6 +225,7 @@ class Node:
         flags = EXTENDED | SERVES_CLIENTS | (TRACING if _IS_TRACING else 0)
         identity = Identity(name.text, creation, cookie, flags)
         ticktime = self.cluster.settings.ticktime
+        files = CookieFiles(cookie_file, cookie, Reporter())
         self._wire = TransportConfig(
             identity,
             credentials,
@@ -234,7 +236,7 @@ class Node:
             report_unauthenticated=Reporter(),
             client_context=context,
             certificates=certificates,
-            cookie_files=CookieFiles(cookie_file, cookie, Reporter()) if cookie_file else None,
+            cookie_watcher=CookieWatcher(files, Reporter()) if cookie_file else None,
         )
         self._listener = listener
         self.clients.reopen()
@@ -306,6 +308,8 @@ class Node:
                     nursery.start_soon(self.discovery.run)
                 if wire.certificates is not None:
                     nursery.start_soon(wire.certificates.watch)
+                if wire.cookie_watcher is not None:
+                    nursery.start_soon(wire.cookie_watcher.run)
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
 
     async def wait_for_change(self) -> None:

@@ -108,7 +108,7 @@ def start_client(me: Process, address: str, cookie: str) -> Generator[Any, Any, 
     """
     from meshrt.node.client import program
 
-    return (yield from program.start(me, address, cookie))
+    return (yield from program.start(me, address, cookie, _cookie_files.get(cookie, "")))
 
 
 @mesh("Node.start_client_from_env", "() -> Result<(), String>", suspends=True)
@@ -132,8 +132,8 @@ def read_cookie(path: str) -> Any:
 
     Returns `Err` if the file cannot be read or other users can access it. Its mode must be 600 or
     400. If root owns the file, a group of this program may also have read access. A
-    Kubernetes secret volume may have its default mode, 644. A node that is started with this cookie
-    reads the file again at each handshake, which allows cookie rotation.
+    Kubernetes secret volume may have its default mode, 644. A node or a client that is started with
+    this cookie follows the changes of the file, which allows cookie rotation.
 
     Example: Node.read_cookie("/no/file") ==
     Err("cannot read cookie file /no/file: No such file or directory")

@@ -8,6 +8,7 @@ import signal
 import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -18,6 +19,7 @@ from meshc.cli.commands import call as command
 from meshc.cli.json_results import json_of
 from meshc.cli.json_values import value_of
 from meshc.types.terms.print import show_stored
+from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.workflows import gateway
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
@@ -135,6 +137,19 @@ def test_exit_status_says_whether_a_failure_can_have_had_an_effect(bank: Call) -
         ]:
             status, output, errors = bank(*arguments)
             assert (status, output) == (expected, "") and text in errors
+
+
+def test_connection_follows_the_cookie_file(
+    bank: Call, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    path = tmp_path / "cookie"
+    path.touch(0o600)
+    path.write_text(COOKIE)
+    watched: set[tuple[str, str]] = set()
+    monkeypatch.setenv("MESH_CLUSTER_COOKIE_FILE", "")
+    monkeypatch.setattr(CookieWatcher, "add", lambda self, _: watched.add(self.files.read()))
+    assert bank("Account.balance", "rotating", "--cookie-file", str(path))[0] == 0
+    assert watched == {(COOKIE, "")}
 
 
 def test_timeouts_leave_the_outcome_open(bank: Call, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,4 +1,4 @@
-"""Renewed secrets apply to new connections, and open connections stay."""
+"""The renewal of certificates, and the rotation of cookies."""
 
 from __future__ import annotations
 
@@ -14,9 +14,12 @@ import trio
 
 from meshc.cli.node_client import show_replies
 from meshrt.node.wire.ca_certificates import Authority
+from meshrt.node.wire.connection import TOOL
+from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.node.wire.cookies import CookieFiles
 from meshrt.node.wire.dialling import DialFailed, dial
-from tests.cluster.connected_nodes import TWO, Node, connect, run
+from meshrt.node.wire.reauthentication import GRACE_CHECKS
+from tests.cluster.connected_nodes import TWO, Node, assert_still_accepts, connect, run
 from tests.cluster.mesh_programs import MEMBER, Member, Program
 from tests.support.certificates import TestAuthority
 from tests.support.free_ports import reserved_ports
@@ -84,7 +87,8 @@ def test_nodes_can_connect_at_every_step_of_a_cookie_rotation(tmp_path: Path) ->
         files = tmp_path / "a", tmp_path / "b"
         for node, path in zip((a, b), files, strict=True):
             write_secret(path, "old")
-            node.wire = replace(node.wire, cookie_files=CookieFiles(str(path), "old", print))
+            watcher = CookieWatcher(CookieFiles(str(path), "old", print), print)
+            node.wire = replace(node.wire, cookie_watcher=watcher)
         async with trio.open_nursery() as nursery:
             for node in (a, b):
                 nursery.start_soon(node.serve)
@@ -163,20 +167,44 @@ def test_cookie_rotation_with_restarts_loses_no_other_connection(
         assert outsider.call("connect", nodes["a"].name) == "0"
 
 
-def test_unusable_files_keep_the_first_cookie_and_revoke_the_second(tmp_path: Path) -> None:
-    first, second = tmp_path / "cookie", tmp_path / "cookie.also"
+def test_removing_a_cookie_disconnects_a_tool(tmp_path: Path) -> None:
+    async def scenario() -> None:
+        watcher = CookieWatcher(CookieFiles(str(tmp_path / "cookie"), "secret", print), print)
+        tool, node = Node(TWO[0]), Node(TWO[1], cookie_watcher=watcher)
+        tool.wire = replace(tool.wire, identity=replace(tool.wire.identity, flags=TOOL))
+        tool.listener.close()
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(node.serve)
+            await assert_still_accepts(node, tool, nursery)
+            write_secret(tmp_path / "cookie", "new")
+            for _ in range(GRACE_CHECKS + 1):
+                watcher.check()
+            await tool.owner.until(lambda: bool(tool.owner.lost))
+            nursery.cancel_scope.cancel()
+
+    run(scenario)
+
+
+DAMAGES: dict[str, Callable[[Path], object]] = {
+    "empty": lambda path: path.write_text(""),
+    "half-written": lambda path: path.write_text("ne"),
+    "public": lambda path: path.chmod(0o666),
+    "dangling": lambda path: (path.unlink(), path.symlink_to("missing")),
+    "unmounted": lambda path: [each.unlink() for each in path.parent.iterdir()],
+}
+
+
+@pytest.mark.parametrize("damage", DAMAGES)
+@pytest.mark.parametrize("name", ["cookie", "cookie.also"])
+def test_unusable_file_removes_no_cookie(tmp_path: Path, name: str, damage: str) -> None:
     lines: list[str] = []
-    files = CookieFiles(str(first), "at startup", lines.append)
-    write_secret(first, "one")
-    write_secret(second, "two")
-    assert files.read() == ("one", "two")
-    first.unlink()
-    second.write_text("")
-    assert files.read() == ("one", "")
-    assert [line.partition(":")[0] for line in lines] == [
-        "keeping the previous cookie",
-        "ignoring the second cookie",
-    ]
+    files = CookieFiles(str(tmp_path / "cookie"), "at startup", lines.append)
+    write_cookies(tmp_path / "cookie", "old", "new")
+    assert files.read() == ("old", "new")
+    write_cookies(tmp_path / "cookie", "new", "old")
+    DAMAGES[damage](tmp_path / name)
+    assert sorted(files.read()) == sorted(files.read()) == ["new", "old"]
+    assert [line.partition(":")[0] for line in lines] == ["keeping the previous cookie"]
 
 
 FROM_FILE = """

@@ -13,6 +13,7 @@ from typing import Any
 
 import msgpack
 
+from meshrt.node.wire.connection import EXTENDED, PeerInfo
 from meshrt.node.wire.framing import LAST, MANY, MAX_PAYLOAD, ONE, PIECE, FrameReader, FrameWriter
 from meshrt.node.wire.handshake import (
     Acceptor,
@@ -24,7 +25,8 @@ from meshrt.node.wire.handshake import (
     Refused,
     Rejection,
 )
-from meshrt.node.wire.messages import MESSAGES, Message, ProtocolError
+from meshrt.node.wire.messages import MESSAGES, CookieProofs, Message, ProtocolError
+from meshrt.node.wire.reauthentication import Reauthentication
 from meshrt.node.wire.terms import UnknownType
 from tests.fuzz import wellformed
 from tests.fuzz.mutations import chunks, mutated, noise
@@ -130,7 +132,19 @@ def check_stream(parts: list[bytes]) -> bool:
         again = FrameReader(codec, _never_unknown).receive(stream([message]))
         if [codec.encode(one) for one in again] != [codec.encode(message)]:
             raise Broken(f"{message} changed in a round trip")
+        if isinstance(message, CookieProofs):
+            _check_proofs(message)
     return True
+
+
+def _check_proofs(message: CookieProofs) -> None:
+    acceptor = Reauthentication(PeerInfo(ALICE.name, 1, EXTENDED), bytes(32), "old")
+    try:
+        acceptor.receive(message)
+    except ProtocolError:
+        return
+    if acceptor.check(["new"]) is not None:
+        raise Broken(f"{message} was accepted as the proof of a cookie")
 
 
 def _any_message(rng: random.Random) -> list[Any]:

@@ -14,6 +14,7 @@ from meshrt.node.wire.messages import (
     MESSAGES,
     U32,
     U64,
+    CookieProofs,
     Message,
     PidTriple,
     Send,
@@ -197,6 +198,8 @@ _KINDS = list(MESSAGES.values())
 def message(rng: random.Random) -> Message:
     """Return a random message of any kind."""
     cls = rng.choice(_KINDS)
+    if cls is CookieProofs and rng.random() < 0.5:
+        return CookieProofs(tuple(rng.randbytes(32).hex() for _ in range(rng.randrange(4))))
     if cls is SendMany:
         counts = [rng.choice((0, 1, 1, 2, 3)) for _ in range(rng.choice((1, 2, 5)))]
         receivers = tuple(part for many in counts for part in (rng.choice(NUMBERS), many))

@@ -15,6 +15,7 @@ from tests.simulator.running import PROGRAMS, outcomes
 
 MEMBERSHIP = "cluster/membership.test.mpl"
 JOINING = "cluster/joining.test.mpl"
+COOKIES = "cluster/cookies.test.mpl"
 WORK = "cluster/work.test.mpl"
 
 # Every node of a program with an entity type joins the store, and dials the store's other members.
@@ -84,6 +85,14 @@ def test_supervisors_back_off_and_survive_the_loss_of_a_node() -> None:
 @pytest.mark.parametrize("seed", ["0", pytest.param("1", marks=pytest.mark.slow)])
 def test_singleton_runs_once_and_moves(seed: str) -> None:
     traces("cluster/singleton.test.mpl", "--sim-seed", seed)
+
+
+def test_only_peers_without_a_current_cookie_are_disconnected() -> None:
+    trace = traces(COOKIES, "--sim-seed", "0")
+    assert "lost" not in trace["a slow rotation closes no connection"]
+    removal = trace["removing a cookie closes every connection that knows only that one"]
+    for peer in ("lost b@b:4370", "lost c@c:4370", "@x closed"):
+        assert f"{peer}: its cookie was removed" in removal
 
 
 def test_typed_monitors_work_across_nodes() -> None:

@@ -24,7 +24,7 @@ from meshrt.node.client.target import InvalidTarget, parse_addresses
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.python import ClientError, connect, disconnect
 from meshrt.system.recursion_limit import allow_recursion
-from meshrt.system.settings import CONNECT
+from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, CONNECT
 from meshrt.system.terminal import escape_controls
 from meshrt.values import Err
 
@@ -113,7 +113,12 @@ def _connect(options: argparse.Namespace) -> None:
         raise UsageError(str(error)) from None
     node = f"node@[{host}]:{port}" if ":" in host else f"node@{host}:{port}"
     try:
-        cookie = cookie_source(options, node)()
+        cookie: str | None = cookie_source(options, node)()
+        if options.cookie is None and (path := options.cookie_file or CLUSTER_COOKIE_FILE.get()):
+            # The client follows the environment's file, so a long wait survives a rotation.
+            CLUSTER_COOKIE.unset()
+            CLUSTER_COOKIE_FILE.set(path)
+            cookie = None
         connect(address, cookie=cookie, timeout=min(options.timeout_ms, _CONNECT_TIMEOUT_MS))
     except (NoCookie, ClientError) as error:
         raise RequestFailed(Status.NO_EFFECT, str(error)) from None

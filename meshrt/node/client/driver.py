@@ -21,6 +21,7 @@ from meshrt import log
 from meshrt.node.client.requests import OpenRequests, Outcome, Request, Time
 from meshrt.node.client.target import ConnectFailed, Dialler, Target
 from meshrt.node.wire.connection import Connection
+from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.node.wire.messages import (
     ClientEvent,
     ClientReply,
@@ -86,6 +87,7 @@ class ClientDriver:
         self._queue: deque[Request] = deque()
         self._token: trio.lowlevel.TrioToken | None = None
         self._connection: Connection | None = None
+        self._cookie_watcher: CookieWatcher | None = None
         self._scope = trio.CancelScope()
         self._alarm = trio.CancelScope()
         self._failure = f"no node at {target} has answered in time"
@@ -202,6 +204,7 @@ class ClientDriver:
                 self._on_connect_failed(failure, is_certain=rejections > 1)
             else:
                 connected_at, rejections = trio.current_time(), 0
+                self._cookie_watcher = dialler.cookie_watcher
                 self._on_connected(connection)
                 await connection.run(self)
                 if self._close_at < inf and not self._open.has_effects:
@@ -266,6 +269,8 @@ class ClientDriver:
             if now - self._acknowledged_at >= _MAX_TICK:
                 self._acknowledged_at = now
                 self._open.acknowledge()
+                if self._cookie_watcher is not None:
+                    self._cookie_watcher.check()
         # A KeyboardInterrupt may have ended `_wake` before its wake-up.
         self._take_queued()
 

@@ -48,12 +48,12 @@ class _ProgramClient:
         future.set_result(Outcome(REFUSED, f"the client could not start: {self.error}"))
         return future
 
-    def replace_driver(self, address: str | None, cookie: str | None) -> None:
+    def replace_driver(self, address: str | None, cookie: str | None, cookie_file: str) -> None:
         """Close the present driver, and start a new one if the target is valid."""
         if self.driver is not None:
             self.driver.close()
         try:
-            self.driver = ClientDriver(parse_target(address, cookie))
+            self.driver = ClientDriver(parse_target(address, cookie, cookie_file))
         except InvalidTarget as error:
             self.driver, self.error = None, str(error)
         else:
@@ -72,7 +72,9 @@ async def _run(driver: ClientDriver, stopped: trio.Event) -> None:
     stopped.set()
 
 
-def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any, Any, Any]:
+def start(
+    me: Process, address: str | None, cookie: str | None, cookie_file: str = ""
+) -> Generator[Any, Any, Any]:
     """Implement `Node.start_client`. None selects the environment's value."""
     if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.
@@ -96,7 +98,7 @@ def start(me: Process, address: str | None, cookie: str | None) -> Generator[Any
             "this program is already a client. Start the client only once: all processes share "
             "it, and it reconnects by itself"
         )
-    client.replace_driver(address, cookie)
+    client.replace_driver(address, cookie, cookie_file)
     if client.driver is None:
         return Err(client.error)
     client.is_started, status = True, None

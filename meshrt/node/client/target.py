@@ -16,8 +16,10 @@ import trio
 from meshrt.node.wire import names
 from meshrt.node.wire.ca_certificates import BadCertificate, configured_authority
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import CLIENT, SERVES_CLIENTS, TOOL
+from meshrt.node.wire.connection import CLIENT, EXTENDED, SERVES_CLIENTS, TOOL
+from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.node.wire.cookies import (
+    CookieFiles,
     NoCookie,
     configured_cookie,
     launcher_cookie_file,
@@ -61,23 +63,27 @@ class ConnectFailed(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """A cluster. A `cookie` of None is read from the environment or its file for each attempt."""
+    """A cluster. A `cookie` of None is read from the environment or its file for each attempt.
+
+    If `cookie` was read from `cookie_file`, the client follows the changes of that file.
+    """
 
     addresses: tuple[names.NodeName, ...]
     cookie: str | None = field(repr=False)
+    cookie_file: str = ""
 
     def __str__(self) -> str:
         return ", ".join(map(str, self.addresses))
 
 
-def parse_target(addresses: str | None, cookie: str | None) -> Target:
+def parse_target(addresses: str | None, cookie: str | None, cookie_file: str = "") -> Target:
     """Return the target for `HOST[:PORT]` entries that are separated by commas.
 
     None selects the environment's value. Raises `InvalidTarget`.
     """
     if addresses is None and not (addresses := CONNECT.get()):
         raise InvalidTarget(f"the client has no address. Pass HOST:PORT, or set {CONNECT}")
-    target = Target(parse_addresses(addresses), cookie)
+    target = Target(parse_addresses(addresses), cookie, cookie_file)
     for address in target.addresses:
         # A local cluster may start later than its client.
         with suppress(ConnectFailed):
@@ -134,7 +140,8 @@ def _transport(target: Target, address: names.NodeName) -> TransportConfig:
     try:
         cookie = _cookie(target, address)
         # A node from before clients would take a peer without `TOOL` for a member.
-        identity = Identity(_client_name(), secrets.randbits(32) or 1, cookie, TOOL | CLIENT)
+        flags = TOOL | CLIENT | EXTENDED
+        identity = Identity(_client_name(), secrets.randbits(32) or 1, cookie, flags)
         authority = configured_authority()
         context = None if authority is None else authority.client_context()
     except (NoCookie, BadCertificate, ValueError) as error:
@@ -142,7 +149,17 @@ def _transport(target: Target, address: names.NodeName) -> TransportConfig:
     codec = MessageCodec(TermCodec(lambda _value: None, lambda triple: triple))
     # The driver logs the reason for each lost connection, which covers the transport's reports.
     reporter = Reporter(lambda _line: None)
-    return TransportConfig(identity, None, codec, reporter, _DIAL_TIMEOUT, client_context=context)
+    path = CLUSTER_COOKIE_FILE.get() if target.cookie is None else target.cookie_file
+    watcher = CookieWatcher(CookieFiles(path, cookie, reporter), reporter) if path else None
+    return TransportConfig(
+        identity,
+        None,
+        codec,
+        reporter,
+        _DIAL_TIMEOUT,
+        client_context=context,
+        cookie_watcher=watcher,
+    )
 
 
 def _client_name() -> str:
@@ -167,6 +184,8 @@ class Dialler:
         self._untried: list[names.NodeName] = []
         # The entries of the target at which a node has answered.
         self._proven: set[str] = set()
+        # The watcher of the last connection, if its cookie is from a file.
+        self.cookie_watcher: CookieWatcher | None = None
 
     @property
     def has_untried(self) -> bool:
@@ -181,7 +200,8 @@ class Dialler:
             _RANDOM.shuffle(self._untried)
         address = self._untried.pop()
         try:
-            connection = await dial(_transport(self._target, address), address, check_name=False)
+            wire = _transport(self._target, address)
+            connection = await dial(wire, address, check_name=False)
         except InvalidTarget as error:
             raise ConnectFailed(UNAUTHENTICATED, str(error)) from None
         except DialFailed as failure:
@@ -191,6 +211,7 @@ class Dialler:
             text = f"the node at {address} is too old to serve clients. Upgrade Mesh on the nodes"
             raise ConnectFailed(INCOMPATIBLE, text)
         self._proven.add(address.text)
+        self.cookie_watcher = wire.cookie_watcher
         return connection
 
 

@@ -7,6 +7,8 @@ terms, codec        serialization of Mesh values and of messages
 type_versions       the comparison of a type between a client and a node
 framing, outbox     frames, and the queue of outgoing messages
 handshake, cookies  authentication
+reauthentication    proofs of a new cookie on an open connection
+cookie_watcher      the periodic check of the cookie files
 self_signed         the ephemeral self-signed certificate
 ca_certificates     CA-signed certificates for mutual TLS
 connection          the interface of a connection

@@ -130,22 +130,41 @@ class CookieFiles:
 
     def __init__(self, path: str, cookie: str, report: Callable[[str], object]) -> None:
         self._path = path
-        self._cookie = cookie
+        self._cookies = cookie, ""
         self._report = report
+        self._problem = ""
 
     def read(self) -> tuple[str, str]:
         """Return the cookie to dial with, and a second cookie to accept or "" if there is none.
 
-        If the first file is unusable, for example in the middle of a swap, its previous cookie
-        stays in use. The second file has no such fallback, so that emptying it revokes its cookie.
+        A file that is unreadable, empty or half-written removes no cookie, and is logged once.
         """
+        first, second = self._cookies
+        problem = ""
         try:
-            self._cookie = read_cookie(self._path)
+            cookie = self._read_complete(self._path)
+            # In the middle of a swap, the previous first cookie is on its way to the second file.
+            first, second = cookie, first if cookie == second else second
+            also = f"{self._path}.also"
+            second = "" if _is_deleted(also) else self._read_complete(also)
         except NoCookie as error:
-            self._report(f"keeping the previous cookie: {error}")
-        second = f"{self._path}.also"
-        try:
-            return self._cookie, read_cookie(second) if os.path.exists(second) else ""
-        except NoCookie as error:
-            self._report(f"ignoring the second cookie: {error}")
-            return self._cookie, ""
+            problem = str(error)
+            if problem != self._problem:
+                self._report(f"keeping the previous cookie: {problem}")
+        self._cookies, self._problem = (first, second), problem
+        return self._cookies
+
+    def _read_complete(self, path: str) -> str:
+        cookie = read_cookie(path)
+        if cookie not in self._cookies and any(each.startswith(cookie) for each in self._cookies):
+            raise NoCookie(f"cookie file {path} has only the beginning of a current cookie")
+        return cookie
+
+
+def _is_deleted(path: str) -> bool:
+    """Return whether `path` certainly does not exist. `os.path.exists` hides all other errors."""
+    try:
+        os.lstat(path)
+    except OSError as error:
+        return isinstance(error, FileNotFoundError)
+    return False

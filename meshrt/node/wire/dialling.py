@@ -22,7 +22,7 @@ from meshrt.node.wire.admission import Admission
 from meshrt.node.wire.ca_certificates import Contexts
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.cookies import CookieFiles
+from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.node.wire.handshake import (
     Acceptor,
     CookieRejected,
@@ -108,7 +108,7 @@ class TransportConfig:
 
     `credentials` is None for a client that never listens. `report_unauthenticated` logs events that
     unauthenticated peers can trigger. It has its own rate limit, so that they cannot suppress other
-    log lines. If `certificates` or `cookie_files` is set, it supplies the TLS contexts or the
+    log lines. If `certificates` or `cookie_watcher` is set, it supplies the TLS contexts or the
     cookies for each new connection.
     """
 
@@ -121,7 +121,7 @@ class TransportConfig:
     report_unauthenticated: Reporter | None = None
     client_context: ssl.SSLContext | None = None
     certificates: Renewable[Contexts] | None = None
-    cookie_files: CookieFiles | None = None
+    cookie_watcher: CookieWatcher | None = None
 
     def with_current_secrets(self) -> TransportConfig:
         """Return the configuration for one handshake, with the secrets that are now on disk."""
@@ -129,8 +129,8 @@ class TransportConfig:
         if self.certificates is not None:
             credentials, context = self.certificates.current()
             wire = replace(wire, credentials=credentials, client_context=context)
-        if self.cookie_files is not None:
-            first, second = self.cookie_files.read()
+        if self.cookie_watcher is not None:
+            first, second = self.cookie_watcher.files.read()
             wire = replace(
                 wire, identity=replace(self.identity, cookie=first, second_cookie=second)
             )
@@ -242,14 +242,18 @@ def _closing_unless_kept(sock: socket.socket) -> Iterator[_SocketOwner]:
 
 
 def _connection(wire: TransportConfig, stream: TlsStream, event: Established) -> TlsConnection:
-    return TlsConnection(
+    connection = TlsConnection(
         stream,
         event.peer,
+        event.reauthentication,
         wire.codec,
         wire.report,
         trailing=event.trailing,
         write_timeout=wire.write_timeout,
     )
+    if wire.cookie_watcher is not None:
+        wire.cookie_watcher.add(connection)
+    return connection
 
 
 Decide = Callable[[PeerInfo], tuple[Rejection, str] | None]

@@ -16,7 +16,7 @@ Consecutive small messages to processes are merged into one `SendMany` (see `out
 
 Other messages may be interleaved with the fragments of a long message. This avoids head-of-line
 blocking on a slow link and false heartbeat timeouts, which is also why OTP fragments its messages.
-`Ping` and `Pong` are sent immediately, and every second write carries messages from other
+Heartbeats and proofs are sent immediately, and every second write carries messages from other
 processes. Ordering is guaranteed per sender, so later messages from the long message's sender wait
 for its last fragment. Node-wide messages, such as those for global names, wait too, along with
 everything queued after them.
@@ -37,6 +37,7 @@ from meshrt.node.wire.messages import (
     MAX_MESSAGE,
     Call,
     CallReply,
+    CookieProofs,
     Demonitor,
     Exit,
     Link,
@@ -392,7 +393,7 @@ class FrameReader:
             self._decode_message(reassembled, messages)
 
 
-_URGENT = frozenset((Ping, Pong))
+_URGENT = frozenset((Ping, Pong, CookieProofs))
 
 
 def _lane(message: Message, sender: int | None) -> Lane:

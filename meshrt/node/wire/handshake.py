@@ -1,6 +1,6 @@
 """The cookie handshake, as two sans-I/O state machines in the style of h11.
 
-All logic that decides whether a peer is authenticated belongs in this file.
+All logic that decides whether a peer is authenticated belongs here or in `reauthentication`.
 
     I                                                   A
     HELLO      magic, version, flags, name, creation, nonce  →
@@ -57,6 +57,7 @@ from typing import Final
 from meshrt.node.wire import names
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import PROTOCOL_VERSION
+from meshrt.node.wire.reauthentication import Reauthentication
 from meshrt.system.terminal import escape_controls
 
 MAX_HANDSHAKE_MESSAGE: Final = 4096
@@ -160,6 +161,7 @@ class Established:
 
     peer: PeerInfo
     trailing: bytes
+    reauthentication: Reauthentication
 
 
 Event = Hello | Refused | Established
@@ -261,10 +263,18 @@ class _Machine:
         (creation,) = _CREATION.unpack_from(data, at + size)
         return PeerInfo(name, creation, flags, version, dialled)
 
-    def _proof(self, label: bytes, cookie: str) -> bytes:
+    def _transcript_hash(self) -> bytes:
         transcript = self._transcript.copy()
         transcript.update(self._certificate_hash)
-        return hmac.digest(cookie.encode(), label + transcript.digest(), "sha256")
+        return transcript.digest()
+
+    def _proof(self, label: bytes, cookie: str) -> bytes:
+        return hmac.digest(cookie.encode(), label + self._transcript_hash(), "sha256")
+
+    def _establish(self, peer: PeerInfo, cookie: str) -> Established:
+        self.state = State.ESTABLISHED
+        trailing, self._buffer = self._buffer, b""
+        return Established(peer, trailing, Reauthentication(peer, self._transcript_hash(), cookie))
 
     def _check_proof(self, payload: bytes, label: bytes, *cookies: str) -> str:
         """Return the one of `cookies` that the proof is for. Empty cookies never match."""
@@ -323,9 +333,7 @@ class Initiator(_Machine):
             return self._on_refuse(payload)
         if self.state is State.PROOF_SENT and self._peer is not None:
             self._check_proof(payload, _ACCEPTOR_LABEL, self._identity.cookie)
-            self.state = State.ESTABLISHED
-            trailing, self._buffer = self._buffer, b""
-            return [Established(self._peer, trailing)]
+            return [self._establish(self._peer, self._identity.cookie)]
         return super()._on_message(payload)
 
     def _on_challenge(self, payload: bytes) -> list[Event]:
@@ -405,8 +413,7 @@ class Acceptor(_Machine):
             if rejection is not None:
                 return [self._refuse(*rejection)]
             self._send(bytes([_PROOF]) + self._proof(_ACCEPTOR_LABEL, cookie))
-            self.state = State.ESTABLISHED
-            return [Established(self._peer, b"")]
+            return [self._establish(self._peer, cookie)]
         return super()._on_message(payload)
 
     def _on_hello(self, payload: bytes) -> list[Event]:

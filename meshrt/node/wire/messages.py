@@ -593,6 +593,16 @@ class StatusReply(Message):
     strangers: U32
 
 
+# ---------------------------------------------------------------- reauthentication
+
+
+@message(0x64)
+class CookieProofs(Message):
+    """Proofs of cookies other than that of the handshake. The transport consumes this message."""
+
+    proofs: tuple[str, ...]
+
+
 # ------------------------------------------------------------------------- clients
 
 FINAL_FLOOR = 2**63 - 1

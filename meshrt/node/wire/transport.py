@@ -31,9 +31,10 @@ from trio.lowlevel import ParkingLot
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import Message, ProtocolError, Send
+from meshrt.node.wire.messages import CookieProofs, Message, ProtocolError, Send
 from meshrt.node.wire.outbox import Outbox
 from meshrt.node.wire.peer_log import Reporter
+from meshrt.node.wire.reauthentication import Reauthentication
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.busy_polling import Polling
@@ -69,6 +70,7 @@ class TlsConnection:
         self,
         stream: TlsStream,
         peer: PeerInfo,
+        reauthentication: Reauthentication,
         codec: MessageCodec,
         report: Reporter,
         *,
@@ -76,6 +78,7 @@ class TlsConnection:
         write_timeout: float = _WRITE_TIMEOUT,
     ) -> None:
         self.peer = peer
+        self.reauthentication = reauthentication
         self._now = trio.lowlevel.current_clock().current_time
         self.last_received = self.last_sent = self._now()
         self.received_bytes = len(trailing)
@@ -332,6 +335,10 @@ class TlsConnection:
         if reader is None:
             return
         messages = reader.receive(data)
+        for message in messages:
+            if message.__class__ is CookieProofs:
+                messages = self._consume_proofs(messages)
+                break
         if not messages or self._owner is None:
             return
         if len(messages) < RECEIVED_BURST:
@@ -345,6 +352,13 @@ class TlsConnection:
         if self.queued_bytes:
             # The writer runs after the next reads, so small batches merge again.
             self._writer_parked.unpark()
+
+    def _consume_proofs(self, messages: list[Message]) -> list[Message]:
+        """Handle the `CookieProofs` in `messages`, and return the rest. Raises `ProtocolError`."""
+        for message in messages:
+            if message.__class__ is CookieProofs:
+                self.reauthentication.receive(message)
+        return [message for message in messages if message.__class__ is not CookieProofs]
 
     def _on_unknown(self, name: str, message: Message) -> None:
         if name not in self._unknown_types and len(self._unknown_types) < _DROPS_REPORTED:

@@ -35,6 +35,7 @@ class Cluster:
     """A client's driver, and the nodes that it dials. Each connection leads to a new node."""
 
     has_untried = False
+    cookie_watcher = None
 
     def __init__(self) -> None:
         self.driver = ClientDriver(parse_target("host", "cookie"))

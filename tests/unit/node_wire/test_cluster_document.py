@@ -182,8 +182,9 @@ def test_limits_table_matches_the_code() -> None:
 
 
 def test_every_message_has_a_receiver() -> None:
-    """Code above the wire layer handles each message type, in a `match` or a class check."""
+    """The transport or code above it handles each message type, in a `match` or a class check."""
     files = [path for path in (ROOT / "meshrt/node").rglob("*.py") if path.parent.name != "wire"]
+    files.append(ROOT / "meshrt/node/wire/transport.py")
     tests = [
         line
         for path in files

@@ -6,6 +6,7 @@ import hashlib
 import hmac
 import struct
 from dataclasses import replace
+from unittest.mock import ANY
 
 import pytest
 
@@ -60,11 +61,11 @@ def test_handshake_succeeds_with_equal_cookies() -> None:
     acceptor.accept()
     assert initiator.receive(acceptor.data_to_send()) == []
     assert acceptor.receive(initiator.data_to_send()) == [
-        Established(PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False), b"")
+        Established(PeerInfo("alice@h:1", 11, 1, VERSION, dialled=False), b"", ANY)
     ]
     last = acceptor.data_to_send()
     assert initiator.receive(last + b"first frame") == [
-        Established(PeerInfo("bob@h:2", 22, 2, VERSION, dialled=True), b"first frame")
+        Established(PeerInfo("bob@h:2", 22, 2, VERSION, dialled=True), b"first frame", ANY)
     ]
     assert initiator.state is acceptor.state is State.ESTABLISHED
     assert initiator.data_to_send() == acceptor.data_to_send() == b""

@@ -1,0 +1,58 @@
+# Changes of the cookies of running nodes and clients.
+
+from Nodes import connect, node, on, peers
+
+@python("os.chmod") fn chmod(path :: String, mode :: Int) -> ()
+
+let old = "the cookie before the rotation"
+let new = "the cookie after the rotation"
+
+fn write(path :: String, cookie :: String) do
+  File.write(path, cookie).unwrap()
+  chmod(path, 384)
+end
+
+fn boot(machine :: String) do
+  let env = %{"MESH_DISCOVERY_SEED" => "", "MESH_CLUSTER_COOKIE_FILE" => "cookie"}
+  Sim.start(machine, env.put("MESH_CONNECT", "a"), fn -> Timer.sleep(3600000) end)
+  on(machine, fn -> write("cookie", old) end)
+end
+
+fn member(machine :: String) do
+  boot(machine)
+  on(machine, fn -> Node.start(node(machine), Node.read_cookie("cookie").unwrap()) end)
+end
+
+fn one_by_one(machines :: List<String>, step :: Fun() -> ()) do
+  for machine in machines do
+    on(machine, step)
+    Timer.sleep(10000)
+  end
+end
+
+test("a slow rotation closes no connection") do
+  Sim.run(fn ->
+    let members = ["a", "b", "c"]
+    members.map(member)
+    assert_eq([connect("a", "b"), connect("c", "a")], [0, 0])
+    ["x", "y"].map(boot)
+    on("x", fn -> Node.start_client_from_env().unwrap() end)
+    on("y", fn -> Node.start_client("a", Node.read_cookie("cookie").unwrap()).unwrap() end)
+    one_by_one(members, fn -> write("cookie.also", new) end)
+    one_by_one(["x", "y"] ++ members, fn -> write("cookie", new) end)
+    one_by_one(members, fn -> write("cookie.also", old) end)
+    one_by_one(members, fn -> File.delete("cookie.also").unwrap() end)
+    assert_eq(members.map(fn machine -> peers(machine).length() end), [2, 2, 2])
+  end)
+end
+
+test("removing a cookie closes every connection that knows only that one") do
+  Sim.run(fn ->
+    ["a", "b", "c"].map(member)
+    assert_eq([connect("a", "b"), connect("c", "a")], [0, 0])
+    boot("x")
+    on("x", fn -> Node.start_client("a", old).unwrap() end)
+    one_by_one(["a"], fn -> write("cookie", new) end)
+    assert_eq(peers("a"), [])
+  end)
+end
