@@ -225,7 +225,7 @@ class Node:
         flags = EXTENDED | SERVES_CLIENTS | (TRACING if _IS_TRACING else 0)
         identity = Identity(name.text, creation, cookie, flags)
         ticktime = self.cluster.settings.ticktime
-        files = CookieFiles(cookie_file, cookie, Reporter())
+        files = CookieFiles(cookie_file, cookie, Reporter(), self._warn_if_weak)
         self._wire = TransportConfig(
             identity,
             credentials,
@@ -239,6 +239,7 @@ class Node:
             cookie_watcher=CookieWatcher(files, Reporter()) if cookie_file else None,
         )
         self._listener = listener
+        self._warn_if_weak(cookie)
         self.clients.reopen()
         self._expect_peers(name.host, DISCOVERY_SEED.get())
         self._serving = trio.CancelScope()
@@ -256,6 +257,11 @@ class Node:
         IS_SERVER.value = True
         entity_hooks.node_started()
         return STARTED
+
+    def _warn_if_weak(self, cookie: str) -> None:
+        if self._listener is not None and (warning := self._listener.cookie_warning(cookie)):
+            # The rate limit of `report` could suppress this line, which is not repeated.
+            log.report("warning", "mesh.node", warning, prefix=PREFIX)
 
     def _expect_peers(self, *hosts: str) -> None:
         """Warn if `hosts` suggest a cluster of several machines that cannot reach this node."""

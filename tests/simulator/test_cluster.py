@@ -6,6 +6,7 @@ program cannot read. `tests/cluster` covers TLS, real sockets and real signals.
 
 from __future__ import annotations
 
+import re
 import shutil
 from pathlib import Path
 
@@ -93,6 +94,15 @@ def test_only_peers_without_a_current_cookie_are_disconnected() -> None:
     removal = trace["removing a cookie closes every connection that knows only that one"]
     for peer in ("lost b@b:4370", "lost c@c:4370", "@x closed"):
         assert f"{peer}: its cookie was removed" in removal
+
+
+def test_weak_cookie_gets_one_warning_unless_the_node_is_bound_to_loopback() -> None:
+    trace = "".join(traces(COOKIES, "--sim-seed", "0").values())
+    assert re.findall(r"on (\S+) with a cookie that is (\w+).*openssl rand -hex 32", trace) == [
+        ("10.0.0.1", "published"),
+        ("10.0.0.3", "shorter"),
+        ("0.0.0.0", "shorter"),
+    ]
 
 
 def test_typed_monitors_work_across_nodes() -> None:

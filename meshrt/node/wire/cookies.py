@@ -19,11 +19,26 @@ from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE, TMPDIR
 
 MAX_BYTES = 4096
 
+MIN_LENGTH = 16
+"""The number of characters below which a cookie is weak."""
+
+# The cookies of Mesh's documents and samples, past and present, that are not short anyway.
+_PUBLISHED = ("a long and random secret",)
+
 _MOUNTS = Path("/proc/self/mountinfo")
 
 
 class NoCookie(Exception):
     """The cookie cannot be loaded."""
+
+
+def weakness(cookie: str) -> str | None:
+    """Return the reason why `cookie` is easy to guess, or None if there is no obvious one."""
+    if cookie.strip() in _PUBLISHED:
+        return "is published in Mesh's documentation"
+    if len(cookie.strip()) < MIN_LENGTH:
+        return f"is shorter than {MIN_LENGTH} characters"
+    return None
 
 
 def read_cookie(path: str) -> str:
@@ -125,13 +140,21 @@ def launcher_cookie_file(node: NodeName) -> str:
 class CookieFiles:
     """The cookie file `path` and the optional file `path.also`, which allow cookie rotation.
 
-    `cookie` is the content of `path` at startup, and `report` logs one line.
+    `cookie` is the content of `path` at startup, and `report` logs one line. `on_new` is called
+    with each cookie that appears later.
     """
 
-    def __init__(self, path: str, cookie: str, report: Callable[[str], object]) -> None:
+    def __init__(
+        self,
+        path: str,
+        cookie: str,
+        report: Callable[[str], object],
+        on_new: Callable[[str], object] = lambda _cookie: None,
+    ) -> None:
         self._path = path
         self._cookies = cookie, ""
         self._report = report
+        self._on_new = on_new
         self._problem = ""
 
     def read(self) -> tuple[str, str]:
@@ -156,8 +179,10 @@ class CookieFiles:
 
     def _read_complete(self, path: str) -> str:
         cookie = read_cookie(path)
-        if cookie not in self._cookies and any(each.startswith(cookie) for each in self._cookies):
-            raise NoCookie(f"cookie file {path} has only the beginning of a current cookie")
+        if cookie not in self._cookies:
+            if any(each.startswith(cookie) for each in self._cookies):
+                raise NoCookie(f"cookie file {path} has only the beginning of a current cookie")
+            self._on_new(cookie)
         return cookie
 
 

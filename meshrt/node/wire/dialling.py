@@ -23,6 +23,7 @@ from meshrt.node.wire.ca_certificates import Contexts
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.cookie_watcher import CookieWatcher
+from meshrt.node.wire.cookies import weakness
 from meshrt.node.wire.handshake import (
     Acceptor,
     CookieRejected,
@@ -285,12 +286,25 @@ class Listener:
         self._admission: Admission[trio.CancelScope] = Admission()
         self._warned = False
 
+    def _bound_addresses(self) -> list[str]:
+        return [sock.getsockname()[0] for sock in self._sockets if sock.fileno() != -1]
+
+    def cookie_warning(self, cookie: str) -> str | None:
+        """Return a warning if `cookie` is weak and other machines can connect here."""
+        exposed = [address for address in self._bound_addresses() if not is_loopback(address)]
+        if not exposed or (reason := weakness(cookie)) is None:
+            return None
+        return (
+            f"listening on {exposed[0]} with a cookie that {reason}. An attacker who guesses it "
+            "controls the cluster. Generate a cookie with `openssl rand -hex 32`"
+        )
+
     def loopback_warning(self, *hosts: str) -> str | None:
         """Return a warning, at most once, if a node on one of `hosts` could not connect here."""
         remote = [host for host in hosts if host and not is_loopback(host)]
         if self._warned or not remote:
             return None
-        addresses = [sock.getsockname()[0] for sock in self._sockets if sock.fileno() != -1]
+        addresses = self._bound_addresses()
         if not addresses or not all(map(is_loopback, addresses)):
             return None
         self._warned = True

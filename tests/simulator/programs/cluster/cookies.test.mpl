@@ -56,3 +56,15 @@ test("removing a cookie closes every connection that knows only that one") do
     assert_eq(peers("a"), [])
   end)
 end
+
+test("nodes start with weak cookies, and one gets a weak cookie later") do
+  Sim.run(fn ->
+    Sim.start("a", fn -> Node.start("n@a:1", "a long and random secret") end)
+    Sim.start("b", fn -> Node.start("n@localhost:1", "short") end)
+    member("c")
+    one_by_one(["c"], fn -> write("cookie.also", "short") end)
+    Sim.start("d", %{"MESH_NODE_BIND" => "127.0.0.1"}, fn -> Node.start("n@d:1", "short") end)
+    Sim.start("e", %{"MESH_NODE_BIND" => "0.0.0.0"}, fn -> Node.start("n@localhost:1", "short") end)
+    Timer.sleep(1000)
+  end)
+end
