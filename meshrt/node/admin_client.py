@@ -27,6 +27,7 @@ from meshrt.node.wire.messages import (
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 from meshrt.system.redaction import hide_passwords, redact_data
+from meshrt.system.settings import CLUSTER_NAME
 
 
 class AdminRequestError(Exception):
@@ -99,7 +100,11 @@ def _identify(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
         raise AdminRequestError(str(error)) from None
     try:
         identity = Identity(
-            f"tool-{secrets.token_hex(8)}@localhost:1", secrets.randbits(32) or 1, cookie, TOOL
+            f"tool-{secrets.token_hex(8)}@localhost:1",
+            secrets.randbits(32) or 1,
+            cookie,
+            TOOL,
+            cluster=CLUSTER_NAME.get(),
         )
     except ValueError as error:
         raise AdminRequestError(str(error)) from None

@@ -27,6 +27,7 @@ class Discovery:
     def __init__(self) -> None:
         self._addresses: list[str] = []
         self._own_addresses: set[str] = set()
+        self._foreign_addresses: set[str] = set()
         self._names: dict[str, str] = {}
         self._content: dict[str, tuple[frozenset[str], int]] = {}
         self._round = 0
@@ -40,6 +41,7 @@ class Discovery:
         unique_addresses = self._addresses = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
         address_set = set(unique_addresses)
         self._round += 1
+        self._foreign_addresses &= address_set
         for table in (self._names, self._content):
             for address in [address for address in table if address not in address_set]:
                 del table[address]
@@ -66,6 +68,7 @@ class Discovery:
             candidate
             for candidate in self._addresses
             if candidate not in reached and (":" in candidate) in families
+            if candidate not in self._foreign_addresses
         ]
 
     def _should_dial(self, address: str, connected: Collection[str]) -> bool:
@@ -80,6 +83,10 @@ class Discovery:
     def mark_own(self, address: str) -> None:
         """Record that `address` belongs to this node."""
         self._own_addresses.add(address)
+
+    def mark_foreign(self, address: str) -> None:
+        """Record that `address` belongs to another cluster. It is dialled, but not awaited."""
+        self._foreign_addresses.add(address)
 
     def record_name(self, address: str, name: str) -> None:
         """Record that `address` belongs to the node `name`."""

@@ -161,6 +161,8 @@ class DiscoveryTask:
             elif failure.own_name or failure.rejection == Rejection.OWN_NAME:
                 self._discovery.mark_own(address)
                 return
+            elif failure.rejection == Rejection.OTHER_CLUSTER:
+                self._discovery.mark_foreign(address)
             elif failure.rejection == Rejection.ALREADY_CONNECTED:
                 self._discovery.mark_connected(address, self._connected_names())
                 return

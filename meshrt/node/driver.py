@@ -61,7 +61,7 @@ from meshrt.process.core.process import PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
-from meshrt.system.settings import DISCOVERY_SEED
+from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
 
@@ -203,6 +203,7 @@ class Node:
         creation = secrets.randbits(32) or 1
         try:
             name = names.parse(text, allow_port_zero=True)
+            cluster_name = CLUSTER_NAME.get()
             # Validate the identity now, with a placeholder if the port is not known yet.
             Identity(name.with_port(1).text if name.port == 0 else text, creation, cookie)
         except ValueError as error:
@@ -223,7 +224,7 @@ class Node:
             name = name.with_port(listener.port)
         codec = MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
         flags = EXTENDED | SERVES_CLIENTS | (TRACING if _IS_TRACING else 0)
-        identity = Identity(name.text, creation, cookie, flags)
+        identity = Identity(name.text, creation, cookie, flags, cluster=cluster_name)
         ticktime = self.cluster.settings.ticktime
         files = CookieFiles(cookie_file, cookie, Reporter(), self._warn_if_weak)
         self._wire = TransportConfig(

@@ -50,7 +50,7 @@ def connect(
     Raises:
         NotConnected: The address or the cookie is missing or invalid.
         ClusterUnreachable: No node has answered in time.
-        AuthenticationFailed: The nodes reject the cookie or the certificate.
+        AuthenticationFailed: The nodes reject the cookie, the certificate or the cluster name.
         IncompatibleBuild: The nodes have an incompatible version of Mesh.
         ClientError: This program is a node, hosts entities, or has local members of a group. Or it
             cannot start a thread.

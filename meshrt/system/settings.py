@@ -86,6 +86,16 @@ class Verbatim(Text):
     keeps_whitespace = True
 
 
+class Label(Text):
+    """A short name that is safe in any message. The default is ""."""
+
+    def get(self) -> str:
+        text = self.text()
+        if len(text) > 64 or not (text.isascii() and all(c.isalnum() or c in "._-" for c in text)):
+            raise self._invalid("at most 64 ASCII letters, digits, dots, hyphens or underscores")
+        return text
+
+
 class Choice(Setting):
     """A word from `choices`."""
 
@@ -281,6 +291,7 @@ TLS_CERT = Verbatim("MESH_TLS_CERT")
 TLS_KEY = Verbatim("MESH_TLS_KEY")
 
 # Membership.
+CLUSTER_NAME = Label("MESH_CLUSTER_NAME")
 DISCOVERY_INTERVAL_MS = Milliseconds("MESH_DISCOVERY_INTERVAL_MS", default=5000, minimum=1)
 JOIN_TIMEOUT_MS = Milliseconds("MESH_JOIN_TIMEOUT_MS", default=15_000, minimum=0)
 NET_TICKTIME_MS = Milliseconds("MESH_NET_TICKTIME_MS", default=60_000, minimum=50)

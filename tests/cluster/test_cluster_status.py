@@ -250,3 +250,11 @@ def test_control_characters_in_names_are_escaped() -> None:
     assert [line for line in lines if line.startswith("unauthenticated")] == [
         "unauthenticated connections: 3"
     ]
+
+
+def test_command_needs_the_cluster_name(member: type[Member]) -> None:
+    a = member("a", MESH_CLUSTER_NAME="shop")
+    assert status(a.name, MESH_CLUSTER_COOKIE=COOKIE, MESH_CLUSTER_NAME="shop")[0] == 0
+    for name, text in [("", "`shop` on that node and unset here"), ("a b", "must be at most 64")]:
+        code, _, errors = status(a.name, MESH_CLUSTER_COOKIE=COOKIE, MESH_CLUSTER_NAME=name)
+        assert code != 0 and text in errors

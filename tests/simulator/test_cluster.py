@@ -105,6 +105,11 @@ def test_weak_cookie_gets_one_warning_unless_the_node_is_bound_to_loopback() -> 
     ]
 
 
+def test_dialling_node_logs_both_cluster_names() -> None:
+    trace = "".join(traces(COOKIES, "--sim-seed", "0").values())
+    assert re.search("a@a:4370.* is `live` on that node and `staging` here", trace)
+
+
 def test_typed_monitors_work_across_nodes() -> None:
     traces("cluster/monitors.test.mpl", "--sim-seed", "0")
 

@@ -35,6 +35,7 @@ from meshrt.node.wire.transport import TlsConnection
 from meshrt.system.settings import (
     CLUSTER_COOKIE,
     CLUSTER_COOKIE_FILE,
+    CLUSTER_NAME,
     CLUSTER_PORT,
     CONNECT,
     TLS_CA,
@@ -141,7 +142,9 @@ def _transport(target: Target, address: names.NodeName) -> TransportConfig:
         cookie = _cookie(target, address)
         # A node from before clients would take a peer without `TOOL` for a member.
         flags = TOOL | CLIENT | EXTENDED
-        identity = Identity(_client_name(), secrets.randbits(32) or 1, cookie, flags)
+        identity = Identity(
+            _client_name(), secrets.randbits(32) or 1, cookie, flags, cluster=CLUSTER_NAME.get()
+        )
         authority = configured_authority()
         context = None if authority is None else authority.client_context()
     except (NoCookie, BadCertificate, ValueError) as error:
@@ -234,6 +237,8 @@ async def _look_up(host: str, port: int) -> list[str]:
 
 def _explain(failure: DialFailed, address: names.NodeName, *, has_worked: bool) -> ConnectFailed:
     reason = printable(failure.reason)
+    if failure.rejection == Rejection.OTHER_CLUSTER:
+        return ConnectFailed(UNAUTHENTICATED, f"the node at {address} {reason}")
     if failure.is_cookie_rejected:
         return ConnectFailed(
             UNAUTHENTICATED,

@@ -27,6 +27,9 @@ SERVES_CLIENTS = 8
 EXTENDED = 16
 """The handshake flag of a peer that accepts the messages that were added after Mesh 0.3.0."""
 
+NAMED_CLUSTER = 32
+"""The handshake flag of a peer whose nonce ends with the hash of its cluster's name."""
+
 
 @dataclass(frozen=True, slots=True)
 class PeerInfo:

@@ -19,10 +19,14 @@ dialled host sees one HMAC and can mount an offline guessing attack on a weak co
 During a cookie rotation, A accepts a proof for either of two cookies, and answers with the one that
 matched.
 
+Both sides must have the same cluster name, or none. Its hash replaces the end of the nonce, where T
+covers it. Mesh 0.3.0 would close the connection without a reason if it were a field of its own.
+
 Machine  State           Event              Next            Action
 -------  --------------  -----------------  --------------  ------------------------------------
 I        START           start()            HELLO_SENT      HELLO
 I        HELLO_SENT      CHALLENGE          PROOF_SENT      check version and name; PROOF
+I        HELLO_SENT      another cluster    REFUSED         event Refused
 I        HELLO_SENT      REFUSE             REFUSED         event Refused
 I        PROOF_SENT      valid PROOF        ESTABLISHED     event Established
 I        PROOF_SENT      REFUSE             REFUSED         event Refused
@@ -55,9 +59,10 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from meshrt.node.wire import names
-from meshrt.node.wire.connection import PeerInfo
+from meshrt.node.wire.connection import NAMED_CLUSTER, PeerInfo
 from meshrt.node.wire.messages import PROTOCOL_VERSION
 from meshrt.node.wire.reauthentication import Reauthentication
+from meshrt.system.settings import CLUSTER_NAME
 from meshrt.system.terminal import escape_controls
 
 MAX_HANDSHAKE_MESSAGE: Final = 4096
@@ -65,6 +70,7 @@ MAX_HANDSHAKE_MESSAGE: Final = 4096
 _MAGIC: Final = b"MESHDIST"
 _HELLO, _CHALLENGE, _PROOF, _REFUSE = 1, 2, 3, 4
 _NONCE_SIZE: Final = 32
+_CLUSTER_HASH_SIZE: Final = 8
 _PROOF_SIZE: Final = 32
 _INITIATOR_LABEL: Final = b"mesh-I"
 _ACCEPTOR_LABEL: Final = b"mesh-A"
@@ -95,6 +101,7 @@ class Rejection(enum.IntEnum):
     ALREADY_CONNECTING = 5
     NAME_IN_USE = 6
     UNAVAILABLE = 7
+    OTHER_CLUSTER = 8
 
 
 _NAMING = (Rejection.ALREADY_CONNECTED, Rejection.ALREADY_CONNECTING)
@@ -117,6 +124,7 @@ class Identity:
     """A node's identity, and the secret that it shares with its peers.
 
     As an acceptor, the node also admits peers that know `second_cookie`, unless that is empty.
+    `cluster` is the name of its cluster, or empty.
 
     Raises ValueError if the cookie is empty or not valid Unicode, the creation is not a positive
     32-bit number, or the name is invalid.
@@ -127,6 +135,7 @@ class Identity:
     cookie: str = field(repr=False)
     flags: int = 0
     second_cookie: str = field(default="", repr=False)
+    cluster: str = ""
 
     def __post_init__(self) -> None:
         if not self.cookie:
@@ -186,7 +195,10 @@ class _Machine:
         self.state = State.START
         self._identity = identity
         self._certificate_hash = certificate_hash
-        self._nonce = nonce if nonce is not None else secrets.token_bytes(_NONCE_SIZE)
+        digest = hashlib.sha256(identity.cluster.encode()).digest()
+        self._cluster_hash = digest[:_CLUSTER_HASH_SIZE] if identity.cluster else b""
+        nonce = nonce if nonce is not None else secrets.token_bytes(_NONCE_SIZE)
+        self._nonce = nonce[: _NONCE_SIZE - len(self._cluster_hash)] + self._cluster_hash
         self._buffer = b""
         self._out = b""
         self._transcript = hashlib.sha256()
@@ -242,8 +254,9 @@ class _Machine:
 
     def _introduction(self) -> bytes:
         name = self._identity.name.encode()
+        flags = self._identity.flags | (NAMED_CLUSTER if self._cluster_hash else 0)
         return (
-            _HEAD.pack(PROTOCOL_VERSION, self._identity.flags, len(name))
+            _HEAD.pack(PROTOCOL_VERSION, flags, len(name))
             + name
             + _CREATION.pack(self._identity.creation)
             + self._nonce
@@ -262,6 +275,10 @@ class _Machine:
             raise HandshakeFailed("malformed handshake message") from None
         (creation,) = _CREATION.unpack_from(data, at + size)
         return PeerInfo(name, creation, flags, version, dialled)
+
+    def _is_same_cluster(self, peer: PeerInfo, introduction: bytes) -> bool:
+        peer_hash = introduction[-_CLUSTER_HASH_SIZE:] if peer.flags & NAMED_CLUSTER else b""
+        return peer_hash == self._cluster_hash
 
     def _transcript_hash(self) -> bytes:
         transcript = self._transcript.copy()
@@ -342,6 +359,9 @@ class Initiator(_Machine):
             text = f"unsupported protocol version {peer.version}, expected {PROTOCOL_VERSION}"
             raise HandshakeFailed(text)
         _check_peer_name(peer)
+        if not self._is_same_cluster(peer, payload):
+            # Only Mesh 0.3.0, which has no cluster name, accepts a HELLO from another cluster.
+            return [self._refused(Rejection.OTHER_CLUSTER, _other_cluster(""))]
         if peer.name == self._identity.name:
             raise SelfConnection("the peer has this node's own name", peer.name)
         self._check_name(peer.name)
@@ -360,8 +380,13 @@ class Initiator(_Machine):
         text = payload[2:].decode(errors="backslashreplace")
         if self.state is State.HELLO_SENT and payload[1] in _NAMING:
             self._check_name(text)
+        return [self._refused(payload[1], escape_controls(text))]
+
+    def _refused(self, reason: int, text: str) -> Refused:
         self.state = State.REFUSED
-        return [Refused(payload[1], escape_controls(text))]
+        if reason == Rejection.OTHER_CLUSTER:
+            text += f" and {_show_cluster(self._identity.cluster)} here"
+        return Refused(reason, text)
 
     def _check_name(self, name: str) -> None:
         """Check that the name that the acceptor reports is the one that was dialled."""
@@ -428,6 +453,8 @@ class Acceptor(_Machine):
             _check_peer_name(peer)
         except HandshakeFailed as failure:
             return [self._refuse(Rejection.BAD_NAME, str(failure))]
+        if not self._is_same_cluster(peer, payload):
+            return [self._refuse(Rejection.OTHER_CLUSTER, _other_cluster(self._identity.cluster))]
         if peer.name == self._identity.name and peer.creation == self._identity.creation:
             return [self._refuse(Rejection.OWN_NAME, "a node cannot connect to itself")]
         if peer.name == self._identity.name:
@@ -441,6 +468,14 @@ class Acceptor(_Machine):
         self._send(bytes([_REFUSE, reason]) + text.encode()[:1024])
         self.state = State.REFUSED
         return Refused(reason, text)
+
+
+def _other_cluster(name: str) -> str:
+    return f"the cluster names differ: {CLUSTER_NAME} is {_show_cluster(name)} on that node"
+
+
+def _show_cluster(name: str) -> str:
+    return f"`{name}`" if name else "unset"
 
 
 def _check_peer_name(peer: PeerInfo) -> None:

@@ -79,6 +79,22 @@ def test_a_proof_with_an_empty_key_does_not_match_an_absent_second_cookie() -> N
         acceptor.receive(initiator.data_to_send())
 
 
+@pytest.mark.parametrize(("here", "there"), [("a", "b"), ("a", ""), ("", "b")])
+def test_acceptor_rejects_another_cluster(here: str, there: str) -> None:
+    initiator, acceptor = pair(replace(ALICE, cluster=here), replace(BOB, cluster=there))
+    acceptor.receive(initiator.data_to_send())
+    (event,) = initiator.receive(acceptor.data_to_send())
+    assert event.reason == Rejection.OTHER_CLUSTER
+    assert event.text.endswith(f"`{there}` on that node and `{here}` here".replace("``", "unset"))
+
+
+def test_initiator_sends_no_proof_to_an_acceptor_that_ignores_the_cluster_name() -> None:
+    initiator, _ = pair(replace(ALICE, cluster="shop"))
+    initiator.data_to_send()
+    (event,) = initiator.receive(say_hello(*pair()))
+    assert (event.reason, initiator.data_to_send()) == (Rejection.OTHER_CLUSTER, b"")
+
+
 def test_handshake_accepts_one_byte_at_a_time() -> None:
     initiator, acceptor = pair(expected=None)
     events = []

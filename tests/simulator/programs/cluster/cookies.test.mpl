@@ -1,10 +1,11 @@
-# Changes of the cookies of running nodes and clients.
+# Cookie rotation, weak cookies and cluster names.
 
 from Nodes import connect, node, on, peers
 
 @python("os.chmod") fn chmod(path :: String, mode :: Int) -> ()
 
 let old = "the cookie before the rotation"
+
 let new = "the cookie after the rotation"
 
 fn write(path :: String, cookie :: String) do
@@ -66,5 +67,24 @@ test("nodes start with weak cookies, and one gets a weak cookie later") do
     Sim.start("d", %{"MESH_NODE_BIND" => "127.0.0.1"}, fn -> Node.start("n@d:1", "short") end)
     Sim.start("e", %{"MESH_NODE_BIND" => "0.0.0.0"}, fn -> Node.start("n@localhost:1", "short") end)
     Timer.sleep(1000)
+  end)
+end
+
+test("two named clusters with one cookie and one seed stay apart") do
+  Sim.run(fn ->
+    for (machine, cluster) in [("a", "live"), ("b", "staging"), ("c", "live")] do
+      Sim.start(machine, %{"MESH_CLUSTER_NAME" => cluster}, fn ->
+        Sim.note("mode", Node.start_from_env().unwrap().mode)
+      end)
+    end
+    Sim.eventually("the nodes start", 5000, fn -> Sim.notes("mode").size() == 3 end)
+    assert(connect("b", "a") != 0)
+    assert_eq(["a", "b", "c"].map(peers), [[node("c")], [], [node("a")]])
+    Sim.start("x", %{"MESH_CLUSTER_NAME" => "staging"}, fn -> Timer.sleep(3600000) end)
+    let join = fn machine ->
+      on("x", fn -> Node.start_client(machine, Env.get("MESH_CLUSTER_COOKIE", "")) end)
+    end
+    assert("${join("a")}".contains("is `live` on that node and `staging` here"))
+    assert(join("b").is_ok())
   end)
 end
