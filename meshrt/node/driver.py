@@ -143,7 +143,7 @@ class Node:
             do.Dial: self._dial_soon,
             do.Close: self._close,
             do.Notify: self._notify,
-            do.MembershipChanged: lambda _effect: None,
+            do.MembershipChanged: _update_node_feed,
             do.AddLink: lambda e: local(e.number).add_link(self.pid(e.remote)),
             do.DropLink: lambda e: local(e.number).remove_link(self.pid(e.remote)),
             do.SignalExit: self._signal_exit,
@@ -519,10 +519,6 @@ class Node:
                     self._actions[effect.__class__](effect)
         finally:
             self._flushing = False
-        if (feed := FEEDS.get(NODES)) is not None:
-            nodes = dict.fromkeys(self.cluster.nodes())
-            feed.update([name for name in feed.members if name not in nodes], False)
-            feed.update(nodes, True)
         self._announce_change()
         if self.cluster.is_started:
             self._set_alarm()
@@ -573,6 +569,11 @@ class Node:
     def _signal_down(self, effect: do.SignalDown) -> None:
         reason = reason_from_wire(effect.reason, self)
         local(effect.number).down(effect.ref, self.pid(effect.target), reason)
+
+
+def _update_node_feed(effect: do.MembershipChanged) -> None:
+    if NODES in FEEDS:
+        FEEDS[NODES].update((effect.name,), effect.has_joined)
 
 
 def _make_credentials() -> tuple[Contexts, Renewable[Contexts] | None]:
