@@ -24,7 +24,7 @@ from meshrt.node.client.current import (
 )
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
 from meshrt.node.joining import wait_for_peers
-from meshrt.node.remote_pid import RemotePid, pid_to_triple
+from meshrt.node.remote_pid import RemotePid, pid_to_triple, reason_from_wire
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.name_table import is_global_name
@@ -207,7 +207,8 @@ def spawn(
 ) -> Generator[Any, Any, Pid]:
     """Spawn `function` (name, arity, signature) on the node `where`, and return its pid.
 
-    If `where` is this node, `entry` is spawned directly. Returns the null pid on failure.
+    If `where` is this node, `entry` is spawned directly. Returns the null pid on failure. If
+    `linked` is true, `me` then receives an exit signal, as if the new process had crashed.
     """
     node = _hosting_node("spawn a process on a node")
     if where == self_name() and where:
@@ -216,8 +217,14 @@ def spawn(
             me.link(process)
         return process
     yield from _reach(me, node, where)
-    triple: PidTriple | None = yield from node.spawn(me, where, linked, function, args)
-    return NULL_PID if triple is None else node.pid(triple)
+    outcome = yield from node.spawn(me, where, linked, function, args)
+    if isinstance(outcome, PidTriple):
+        return node.pid(outcome)
+    if linked:
+        me.add_link(NULL_PID)
+        me.exit(NULL_PID, reason_from_wire(outcome, node), linked=True)
+        me.raise_pending()
+    return NULL_PID
 
 
 def call(

@@ -23,7 +23,7 @@ from meshrt.node import responsiveness
 from meshrt.node.sending import unsendable_message
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION, NOPROC
-from meshrt.node.wire.messages import Call, CallReply, Request
+from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request, WireReason
 from meshrt.process.behaviours.call_failure import with_crash_site
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
@@ -35,7 +35,6 @@ if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
     from meshrt.node.state.session import Session
     from meshrt.node.wire.connection import Connection
-    from meshrt.node.wire.messages import PidTriple
 
 
 class Host(Protocol):
@@ -132,8 +131,8 @@ class Requests:
         linked: bool,
         function: tuple[str, int, str],
         args: tuple[Any, ...],
-    ) -> Generator[Any, Any, PidTriple | None]:
-        """Spawn a process on another node. Return its triple, or None on failure.
+    ) -> Generator[Any, Any, PidTriple | WireReason]:
+        """Spawn a process on another node. Return its triple, or the reason for the failure.
 
         The timeout restarts whenever that node starts a process. See `state.timeouts`.
         """
@@ -149,14 +148,14 @@ class Requests:
                 break
             if since == before:
                 self._host.report(f"spawn on {node} failed: timed out after {seconds:g} s")
-                return None
+                return NOCONNECTION
 
         def begin(key: int) -> None:
             request = cluster.spawn(key, node, me.number, linked, function, args, since)
             self._send_request(request, cluster.withdraw_spawn)
 
-        child: PidTriple | None = yield from self.call(me, begin)
-        if session is not None and child is not None:
+        child: PidTriple | WireReason = yield from self.call(me, begin)
+        if session is not None and isinstance(child, PidTriple):
             self._spawned_at[session.connection] = trio.current_time()
         return child
 

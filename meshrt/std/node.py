@@ -348,7 +348,11 @@ def spawn_link(
 ) -> Generator[Any, Any, Pid]:
     """Spawn an actor like `Node.spawn`, and link it to the calling process before it starts.
 
-    Example: Process.alive(Node.spawn_link("shop@localhost:4370", idle)) == false
+    If the spawn fails, the caller receives an exit signal from the null pid, as with Erlang's
+    `spawn_link/4`. The reason is `refused: …` if the node does not have the actor, and otherwise
+    `noconnection`. A caller that traps exits continues, and the result is the null pid.
+
+    Example: Job.await(Job.async(fn -> Node.spawn_link("shop@localhost:4370", idle) end)).is_err()
     """
     from meshrt.node import api
 

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from meshrt.node.state.calls import CallRequests
 from meshrt.node.state.duplicate_nodes import DuplicateNodes
 from meshrt.node.state.effects import (
+    NOCONNECTION,
     Announce,
     Close,
     Effect,
@@ -364,13 +365,13 @@ class Cluster:
     ) -> int | None:
         """Spawn `function` (name, arity, signature) on `node` for the local process `requester`.
 
-        `key` is resolved with a `PidTriple`, or with None on failure. Returns the request number
-        for `withdraw_spawn`, or None if the node is not connected.
+        `key` is resolved with a `PidTriple`, or with the `WireReason` of the failure. Returns the
+        request number for `withdraw_spawn`, or None if the node is not connected.
         """
         session = self.sessions.find(node)
         if session is None:
             self._emit(Report(f"spawn on {node} failed: not connected"))
-            self._emit(Resolve(key, None))
+            self._emit(Resolve(key, NOCONNECTION))
             return None
         requester_pid = self.own_pid(requester)
         return self._spawns.start(key, session, requester_pid, linked, function, args, now)

@@ -18,7 +18,6 @@ from meshrt.node.state.effects import (
     Emit,
     Report,
     Resolve,
-    SignalExit,
     Transmit,
 )
 from meshrt.node.state.session import Session
@@ -62,8 +61,8 @@ class SpawnRequests:
     ) -> int:
         """Request a process that runs `function` (name, arity, signature).
 
-        Returns the request number. `key` is later resolved with a `PidTriple`, or with None on
-        failure.
+        Returns the request number. `key` is later resolved with a `PidTriple`, or with the
+        `WireReason` of the failure.
         """
         self._count += 1
         name, arity, signature = function
@@ -99,7 +98,7 @@ class SpawnRequests:
         if not reply.ok:
             if request.key is not None:
                 self._emit(Report(f"spawn on {session.name} failed: {reply.text}"))
-                self._emit(Resolve(request.key, None))
+                self._emit(Resolve(request.key, WireReason("error", f"refused: {reply.text}")))
             return
         child = session.triple(reply.number)
         if request.key is None:
@@ -121,13 +120,8 @@ class SpawnRequests:
             self._release(number, request)
             if request.key is None:
                 continue
-            spawn = request.spawn
             self._emit(Report(f"spawn on {session.name} failed: the connection was lost"))
-            self._emit(Resolve(request.key, None))
-            if spawn.linked:
-                nobody = session.triple(0)
-                signal = SignalExit(spawn.requester.number, nobody, NOCONNECTION, False)
-                self._emit(signal)
+            self._emit(Resolve(request.key, NOCONNECTION))
 
     def process_exited(self, number: int, reason: WireReason) -> None:
         """Abandon the pending requests of the local process `number`, which has exited."""
@@ -142,7 +136,7 @@ class SpawnRequests:
             if request.key is not None:
                 text = f"timed out after {self._timeouts.seconds:g} s"
                 self._emit(Report(f"spawn on {request.session.name} failed: {text}"))
-                self._emit(Resolve(request.key, None))
+                self._emit(Resolve(request.key, NOCONNECTION))
                 request.key = None
 
     def next_deadline(self) -> float | None:

@@ -9,6 +9,7 @@ import pytest
 
 from meshrt.node import responsiveness
 from meshrt.node.driver import Node
+from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.wire.messages import CallReply, Request
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.process import Process
@@ -33,7 +34,9 @@ def test_service_replies_to_a_hung_peer_without_blocking() -> None:
 def test_spawn_times_out_while_the_send_buffer_is_full(capfd: pytest.CaptureFixture[str]) -> None:
     def test(me: Process, node: Node, hung: Line, healthy: Line) -> Steps:
         node.cluster.settings = replace(node.cluster.settings, spawn_time=0.01)
-        assert (yield from node.spawn(me, hung.peer.name, False, ("f", 0, "()"), ())) is None
+        assert (
+            yield from node.spawn(me, hung.peer.name, False, ("f", 0, "()"), ())
+        ) is NOCONNECTION
 
     with_peers(test)
     assert "spawn on a@h:1 failed: timed out after 0.01 s" in capfd.readouterr().err

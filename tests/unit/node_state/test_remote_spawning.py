@@ -55,7 +55,7 @@ def test_rejected_spawn_is_logged_and_returns_no_pid() -> None:
     lab.hear(peer, SpawnReply(request.request, False, 0, "no such function"))
     assert lab.take() == [
         do.Report(f"spawn on {PEER} failed: no such function"),
-        do.Resolve(key, None),
+        do.Resolve(key, WireReason("error", "refused: no such function")),
     ]
 
 
@@ -63,7 +63,7 @@ def test_spawn_on_a_disconnected_node_returns_no_pid() -> None:
     lab = Lab()
     key = lab.key()
     lab.cluster.spawn(key, PEER, 1, True, FUNCTION, (), lab.now)
-    assert lab.results() == {key: None}
+    assert lab.results() == {key: NOCONNECTION}
 
 
 def test_node_loss_fails_a_pending_spawn() -> None:
@@ -72,10 +72,7 @@ def test_node_loss_fails_a_pending_spawn() -> None:
         peer = lab.peer(PEER)
         key, _ = ask(lab, linked=linked)
         lab.lose(peer)
-        effects = lab.take()
-        assert do.Resolve(key, None) in effects
-        signals = [effect for effect in effects if isinstance(effect, do.SignalExit)]
-        assert [(s.number, s.reason) for s in signals] == [(1, NOCONNECTION)] * linked
+        assert lab.results() == {key: NOCONNECTION}
 
 
 def test_linked_child_is_signalled_if_the_requester_exits_before_the_reply() -> None:
@@ -94,7 +91,7 @@ def test_linked_child_is_signalled_if_the_reply_arrives_after_the_timeout() -> N
     peer.last_received = 1e9
     key, request = ask(lab, linked=True)
     lab.wait(SETTINGS.spawn_time)
-    assert lab.results() == {key: None}
+    assert lab.results() == {key: NOCONNECTION}
     signal = Exit(lab.own(1), PidTriple(PEER, 1, 50), NOCONNECTION, True)
     assert reply(lab, peer, request) == [do.Transmit(peer, signal)]
 

@@ -8,6 +8,7 @@ actor idle() do
 end
 
 fn main() do
+  Process.trap_exit(true)
   println("${Process.alive(spawn_link("nowhere@localhost:4370", idle))}")
   println("${Process.alive(Process.spawn_link(idle))}")
 end
