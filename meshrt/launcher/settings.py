@@ -12,6 +12,7 @@ from pathlib import Path
 
 from meshrt.node import bootstrap
 from meshrt.node.bootstrap import BadEnvironment, Plan
+from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.cookies import configured_cookie, local_cookie_path
 from meshrt.system import settings
@@ -28,18 +29,17 @@ def node_plans(host_name: str, count: int) -> list[Plan]:
 
     Their cookie is empty if the environment has none. Raises `BadEnvironment` or `NoCookie`.
     """
-    if (
-        settings.DISCOVERY_SEED.is_set()
-        or settings.NODE_NAME.is_set()
-        or settings.NODE_HOST.is_set()
-    ):
+    identity = settings.DISCOVERY_SEED, settings.NODE_NAME, settings.NODE_HOST
+    has_identity = any(setting.is_set() for setting in identity)
+    if has_identity or settings.PEERS.is_set():
         first = bootstrap.plan(host_name)
-        part, _, address = first.name.partition("@")
-        part, host = part + "-", address.removesuffix(f":{first.port}")
     else:
         cookie, port = configured_cookie() or "", bootstrap.cluster_port()
         first = Plan("", cookie, "", port, settings.CLUSTER_COOKIE_FILE.get())
-        part, host = "node", "127.0.0.1"
+    part, host = "node", "127.0.0.1"
+    if has_identity or not all(names.is_loopback(peer.host) for peer in configured_peers()):
+        part, _, address = first.name.partition("@")
+        part, host = part + "-", address.removesuffix(f":{first.port}")
     _, admin_port = settings.ADMIN.get() or ("", 0)
     ranges = (settings.CLUSTER_PORT, first.port, count), (settings.ADMIN, admin_port, count + 1)
     for setting, port, size in ranges:

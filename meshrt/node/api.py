@@ -29,6 +29,7 @@ from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.name_table import is_global_name
 from meshrt.node.state.session import CONNECTED, REFUSED
+from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
 from meshrt.process.behaviours import subscriptions
@@ -94,7 +95,8 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
         status = BootstrapStatus("cluster", self_name(), startup_plan.seed, startup_plan.port)
         # The peers that are connected already may send work during the wait.
         started()
-        yield from me.trio(wait_for_peers, node, startup_plan.peers)
+        peers = [*startup_plan.peers, *map(str, configured_peers())]
+        yield from me.trio(wait_for_peers, node, peers)
         return Ok(status)
     if is_client():
         return Err("this program is a client, so it cannot be a node. Start only one of the two")

@@ -1,4 +1,4 @@
-"""Node configuration from environment variables: name, cookie and discovery seed.
+"""Node configuration from environment variables: name, cookie, discovery seed and peers.
 
 Setting `MESH_CLUSTER_COOKIE` or `MESH_CLUSTER_COOKIE_FILE` enables clustering. Without any of the
 cluster variables, the program runs standalone. A partial configuration is an error, so that a typo
@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.cookies import NoCookie, configured_cookie
 from meshrt.system.settings import (
@@ -27,6 +28,7 @@ from meshrt.system.settings import (
     NODE_HOST,
     NODE_NAME,
     NODES,
+    PEERS,
     InvalidSetting,
 )
 
@@ -63,40 +65,43 @@ def plan(host_name: str) -> Plan:
     """
     port = cluster_port()
     try:
-        cookie = configured_cookie()
-    except NoCookie as error:
+        cookie, peers = configured_cookie(), configured_peers()
+    except (NoCookie, names.InvalidName) as error:
         raise BadEnvironment(str(error)) from None
     seed = DISCOVERY_SEED.get()
     if cookie is None:
         hints = [
-            hint for hint in (DISCOVERY_SEED, NODE_NAME, NODE_HOST, CLUSTER_PORT) if hint.is_set()
+            hint
+            for hint in (DISCOVERY_SEED, PEERS, NODE_NAME, NODE_HOST, CLUSTER_PORT)
+            if hint.is_set()
         ]
         if hints:
             raise BadEnvironment(
                 f"{hints[0]} is set, but neither {CLUSTER_COOKIE} nor {CLUSTER_COOKIE_FILE} is"
             )
         return Plan(port=port)
-    if not seed:
+    if not seed and not peers:
         raise BadEnvironment(
             f"a cookie is set, but {DISCOVERY_SEED} is not set. Set it to a DNS name of all nodes, "
-            f"or set {NODES}=1 for a single machine"
+            f"list the nodes in {PEERS}, or set {NODES}=1 for a single machine"
         )
     text = _name(host_name, port)
     try:
         name = names.parse(text)
     except names.InvalidName as error:
         raise BadEnvironment(str(error)) from None
-    if name.port != port:
+    # Only discovery needs the same port on all nodes.
+    if name.port != port and (seed or CLUSTER_PORT.is_set()):
         raise BadEnvironment(
             f"the port of {text} is {name.port}, but the cluster port is {port} ({CLUSTER_PORT})"
         )
-    return Plan(text, cookie, seed, port, CLUSTER_COOKIE_FILE.get())
+    return Plan(text, cookie, seed, name.port, CLUSTER_COOKIE_FILE.get())
 
 
 def is_configured() -> bool:
     """Return whether the launcher or the environment makes this OS process a node."""
     has_cookie = CLUSTER_COOKIE.is_set() or CLUSTER_COOKIE_FILE.is_set()
-    has_identity = DISCOVERY_SEED.is_set() or NODE_NAME.is_set()
+    has_identity = DISCOVERY_SEED.is_set() or PEERS.is_set() or NODE_NAME.is_set()
     return bool(LAUNCHED) or (has_cookie and has_identity)
 
 

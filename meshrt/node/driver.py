@@ -48,6 +48,7 @@ from meshrt.node.service_requests import DELIVERY, serve_delivery
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
+from meshrt.node.static_peers import StaticPeers, configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.connection import EXTENDED, SERVES_CLIENTS, TRACING
 from meshrt.node.wire.cookies import CookieFiles
@@ -110,6 +111,7 @@ class Node:
         self._wire: TransportConfig | None = None
         self._listener: Listener | None = None
         self.discovery: DiscoveryTask | None = None
+        self._static_peers = StaticPeers((), 0.0, self.report)
         self._changed: trio.Event | None = None
         self._serving = trio.CancelScope()
         self._alarm = trio.CancelScope()
@@ -204,6 +206,7 @@ class Node:
         try:
             name = names.parse(text, allow_port_zero=True)
             cluster_name = CLUSTER_NAME.get()
+            peers = [peer.text for peer in configured_peers()]
             # Validate the identity now, with a placeholder if the port is not known yet.
             Identity(name.with_port(1).text if name.port == 0 else text, creation, cookie)
         except ValueError as error:
@@ -255,6 +258,11 @@ class Node:
             self.discovery.on_change = self._announce_change
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
         self.nursery.start_soon(self._run_timer)
+        due = self.started_at + self.cluster.settings.join_time
+        self._static_peers = StaticPeers(peers, due, self.report)
+        for peer in peers:
+            self.cluster.join(peer, self.now)
+        self.flush()
         IS_SERVER.value = True
         entity_hooks.node_started()
         return STARTED
@@ -437,6 +445,7 @@ class Node:
             self._connections.discard(connection)
         else:
             self.nursery.start_soon(connection.run, self)
+            self._static_peers.on_connected(connection.peer.name)
             self.group_events.connection_opened(connection)
             entity_hooks.connections_changed()
             report_gap(f"the node {connection.peer.name} was not connected until now")
@@ -502,6 +511,8 @@ class Node:
     def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
         """Report a failed dial to the cluster."""
         outcome = outcome_of(failure)
+        if self.cluster.sessions.is_dialling(name, attempt):
+            self._static_peers.on_dial_failed(name, outcome, failure.reason, self.now)
         self.cluster.dial_did_fail(name, attempt, outcome, failure.reason, self.now)
         self.flush()
         scheduler.wake()

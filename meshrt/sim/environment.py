@@ -71,6 +71,9 @@ def _initial_variables(incarnation: Incarnation) -> dict[str, str]:
         # The trace has its own events for peers that join and leave.
         settings.LOG.name: "mesh.node=warning",
     }
+    if settings.PEERS.text(explicit):
+        # Discovery would hide a mistake in the list.
+        del defaults[settings.DISCOVERY_SEED.name]
     if settings.CLUSTER_COOKIE_FILE.name not in explicit:
         defaults[settings.CLUSTER_COOKIE.name] = "the cookie of a simulated cluster"
     variables = defaults | dict(sim.options.timeouts) | explicit

@@ -55,6 +55,8 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
     already started, -2 if it cannot listen on the address, and -3 if the name is malformed or the
     cookie is empty. If `MESH_NODE_BIND` is set, the node listens on that address instead.
 
+    The node dials the nodes in `MESH_PEERS` in the background. An invalid list also returns -3.
+
     Example: Node.start("shop@localhost:0", "") == -3
     """
     from meshrt.node import api
@@ -77,7 +79,9 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     `mode` is `cluster`, or `standalone` if no variable is set. Returns `Err` if the configuration
     is invalid. Under `meshc run --nodes`, the node needs no variables.
 
-    The call returns once the node has connected to the other nodes of its launcher and of the seed,
+    `MESH_PEERS` can replace the seed. It lists node names, whose ports may differ, with commas.
+
+    The call returns once the node has connected to the nodes of its launcher, seed and list,
     and knows their global names. After 15 seconds (`MESH_JOIN_TIMEOUT_MS`), it logs the missing
     nodes and returns `Ok` as well.
 

@@ -60,11 +60,16 @@ def test_program_that_is_not_a_node_cannot_share_a_store(shared_cluster: Cluster
     assert any(re.match(refused, call_from_program()) for _ in range(ATTEMPTS))
 
 
-def test_seed_on_another_machine_needs_a_store_setting(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("variable", "form"), [("MESH_DISCOVERY_SEED", "{}"), ("MESH_PEERS", "a@{}:1")]
+)
+def test_seed_on_another_machine_needs_a_store_setting(
+    variable: str, form: str, tmp_path: Path
+) -> None:
     (tmp_path / "main.mpl").write_text(COUNTER)
     environment = {name: value for name, value in os.environ.items() if name != "MESH_STORE"}
     # The address is reserved for documentation (RFC 5737).
-    environment["MESH_DISCOVERY_SEED"] = "192.0.2.1"
+    environment[variable] = form.format("192.0.2.1")
     ran = forking.meshc(["run", "main.mpl"], tmp_path, environment)
     assert re.fullmatch(r"Err\(Refused\(.*192\.0\.2\.1.*Set MESH_STORE.*\n", ran.stdout), ran.stderr
     assert not (tmp_path / ".mesh" / "store.db").exists()

@@ -119,6 +119,16 @@ def test_actors_and_names_under_single_faults() -> None:
     traces("cluster/faults.test.mpl")
 
 
+def test_static_peers_are_dialled_until_they_are_up() -> None:
+    trace = traces("cluster/static_peers.test.mpl", "--sim-seed", "0")
+    line = "(MESH_PEERS), still trying: "
+    assert {name: text.count(line) for name, text in trace.items() if line in text} == {
+        "a peer is dialled until it starts, and again after a loss": 2,
+        "a peer rejects the node": 1,
+    }
+    assert "start: MESH_PEERS has an invalid entry" in trace["an invalid entry fails the start"]
+
+
 def test_starting_node_waits_for_its_peers() -> None:
     trace = traces(JOINING, "--sim-seed", "0")
     line = "start: continuing without 10.0.0.1 after 15 s (MESH_JOIN_TIMEOUT_MS)"

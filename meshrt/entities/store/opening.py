@@ -21,8 +21,10 @@ from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.entities.store.sqlite_database import MEMORY
 from meshrt.entities.store.tables import SqlStore
 from meshrt.loader import package_name
+from meshrt.node.static_peers import configured_peers
+from meshrt.node.wire.names import InvalidName
 from meshrt.system.ownership import is_planted
-from meshrt.system.settings import CONNECT, DISCOVERY_SEED, STORE
+from meshrt.system.settings import CONNECT, DISCOVERY_SEED, PEERS, STORE, Setting
 
 _SQLITE: Final = "sqlite:"
 
@@ -210,7 +212,11 @@ class _LocalStore(SqliteProcessStore):
         if self.may_create and self._setting is None:
             _check_default_path()
             if self._seed:
-                await _check_seed(self._seed)
+                await _check_host(DISCOVERY_SEED, self._seed)
+            # The start of the node reports an invalid list.
+            with suppress(InvalidName):
+                for peer in configured_peers():
+                    await _check_host(PEERS, peer.host)
         return await super().open()
 
     def create_file(self) -> bool:
@@ -241,16 +247,16 @@ def _check_default_path() -> None:
                 )
 
 
-async def _check_seed(seed: str) -> None:
-    """Reject a seed with another machine's address, because each machine would have its own store.
+async def _check_host(setting: Setting, host: str) -> None:
+    """Reject a host with another machine's address, because each machine would have its own store.
 
-    If the seed does not resolve yet, the nodes detect the mistake when they compare identifiers.
+    If the host does not resolve yet, the nodes detect the mistake when they compare identifiers.
     """
     with suppress(OSError, UnicodeError):
-        for *_, place in await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM):
+        for *_, place in await trio.socket.getaddrinfo(host, None, type=socket.SOCK_STREAM):
             if not ip_address(place[0]).is_loopback:
                 raise StoreFailure(
-                    f"{DISCOVERY_SEED} resolves to {place[0]}, which is not a loopback address, "
+                    f"{setting} resolves to {place[0]}, which is not a loopback address, "
                     f"but {STORE} is not set. Set {STORE} to the same postgres:// URL on all "
                     "machines, or to sqlite:PATH if all nodes run on this machine"
                 )

@@ -79,6 +79,12 @@ def plans_with(environment: dict[str, str], host_name: str, nodes: int) -> list[
         return node_plans(host_name, nodes)
 
 
+@pytest.mark.parametrize(("host", "name"), [("localhost", "node1@127.0.0.1"), ("db", "vm-1@vm")])
+def test_names_are_reachable_for_the_static_peers(host: str, name: str) -> None:
+    environment = {"MESH_CLUSTER_COOKIE": "c", "MESH_PEERS": f"a@{host}:1"}
+    assert plans_with(environment, "vm", 2)[0].name == f"{name}:4370"
+
+
 def test_names_follow_the_machine_if_there_is_a_seed() -> None:
     assert plans_with({}, "vm", 2)[0].peers == ("node1@127.0.0.1:4370", "node2@127.0.0.1:4371")
     plans = plans_with(SEEDED | {"MESH_NODE_HOST": "fd00::1"}, "vm", 2)
@@ -92,6 +98,8 @@ def test_names_follow_the_machine_if_there_is_a_seed() -> None:
         ("MESH_ADMIN", "65534"),
         ("MESH_NODE_BIND", "[::]:1"),
         ("MESH_DISCOVERY_SEED", "a"),
+        ("MESH_PEERS", "a"),
+        ("MESH_PEERS", "a@localhost:1"),
     ],
 )
 def test_unusable_configuration_is_rejected(name: str, value: str) -> None:

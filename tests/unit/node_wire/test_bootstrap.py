@@ -48,6 +48,13 @@ def test_complete_configuration_is_read() -> None:
     assert plan(environment, "box") == Plan("a@h:5000", "c", "peers.local", 5000)
 
 
+def test_static_peers_replace_the_seed_and_the_common_port() -> None:
+    environment = {"MESH_CLUSTER_COOKIE": "c", "MESH_PEERS": "b@[::1]:1, a@h:2,"}
+    assert plan(environment | {"MESH_NODE_NAME": "a@h:2"}, "box") == Plan("a@h:2", "c", "", 2)
+    with only_variables(**environment):
+        assert bootstrap.is_configured()
+
+
 def test_cookie_is_read_from_a_private_file(tmp_path: Path) -> None:
     path = tmp_path / "cookie"
     path.write_text("of the file\n")
@@ -64,6 +71,10 @@ def test_cookie_is_read_from_a_private_file(tmp_path: Path) -> None:
     [
         ({"MESH_DISCOVERY_SEED": "s"}, "MESH_DISCOVERY_SEED is set, but neither MESH_CLUSTER_COO"),
         ({"MESH_NODE_NAME": "a@h"}, "MESH_NODE_NAME is set, but"),
+        ({"MESH_PEERS": "a@h:1"}, "MESH_PEERS is set, but"),
+        ({**COOKIE, "MESH_PEERS": "a@h:1,h:2"}, "MESH_PEERS has an invalid entry .*without @: h:2"),
+        ({**COOKIE, "MESH_PEERS": "a@h"}, "MESH_PEERS has an invalid entry .*without a port: a@h"),
+        ({"MESH_CLUSTER_COOKIE": "c", "MESH_PEERS": ","}, "list the nodes in MESH_PEERS"),
         ({"MESH_NODE_HOST": "h"}, "MESH_NODE_HOST is set, but"),
         ({"MESH_CLUSTER_PORT": "5000"}, "MESH_CLUSTER_PORT is set, but"),
         ({"MESH_CLUSTER_COOKIE": "c"}, "MESH_DISCOVERY_SEED is not set.*MESH_NODES=1"),
