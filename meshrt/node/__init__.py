@@ -15,6 +15,7 @@ placement                   rendezvous hashing of keys to nodes
 bootstrap                   node configuration from environment variables
 joining                     the wait of a starting node for its peers
 static_peers                the list of nodes in `MESH_PEERS`
+main_exit                   the warning about registrations that end with `main`
 preload                     imports at start-up, so that a running node needs none
 discovery, discovery_task   DNS discovery: its rules and its Trio task
 handshake_errors            rejection reasons, mapped between the state machine and the

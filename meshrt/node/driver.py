@@ -30,6 +30,7 @@ from meshrt.node.client_server import ClientServer
 from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
 from meshrt.node.group_events import GroupEvents
 from meshrt.node.groups import SERVICE, Groups
+from meshrt.node.main_exit import report_losses
 from meshrt.node.metrics import measure
 from meshrt.node.pending_requests import Requests
 from meshrt.node.preload import preload
@@ -140,6 +141,8 @@ class Node:
         self.group_events = GroupEvents(self)
         self.receive_group_message = self.group_events.receive
         self.start_call = partial(start_call, self)
+        if isinstance(scheduler.main, Process) and scheduler.main.alive:
+            scheduler.main.first_at_exit(partial(report_losses, self))
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
             do.Dial: self._dial_soon,

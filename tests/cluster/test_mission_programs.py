@@ -99,7 +99,7 @@ def test_registering_a_name(start: Start, ports: list[str]) -> None:
     assert observer.line() == "temp_worker: <0.0>"
     assert observer.line() == f"nodes: [app@localhost:{ports[0]}]"
     assert observer.end() == (0, [], "")
-    app.stop()
+    assert "continues without its global name `db_service`" in app.error_line()
 
 
 def test_looking_up_a_name(start: Start) -> None:
@@ -107,7 +107,6 @@ def test_looking_up_a_name(start: Start) -> None:
     app = start("whereis")
     assert partner.line() == "asked: query"
     app.stop()
-    partner.stop()
 
 
 def test_unregistering_a_name(start: Start, ports: list[str]) -> None:
@@ -123,8 +122,7 @@ def test_unregistering_a_name(start: Start, ports: list[str]) -> None:
 def test_node_monitoring(start: Start, ports: list[str]) -> None:
     partner = start_partner(start)
     app = start("monitor")
-    assert app.process.poll() is None
-    _wait_for_listener(int(ports[0]))
+    assert f"continues without its monitor of worker@localhost:{ports[1]}" in app.error_line()
     assert start("partner_bystander").line() == f"sees worker@localhost:{ports[1]}"
     partner.kill()
     # The nodedown message goes to the mailbox of `main`, which is never read. The node prints

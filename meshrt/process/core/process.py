@@ -605,7 +605,7 @@ class Process(Pid):
     def at_exit(self, callback: Callable[[Process], object]) -> None:
         """Call `callback(process)` when the process exits, or now if it already has.
 
-        Callbacks run before links and monitors are notified.
+        Callbacks run in order, before names are released and links and monitors are notified.
         """
         if self.mailbox is CLOSED:
             callback(self)
@@ -613,6 +613,10 @@ class Process(Pid):
             self._callbacks = [callback]
         else:
             self._callbacks.append(callback)
+
+    def first_at_exit(self, callback: Callable[[Process], object]) -> None:
+        """Like `at_exit` for a live process, but run before the existing callbacks."""
+        self._callbacks = [callback, *(self._callbacks or ())]
 
     def cancel_at_exit(self, callback: Callable[[Process], object]) -> None:
         """Cancel `at_exit(callback)`. The process must be alive."""
@@ -636,12 +640,12 @@ class Process(Pid):
         if scheduler.timers.by_receiver:
             scheduler.timers.cancel_for(self)
         PROCESSES.pop(self.number, None)
-        if NAMES.held:
-            NAMES.release(self)
         if self._callbacks is not None:
             callbacks, self._callbacks = self._callbacks, None
             for callback in callbacks:
                 Posted(lambda callback=callback: callback(self)).step(None)  # type: ignore[misc]
+        if NAMES.held:
+            NAMES.release(self)
         if self._links is not None or self._monitors is not None:
             links, monitors = self._links or (), self._monitors
             self._links = self._monitors = None
