@@ -148,7 +148,8 @@ class _Launcher:
             if run.pid:
                 run.close_node_ends()
                 node.starts += 1
-                report("info", f"started {node.plan.name} (OS process {run.pid})")
+                level = "info" if node.starts > 1 else "debug"
+                report(level, f"started {node.plan.name} (OS process {run.pid})")
             else:
                 peers = supervision.expected_peers(node, now)
                 become_node(node, self._nodes.index(node), peers, supervision.accept_times)

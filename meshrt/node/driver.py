@@ -24,7 +24,7 @@ import trio
 from meshrt import log
 from meshrt.node import gateway as gateway  # Registers its operations.
 from meshrt.node.admin_server import AdminServer
-from meshrt.node.bootstrap import bind_address, describe_bind
+from meshrt.node.bootstrap import LAUNCHED, bind_address, describe_bind
 from meshrt.node.client.current import IS_SERVER, is_client
 from meshrt.node.client_server import ClientServer
 from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
@@ -113,6 +113,8 @@ class Node:
         self._listener: Listener | None = None
         self.discovery: DiscoveryTask | None = None
         self._static_peers = StaticPeers((), 0.0, self.report)
+        # The nodes of a launcher start and stop together, which is news only after a failure.
+        self._quiet_peers = {peer for plan in LAUNCHED for peer in plan.peers}
         self._changed: trio.Event | None = None
         self._serving = trio.CancelScope()
         self._alarm = trio.CancelScope()
@@ -159,7 +161,7 @@ class Node:
             do.Resolve: lambda e: self.resolve(e.key, e.value),
             do.SendStatus: lambda e: self._admin_server.send_status(e.connection, e.request),
             do.Report: lambda e: self.report(e.text),
-            do.Announce: lambda e: log.report("info", "mesh.node", e.text, prefix=PREFIX),
+            do.Announce: self._log_membership,
         }
 
     @property
@@ -560,6 +562,12 @@ class Node:
             effect.connection.abort(effect.reason)
         else:
             effect.connection.close(effect.reason)
+
+    def _log_membership(self, effect: do.Announce) -> None:
+        if not effect.is_routine:
+            self._quiet_peers.discard(effect.peer)
+        level = "debug" if effect.peer in self._quiet_peers else "info"
+        log.report(level, "mesh.node", effect.text, prefix=PREFIX)
 
     def _notify(self, effect: do.Notify) -> None:
         process = local(effect.number)

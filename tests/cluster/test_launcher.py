@@ -105,7 +105,7 @@ Launch = Callable[..., Launcher]
 def environment(tmp_path: Path) -> dict[str, str]:
     return {
         "TMPDIR": str(tmp_path),
-        "MESH_LOG": "info",
+        "MESH_LOG": "mesh.launcher=debug,mesh.node=debug",
         "MESH_CLUSTER_PORT": str(consecutive_ports(2)[0]),
     }
 
@@ -401,3 +401,20 @@ end
     second = launch(source, MESH_NODE_HOST="127.0.0.2", **seeded)
     first.expect("complete", 2)
     second.expect("complete", 2)
+
+
+def test_default_log_shows_a_failure_and_the_recovery_but_no_routine(launch: Launch) -> None:
+    source = """
+@python("os.getpid") fn getpid() -> Int
+
+fn main() do
+  Node.start_from_env().unwrap()
+  println("ready ${getpid()}")
+end
+"""
+    launcher = launch(source, MESH_LOG="", MESH_JOIN_TIMEOUT_MS="600000")
+    pids = launcher.expect(r"ready (\d+)", 2)
+    assert len(launcher.text.splitlines()) == 2
+    os.kill(int(pids[0]), signal.SIGKILL)
+    for line in ("left: the connection was lost", r"started .* \(OS process \d+\)", "joined"):
+        launcher.expect(line, 1)

@@ -128,7 +128,8 @@ def test_cart_and_report_survive_the_loss_of_a_node(shop: Path) -> None:
     ports = consecutive_ports(3)
     with killing_programs(), running_browser() as browser:
         cluster = {"MESH_CLUSTER_PORT": str(ports[0]), "MESH_CLUSTER_COOKIE": COOKIE}
-        launcher = Program(shop, MESH_NODES="3", **cluster, **settings())
+        cluster["MESH_LOG"] = "mesh.launcher=debug"
+        launcher = Program(shop, MESH_NODES="3", **settings() | cluster)
         port = port_of(launcher)
         ann, bob = (browser.open(f"http://127.0.0.1:{port}/") for _ in range(2))
         ann.wait(clicks("#assam .add"))

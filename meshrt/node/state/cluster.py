@@ -320,7 +320,7 @@ class Cluster:
             self._emit(MembershipChanged(session.name, has_joined=True))
         if self.on_ready is not None:
             self.on_ready(session.name)
-        self._emit(Announce(f"{session.name} joined"))
+        self._emit(Announce(f"{session.name} joined", session.name, True))
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
         self._names.on_session_closed(session, now)
@@ -334,7 +334,8 @@ class Cluster:
             self._node_monitors.down(session.name)
             if cause in (Cause.LOST, Cause.RESTARTED):
                 self.on_loss(session.name)
-            self._emit(Announce(f"{session.name} left: {_DEPARTURES[cause]}"))
+            text = f"{session.name} left: {_DEPARTURES[cause]}"
+            self._emit(Announce(text, session.name, cause in (Cause.STOPPED, Cause.CLOSED)))
         self._membership.on_session_closed(session, cause, now)
 
     def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:

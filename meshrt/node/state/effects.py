@@ -158,9 +158,11 @@ class Report(Effect):
 
 @dataclass(frozen=True, slots=True)
 class Announce(Effect):
-    """Log that a peer has joined or left. Unlike a `Report`, this is never suppressed."""
+    """Log that `peer` has joined or left. `is_routine` is false for an unexpected departure."""
 
     text: str
+    peer: str
+    is_routine: bool
 
 
 Emit = Callable[[Effect], None]
