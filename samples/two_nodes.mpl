@@ -6,7 +6,7 @@
 #
 #   [node2] Hello, Ada, from node1@127.0.0.1:4370
 #
-# The nodes log their connections to standard error. samples/cluster adds links and monitors.
+# samples/cluster adds links and monitors.
 
 actor greeter() do
   receive do
@@ -16,16 +16,11 @@ actor greeter() do
 end
 
 fn main() do
-  let nodes = ["node1@127.0.0.1:4370", "node2@127.0.0.1:4371"]
-  let name = nodes.at(Env.get_int("MESH_NODE_INDEX", 0) - 1).expect("run this with --nodes 2")
-  if Node.start(name, "a long and random secret") != 0 do
-    exit(1)
-  end
-  if name == nodes[1] do
-    while not Node.ping(nodes[0]) do
-      Timer.sleep(100)
-    end
-    Global.register("greeter", Node.spawn(nodes[0], greeter))
+  # This call returns when the nodes are connected.
+  Node.start_from_env().unwrap()
+  if not Node.self().starts_with("node1@") do
+    let peer = Node.list().at(0).expect("run this with --nodes 2")
+    Global.register("greeter", Node.spawn(peer, greeter))
     send(Global.whereis("greeter"), ("Ada", self()))
     receive do
       reply -> println(reply)

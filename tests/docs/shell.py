@@ -14,9 +14,9 @@ from tests.docs.code_blocks import TIMEOUT, Block
 from tests.support import forking
 from tests.support.free_ports import consecutive_ports
 
-IGNORED_OUTPUT = re.compile(r" +$|^(mesh node: cannot connect to|Simulating) .*\n", re.MULTILINE)
+IGNORED_OUTPUT = re.compile(r" +$|^Simulating .*\n", re.MULTILINE)
 
-SIMPLE_COMMAND = re.compile(r"((?:\w+=[\w:./]+ )*)meshc ([-\w ./:@=]+)")
+SIMPLE_COMMAND = re.compile(r"((?:\w+=[\w:./@]+ )*)meshc ([-\w ./:@=]+)")
 """A `meshc` command with environment variables that needs no shell, and so can be forked."""
 
 

@@ -4,8 +4,7 @@ In a document that shows `meshc` commands, each block labelled `KIND FILE` is wr
 directory. Each `console` block lists commands to run there, with their output. A command followed
 by `&` runs in the background until the end of the block, or of a document in `ONE_CLUSTER`.
 
-In the expected output, `…` and durations in seconds match anything. Warnings about a node that is
-not reachable yet are ignored.
+In the expected output, `…` and durations in seconds match anything.
 """
 
 from __future__ import annotations

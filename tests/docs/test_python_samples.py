@@ -7,8 +7,7 @@ import re
 import shutil
 import subprocess
 import threading
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -18,23 +17,13 @@ import pytest
 from tests.docs.code_blocks import blocks_of
 from tests.docs.samples import SAMPLES, command, documented_output
 from tests.docs.shell import Shell, play
-from tests.support.free_ports import free_ports
+from tests.support.free_ports import consecutive_ports, free_ports
 
 
 def run(sample: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         command(sample, *arguments), capture_output=True, text=True, timeout=240, check=False
     )
-
-
-@contextmanager
-def running(line: list[str]) -> Iterator[subprocess.Popen[str]]:
-    process = subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-    try:
-        yield process
-    finally:
-        process.kill()
-        process.communicate()
 
 
 @pytest.mark.external
@@ -67,14 +56,16 @@ def test_crawler_reports_links_and_failed_pages(tmp_path: Path) -> None:
 
 
 @pytest.mark.external
-def test_digits_runs_on_three_nodes() -> None:
+def test_digits_runs_on_three_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     pytest.importorskip("sklearn")
-    own, *ports = map(str, free_ports(3))
-    first, second = (command("python/digits", port) for port in ports)
-    with running(first), running(second):
-        done = run("python/digits", own, *ports)
+    ports = [str(port) for port in consecutive_ports(3)]
+    monkeypatch.setenv("MESH_NODES", "3")
+    monkeypatch.setenv("MESH_CLUSTER_PORT", ports[0])
+    # Each node imports scikit-learn first.
+    monkeypatch.setenv("MESH_JOIN_TIMEOUT_MS", "120000")
+    done = run("python/digits")
     expected = documented_output("python/digits/main.mpl")[0]
-    expected = re.sub("430([12])", lambda found: ports[int(found[1]) - 1], expected)
+    expected = re.sub("437([12])", lambda found: ports[int(found[1])], expected)
     assert (done.stdout, done.returncode) == (expected, 0)
 
 

@@ -42,11 +42,12 @@ def test_two_node_sample_prints_the_documented_output(tmp_path: Path) -> None:
         def here(text: str) -> str:
             return re.sub("|".join(ports), lambda found: ports[found[0]], text)
 
-        (tmp_path / "main.mpl").write_text(here((SAMPLES / "two_nodes.mpl").read_text()))
+        del shell.environment["MESH_LOG"]
+        (tmp_path / "main.mpl").write_text((SAMPLES / "two_nodes.mpl").read_text())
         launcher = shell.start("meshc run --nodes 2 main.mpl")
         shell.started.append(launcher)
         printed, _ = launcher.communicate(timeout=60)
-    assert here(output) in printed
+    assert printed == here(output)
     assert launcher.returncode == 0
 
 

@@ -158,7 +158,10 @@ class Report(Effect):
 
 @dataclass(frozen=True, slots=True)
 class Announce(Effect):
-    """Log that `peer` has joined or left. `is_routine` is false for an unexpected departure."""
+    """Log that `peer` has joined or left. Unlike a `Report`, this has no rate limit.
+
+    `is_routine` is false for an unexpected departure.
+    """
 
     text: str
     peer: str

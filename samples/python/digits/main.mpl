@@ -1,17 +1,12 @@
-# Classify handwritten digits with a scikit-learn model on several nodes. Start two workers:
+# Classify handwritten digits with a scikit-learn model on several nodes. The first node splits 597
+# digits between the others:
 #
-#   ./scripts/meshc run samples/python/digits -- 4301
-#   ./scripts/meshc run samples/python/digits -- 4302
-#
-# Then start a coordinator with its own port and the workers' ports. It splits 597 digits between
-# the workers:
-#
-#   ./scripts/meshc run samples/python/digits -- 4300 4301 4302
+#   ./scripts/meshc run --nodes 3 samples/python/digits
 #
 # Output:
 #
-#   reader@localhost:4301 classified 299 digits, 296 of them correctly
-#   reader@localhost:4302 classified 298 digits, 279 of them correctly
+#   [node1] node2@127.0.0.1:4371 classified 299 digits, 296 of them correctly
+#   [node1] node3@127.0.0.1:4372 classified 298 digits, 279 of them correctly
 type Digit = List<Float>
 
 @python("model.read") fn read(digits :: List<Digit>) -> List<Int>
@@ -24,24 +19,31 @@ pub fn correct(digits :: List<(Digit, Int)>) -> Int do
 end
 
 fn evaluate(node :: String, digits :: List<(Digit, Int)>) -> String do
-  while not Node.ping(node) do
-    Timer.sleep(100)
-  end
   let right = digits.chunk(50).map(fn some -> Node.call(node, correct, some).unwrap() end).sum()
   "${node} classified ${digits.length()} digits, ${right} of them correctly"
 end
 
+actor stopper() do
+  receive do
+    :stop -> Node.stop()
+  end
+end
+
 fn main() do
-  let (own :: ports) = Env.args()
-  Node.start("reader@localhost:${own}", "a long and random secret")
-  if ports != [] do
-    let digits = unknown()
-    let parts = digits.chunk((digits.length() + 1) / ports.length())
-    let jobs = for (port, part) in ports.zip(parts) do
-      Job.async(fn -> evaluate("reader@localhost:${port}", part) end)
+  Node.start_from_env().unwrap()
+  if Env.get("MESH_NODE_INDEX", "1") == "1" do
+    let workers = Node.list()
+    if workers == [] do
+      panic("run this with --nodes 3")
     end
-    for job in jobs do
+    let digits = unknown()
+    let parts = digits.chunk(digits.length() / workers.length() + 1)
+    let jobs = for (worker, part) in workers.zip(parts) do
+      Job.async(fn -> evaluate(worker, part) end)
+    end
+    for (worker, job) in workers.zip(jobs) do
       println(Job.await(job).unwrap())
+      send(Node.spawn(worker, stopper), :stop)
     end
     Node.stop()
   end
