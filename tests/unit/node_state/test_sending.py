@@ -56,10 +56,14 @@ class Host:
 
     def __init__(self, line: Line | None) -> None:
         self.connection = line
-        self.cluster = self
+        self.cluster = self.sessions = self
+        self.name = "own@h"
         self.reports: list[str] = []
         self.report = self.reports.append
         self.send = Sender(self).send  # type: ignore[arg-type]
+
+    def find(self, _name: str) -> Host | None:
+        return None if self.connection is None else self
 
     def session_with(self, pid: PidTriple) -> Host | None:
         return None if self.connection is None or pid.creation != CREATION else self

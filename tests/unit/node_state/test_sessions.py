@@ -286,7 +286,7 @@ def test_stop_resolves_pending_calls_and_resets_the_state() -> None:
     assert not close.abort
     results = {effect.key: effect.value for effect in effects if isinstance(effect, do.Resolve)}
     assert results[waiting] == NOT_STARTED
-    assert results[spawning] is None
+    assert results[spawning] is do.NOCONNECTION
     assert registering in results
     assert lab.cluster.next_deadline(lab.now) in (None, lab.cluster._heartbeat_at)
     # The node can be restarted under a different name.
