@@ -22,5 +22,5 @@ def test_each_label_is_used_and_defined_once() -> None:
 
 def test_each_fault_cites_a_test() -> None:
     tables = re.findall(r"^\| Fault .*\n.*\n((?:\|.*\n)+)", PAGE, re.MULTILINE)
-    assert len(tables) == 5
+    assert len(tables) == 6
     assert [row for table in tables for row in table.splitlines() if "][" not in row] == []
