@@ -59,7 +59,7 @@ from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.behaviours.subscriptions import FEEDS, NODES
 from meshrt.process.core.entity_hooks import entity_hooks
-from meshrt.process.core.process import PROCESSES, Process, local
+from meshrt.process.core.process import ON_MAIN_EXIT, PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
@@ -143,8 +143,7 @@ class Node:
         self.group_events = GroupEvents(self)
         self.receive_group_message = self.group_events.receive
         self.start_call = partial(start_call, self)
-        if isinstance(scheduler.main, Process) and scheduler.main.alive:
-            scheduler.main.first_at_exit(partial(report_losses, self))
+        ON_MAIN_EXIT.value = partial(report_losses, self)
         self._actions: dict[type[do.Effect], Callable[[Any], None]] = {
             do.Transmit: self._transmit,
             do.Dial: self._dial_soon,

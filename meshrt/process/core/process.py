@@ -40,7 +40,7 @@ from meshrt.process.core.monitors import Monitors
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import NOPROC, ExitSignal, Reason
 from meshrt.process.core.registry import Names
-from meshrt.process.core.run_state import per_run
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import BLOCKED, BUDGET, Posted, ready, scheduler
 from meshrt.process.core.system_messages import (
     DOWN,
@@ -64,6 +64,9 @@ if TYPE_CHECKING:
 
 PROCESSES: Final[dict[int, Process]] = per_run({})
 NAMES: Final[Names[Process]] = per_run(Names())
+
+ON_MAIN_EXIT: Final[RunLocal[Callable[[Process], None]]] = RunLocal()
+"""A function that sees the process of `main` at its exit, while it still has its names."""
 
 FAST_SEND: Final[list[None]] = [None]
 """A flag that is non-empty while fast paths may deliver messages without calling `send`."""
@@ -605,7 +608,7 @@ class Process(Pid):
     def at_exit(self, callback: Callable[[Process], object]) -> None:
         """Call `callback(process)` when the process exits, or now if it already has.
 
-        Callbacks run in order, before names are released and links and monitors are notified.
+        Callbacks run before links and monitors are notified.
         """
         if self.mailbox is CLOSED:
             callback(self)
@@ -613,10 +616,6 @@ class Process(Pid):
             self._callbacks = [callback]
         else:
             self._callbacks.append(callback)
-
-    def first_at_exit(self, callback: Callable[[Process], object]) -> None:
-        """Like `at_exit` for a live process, but run before the existing callbacks."""
-        self._callbacks = [callback, *(self._callbacks or ())]
 
     def cancel_at_exit(self, callback: Callable[[Process], object]) -> None:
         """Cancel `at_exit(callback)`. The process must be alive."""
@@ -640,17 +639,19 @@ class Process(Pid):
         if scheduler.timers.by_receiver:
             scheduler.timers.cancel_for(self)
         PROCESSES.pop(self.number, None)
+        if (is_main := scheduler.main is self) and ON_MAIN_EXIT.value is not None:
+            ON_MAIN_EXIT.value(self)
+        if NAMES.held:
+            NAMES.release(self)
         if self._callbacks is not None:
             callbacks, self._callbacks = self._callbacks, None
             for callback in callbacks:
                 Posted(lambda callback=callback: callback(self)).step(None)  # type: ignore[misc]
-        if NAMES.held:
-            NAMES.release(self)
         if self._links is not None or self._monitors is not None:
             links, monitors = self._links or (), self._monitors
             self._links = self._monitors = None
             send_exit_signals(self, reason, links, monitors)
-        if scheduler.main is self or scheduler.exiting:
+        if is_main or scheduler.exiting:
             scheduler.hooks.check_lifetime()
 
 
