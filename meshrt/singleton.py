@@ -151,11 +151,7 @@ class _Singleton:
             reason = error(report(failure))
         finally:
             del STARTED[me], self._node.before_stop[me]
-            # Nothing may outlive the term, even if it traps exits. A lease also waits for threads.
-            for process in started:
-                process.interrupt(KILLED)
-                begin_work(me)
-                when_quiescent(process, lambda _process: end_work(me))
+            _kill_trees(me, started)
         if reason is not None:
             self._manager.exit(me, reason, linked=False)
 
@@ -176,7 +172,7 @@ class _Singleton:
     def _run_instance(self, me: Process) -> Generator[Any, Any, Reason | None]:
         """Start the instance, and return its exit reason, or None if it has stopped for a move."""
         instance = yield from call(me, self._function)
-        if instance not in STARTED[me]:
+        if not isinstance(instance, Process) or instance not in STARTED[me]:
             text = f"the start function must return a new local process, but returned {instance}"
             self._log("error", f"did not start: {text}")
             return error(text)
@@ -211,6 +207,24 @@ class _Singleton:
         with trio.move_on_after((self.template.shutdown or 0) / 1000):
             await exit_of(term)
         term.interrupt(KILLED)
+
+
+def _kill_trees(term: Process, pids: list[Pid]) -> None:
+    """Kill `pids` and all that they supervise. The lease of `term` lasts until they are quiescent.
+
+    Links would not stop a process that traps exits.
+    """
+    seen: set[Pid] = set()
+    while pids:
+        if (pid := pids.pop()) in seen:
+            continue
+        seen.add(pid)
+        if (state := supervisor_state(pid)) is not None:
+            pids += [child.pid for child in state.supervision.running() if child.pid is not None]
+        pid.exit(term, KILLED, linked=False)
+        if isinstance(pid, Process):
+            begin_work(term)
+            when_quiescent(pid, lambda _process: end_work(term))
 
 
 def _wait(me: Process, *pids: Pid) -> Generator[Any, Any, None]:

@@ -196,6 +196,25 @@ test("with a store, a partition or an outage never causes two instances") do
   end)
 end
 
+supervisor Office do
+  child desk do
+    start: fn -> Desk.start() end
+  end
+end
+
+test("the loss of the lease kills the whole tree of an instance") do
+  Sim.run(fn ->
+    Sim.start("a", with_store, fn ->
+      Node.start_from_env().unwrap()
+      Singleton.start(Name.of("office"), fn -> spawn(Office) end)
+      Sim.note("up", "")
+    end)
+    await_events(1, 5000)
+    Sim.outage(["a"])
+    Sim.eventually("the child is killed", 5000, fn -> running("desk").is_empty() end)
+  end)
+end
+
 test("one instance remains after a pause") do
   in_both_modes(fn env ->
     start_cluster(["b", "c"], env)
