@@ -33,12 +33,12 @@ from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
 from meshrt.process.behaviours import subscriptions
+from meshrt.process.core import spawning
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import spawn_entry
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.system_messages import NO_REPLACEMENT
 from meshrt.values import Err, Ok, Panic
@@ -214,14 +214,17 @@ def spawn(
     """
     node = _hosting_node("spawn a process on a node")
     if where == self_name() and where:
-        process = spawn_entry(entry, *args)
+        process = spawning.spawn_entry(entry, *args)
         if linked:
             me.link(process)
         return process
     yield from _reach(me, node, where)
     outcome = yield from node.spawn(me, where, linked, function, args)
     if isinstance(outcome, PidTriple):
-        return node.pid(outcome)
+        pid = node.pid(outcome)
+        if me in spawning.STARTED:
+            spawning.STARTED[me].append(pid)
+        return pid
     if linked:
         me.add_link(NULL_PID)
         me.exit(NULL_PID, reason_from_wire(outcome, node), linked=True)

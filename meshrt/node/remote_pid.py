@@ -94,6 +94,11 @@ class RemotePid(Pid):
         return self.triple.node
 
     @property
+    def is_node_leaving(self) -> bool:
+        session = self.router.cluster.session_with(self.triple)
+        return session is None or session.is_leaving
+
+    @property
     def maybe_alive(self) -> bool:
         return self.router.cluster.session_with(self.triple) is not None
 

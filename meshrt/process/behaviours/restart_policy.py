@@ -249,7 +249,9 @@ class Supervision:
             if child.restart == "temporary" or self.template is not None:
                 self.forget(child)
             return Plan()
-        if reason.kind == "noconnection" and pid.remote_node and not child.is_lost:
+        # A shutdown can also kill a child, or make it crash by stopping a process that it needs.
+        is_node_lost = reason.kind == "noconnection" or pid.is_node_leaving
+        if is_node_lost and pid.remote_node and not child.is_lost:
             for other_pid, other in self._of.items():
                 other.is_lost |= other_pid.remote_node == pid.remote_node
         return self.on_failure(child, now)

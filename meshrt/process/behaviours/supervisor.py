@@ -215,9 +215,6 @@ def _other(
     if message.__class__ is not _Exit:
         return state
     assert isinstance(message, _Exit)
-    if message.sender is NULL_PID and message.reason.crashing:
-        # A `Node.spawn_link` has failed. The result of its start function decides what follows.
-        return state
     if message.linked and message.reason is PROGRAM_END and scheduler.stopping:
         # The program is stopping. A child is not restarted, and this tree waits for its turn.
         if (exited_child := state.supervision.child_of(message.sender)) is not None:
@@ -357,17 +354,20 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
     except ExitSignal:
         # Link the new processes, so that the supervisor's exit propagates to them.
         for process in started:
-            process.add_link(me)
+            if isinstance(process, Process):
+                process.add_link(me)
+            else:
+                process.link(me)
             me.add_link(process)
         raise
     except Exception as failure:
-        _discard(started)
+        _discard(me, started)
         return report(failure)
     finally:
         del STARTED[me]
     rejection = _rejection(me, state, pid)
     if rejection is not None:
-        _discard(started)
+        _discard(me, started)
         return rejection
     state.supervision.record_start(child, pid)
     if child.starts > 1:
@@ -383,9 +383,9 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
     return None
 
 
-def _discard(processes: list[Process]) -> None:
+def _discard(me: Process, processes: list[Pid]) -> None:
     for process in processes:
-        process.interrupt(KILLED)
+        process.exit(me, KILLED, linked=False)
 
 
 def _rejection(me: Process, state: SupervisorState, pid: Pid) -> str | None:

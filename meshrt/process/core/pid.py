@@ -94,6 +94,11 @@ class Pid:
         return ""
 
     @property
+    def is_node_leaving(self) -> bool:
+        """Whether the process is on another node that is stopping or is no longer connected."""
+        return False
+
+    @property
     def maybe_alive(self) -> bool:
         """False if the process is known to have exited."""
         return True

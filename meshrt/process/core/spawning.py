@@ -8,6 +8,7 @@ from types import CodeType
 from typing import Any, Final
 
 from meshrt.process.core.entry_points import call_plain
+from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import PROCESSES, Process, current
 from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import per_run
@@ -21,7 +22,7 @@ FUNCTIONS: Final[dict[tuple[str, int], tuple[Callable[..., Any], str, str]]] = {
 
 # For each supervisor, the processes that the running start function has spawned so far. Until that
 # function returns, this is the only record of them.
-STARTED: Final[dict[Process, list[Process]]] = per_run({})
+STARTED: Final[dict[Process, list[Pid]]] = per_run({})
 
 # For each process that is being shut down, the monotonic time at which it is killed.
 STOP_DEADLINES: Final[dict[Process, float]] = per_run({})

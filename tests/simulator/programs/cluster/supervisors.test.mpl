@@ -80,6 +80,61 @@ test("the children of a node that stops or crashes count as one restart") do
   end)
 end
 
+service Database do
+  fn init() = 0
+
+  terminate do |_|
+    for pid in Group.local(clients()) do
+      Process.exit(pid, "the database has closed")
+    end
+    Timer.sleep(1000)
+  end
+end
+
+fn clients() -> Group<Atom> = Group.of("clients")
+
+actor client() do
+  Group.join(clients(), self())
+  Timer.sleep(600000)
+end
+
+fn client_count(machine :: String) = on(machine, fn -> Group.local(clients()).length() end)
+
+test("children that crash during the shutdown of their node count as one restart") do
+  Sim.run(fn ->
+    for machine in ["a", "b", "c"] do
+      start(machine, %{})
+      connect("a", machine)
+    end
+    on("b", fn -> Process.alive(Database.start()) end)
+    on("a", fn ->
+      let workers = spawn(Workers)
+      for _ in 0..10 do
+        Supervisor.start_child(workers, fn -> Node.spawn(Node.list()[0], client) end)
+      end
+      ()
+    end)
+    Sim.stop("b")
+    assert_eq(client_count("c"), 10)
+  end)
+end
+
+test("a failed start leaves no remote process behind") do
+  Sim.run(fn ->
+    Sim.allow_panic("too late")
+    start("a", %{})
+    start("b", %{})
+    on("a", fn ->
+      Supervisor.start_child(spawn(Workers), fn ->
+        Node.spawn(node("b"), client)
+        panic("too late")
+      end)
+      Timer.sleep(1000)
+    end)
+    assert_eq(client_count("b"), 0)
+  end)
+end
+
 test("a failed spawn_link is tried again until the node is back") do
   Sim.run(fn ->
     start("a", %{})
