@@ -34,6 +34,7 @@ from meshc.lower.expressions.functions import actor, function
 from meshc.lower.expressions.remote_entry_points import entry_of, entry_points, wire_name
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
+from meshc.lower.loops.stale_variables import release_stale_variables
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import Exports, plan
 from meshc.lower.pyast.names import Locals
@@ -150,6 +151,7 @@ def lower(
     body = _without_unused(module, body)
     for run in passes:
         run(module, [*_constants(module), *body])
+    release_stale_variables(module, body)
     constants = _constants(module)
     if module.assertions is not None:
         constants.insert(0, module.assertions.definition())

@@ -164,6 +164,8 @@ def _last_message(step: TracebackType, start: int, stop: int) -> list[Any]:
         (first <= line <= last, first <= line, first, name)
         for first, last, name in step.tb_frame.f_globals.get("__mesh_receives__", ())
         if start <= first <= stop and name in variables
+        # A waiting process sets the messages of its finished `receive`s to None.
+        if first <= line <= last or variables[name] is not None
     ]
     message = variables[max(candidates)[-1]] if candidates else TIMEOUT
     return [] if message is TIMEOUT else [message]

@@ -41,7 +41,7 @@ from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
 from meshc.lower.loops.parallel_assignment import assign_in_parallel
 from meshc.lower.pyast.builder import LOAD
-from meshc.lower.pyast.facts import Sending
+from meshc.lower.pyast.facts import ActorTailCall, Sending
 from meshc.lower.pyast.queries import is_stable
 from meshc.lower.pyast.rewriting import as_python
 from meshc.lower.stdlib_inliner import inline_stdlib_call
@@ -128,7 +128,7 @@ def _deliver(
     if _restarts(f, callee):
         return
     if dest is RETURN and isinstance(f.ref(callee), ActorRef):
-        out.append(f.py.return_(value))
+        out.append(ActorTailCall(value, **f.py.place))
     else:
         f.finish(value, dest, out)
 

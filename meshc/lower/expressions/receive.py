@@ -11,6 +11,7 @@ from meshc.lower.matching.patterns import match
 from meshc.lower.matching.sequential import bind_all, select
 from meshc.lower.matching.strategy import build_decision_tree, expand_arm
 from meshc.lower.matching.system_messages import OF_MESSAGE_TYPE, conditional_arms, discarded_kinds
+from meshc.lower.pyast.facts import MailboxScan
 from meshc.syntax import tree
 from meshc.types.matching.system_messages import alternatives, system_kinds
 
@@ -252,7 +253,7 @@ def _select(
         *arms.reject(),
         py.if_(py.compare(py.name(passed), "is", none), [first], [another]),
     ]
-    out.append(py.forever(loop))
+    out.append(MailboxScan(**vars(py.forever(loop))))
     if node.timeout is not None:
         out.append(py.expression(py.call(_me(f, "stop_timer"), [])))
     restore_skipped = py.expression(py.call(_me(f, "restore_skipped"), [py.name(passed)]))

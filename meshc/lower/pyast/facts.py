@@ -99,3 +99,11 @@ class TailLoop(_Fact, ast.While):
 
     It has no `break`, and the function's parameters keep their types across iterations.
     """
+
+
+class MailboxScan(_Fact, ast.While):
+    """The loop in which a selective `receive` finds a message and binds its variables."""
+
+
+class ActorTailCall(_Fact, ast.Return):
+    """The call with which an actor becomes another actor."""
