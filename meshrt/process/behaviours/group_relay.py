@@ -49,6 +49,7 @@ def relay(
         message = yield from me.receive()
         if has_room() and not me.mailbox.dropped:
             forward(message)
+            del message
             continue
         groups.leave(key, me)
         me.mailbox.clear()

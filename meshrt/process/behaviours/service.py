@@ -113,8 +113,22 @@ class Request:
 class TimedRequest(Request):
     """A call with an explicit timeout, or with no timeout."""
 
-    __slots__ = ()
+    __slots__ = ("timer",)
     limited = False
+
+    timer: Timer | None
+
+    def start_timer(self, server: Server, ms: int, delay: int) -> None:
+        """Fail the call after `delay` milliseconds. The error names the timeout `ms`."""
+
+        def time_out(_timer: Timer) -> None:
+            if scheduler.at_breakpoint:
+                self.start_timer(server, ms, max(ms, 100))
+            else:
+                server.forget(self)
+                self.fail(record_timeout(self.handler.full_name, ms))
+
+        self.timer = scheduler.timers.start(monotonic() + delay / 1000, time_out, awaited=True)
 
 
 class Client(Protocol):
@@ -214,7 +228,8 @@ class Server:
         """Fail all pending calls when the service's process exits."""
         reason = process.exit_reason
         assert reason is not None
-        process.role = None
+        # The timeout sweep may still refer to this server.
+        process.role = self.state = None
         requests, self.handed, self.requests = self.pending, None, {}
         # Only a stop request causes a normal exit, so none of these calls has been handled.
         failure = NOPROC.text if reason is NORMAL else f"exit: {reason.text}"
@@ -467,26 +482,17 @@ def call_within(
         handler, value = instrument.request_started(handler, me)
         arguments = (value, *arguments)
     request = TimedRequest(handler, arguments, me)
-
-    def time_out(_timer: Timer) -> None:
-        if scheduler.at_breakpoint:
-            # A process is at a breakpoint, so restart the timeout.
-            scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, time_out, awaited=True)
-            return
-        server.forget(request)
-        request.fail(record_timeout(handler.full_name, ms or 0))
-
-    timer = None
+    request.timer = None
     if ms is not None:
-        timer = scheduler.timers.start(monotonic() + max(ms, 0) / 1000, time_out, awaited=True)
+        request.start_timer(server, ms, max(ms, 0))
     server.expect(request)
     pid.send(request)
     me.awaiting = request
     try:
         reply = yield
     finally:
-        if timer is not None:
-            scheduler.timers.cancel(timer)
+        if request.timer is not None:
+            scheduler.timers.cancel(request.timer)
     if request.failure is not None:
         raise _call_failure(request.failure)
     return reply
@@ -605,6 +611,8 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
     """Run the message loop of a service process until the process exits."""
     service = server.service
     other = service.other
+    message: Any
+    result: Any
     while True:
         if me.mailbox:
             if me.budget:
@@ -614,6 +622,8 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
             message = me.mailbox.popleft()
         else:
             me.waiting = True
+            # An idle service must not keep its last request and reply.
+            message = result = reply = caller = None
             message = yield
         if message.__class__ is not Request and not isinstance(message, Request):
             if other is not None:

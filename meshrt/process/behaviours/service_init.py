@@ -63,7 +63,11 @@ def begin(
         process.interrupt(SHUTDOWN)
         raise
     if failure is not None:
-        raise failure
+        try:
+            raise failure
+        finally:
+            # The traceback refers to this frame.
+            del failure
     return process
 
 
@@ -78,6 +82,7 @@ def _begin(
     """Run `init` and then the message loop, in the service's process."""
     try:
         server.state = yield from init(me, *arguments)
+        del arguments
     except Exception as failure:
         # The starter re-raises the exception, so any crash report comes from the starter.
         start.over(failure)

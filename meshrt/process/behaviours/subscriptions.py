@@ -101,6 +101,7 @@ class _Subscription:
                 # A full mailbox never drops a system message.
                 event = system_message(_EVENT, self._topic, replacement=sendable(message))
                 self._subscriber.send(event)
+                del message, event
                 if me.budget:
                     me.budget -= 1
                 else:

@@ -120,6 +120,8 @@ class Carrier:
                 else:
                     result = entry(process, *arguments)
                 if result.__class__ is GENERATOR:
+                    # The generator decides how long its arguments live.
+                    arguments = ()
                     self.step = process.step = result.send
                     result = yield from result
                     if result is None:
@@ -148,8 +150,8 @@ class Carrier:
                     # The process was about to be stopped too, and has no state to save.
                     reason = PROGRAM_END
                 else:
-                    text = report(failure, limited=process is not scheduler.main)
-                    reason = error(text, crash_site(failure))
+                    limited = process is not scheduler.main
+                    reason = error(report(failure, limited=limited), crash_site(failure))
             # Drop references to the old process's data before the carrier is pooled.
             self.step = process.step = self.done
             del entry, arguments
@@ -164,6 +166,7 @@ class Carrier:
             if self.cancelled or len(_pool) >= _POOL_SIZE:
                 break
             self.process = process = None
+            del reason, pending
             _pool.append(self)
             resumed = yield
             if resumed is not None and resumed.__class__ is outcome.Error:

@@ -23,7 +23,7 @@ def code_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> CodeType |
 
 def function_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> Callable[..., Any] | None:
     """Return the function to which `code_of(entry, arguments)` belongs, or None."""
-    if entry is call_plain:
+    if entry is call_plain and arguments:
         entry = arguments[0]
     # Unwrap a `Suspending`. Importing the class here would create an import cycle.
     entry = getattr(entry, "generator", entry)

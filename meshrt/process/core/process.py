@@ -397,18 +397,21 @@ class Process(Pid):
         self._greenlet = getcurrent()
         self.step = self._resume
         scheduler.running = None
-        return scheduler.main_greenlet.switch(reason)
+        scheduler.main_greenlet.switch(reason)
+        value, self.resume_value = self.resume_value, None
+        return value
 
-    def _resume(self, out: object) -> None:
-        # The current worker greenlet is suspended here in the middle of a step and becomes idle. If
-        # it is reused later, this call returns, and `target` has already performed the step.
+    def _resume(self, out: object) -> bool:
+        # The dispatcher switches to the new worker, which performs the step. A switch from here
+        # would leave `out` on the stack of an idle greenlet.
         target, self._greenlet = self._greenlet, None
         assert target is not None
         self.step = self.carrier.step
+        self.resume_value = out
         if len(scheduler.idle) < _IDLE_GREENLETS:
             scheduler.idle.append(getcurrent())
         scheduler.worker = target
-        target.switch(out)
+        return True
 
     # Exit signals.
 
@@ -472,8 +475,7 @@ class Process(Pid):
     def _throw(self, _out: object) -> Any:
         if self._greenlet is not None:
             # `block` or the preemption handler raises the exit signal when the greenlet resumes.
-            self._resume(None)
-            return None
+            return self._resume(None)
         assert self.pending_exit is not None
         self.step = self.carrier.step
         return self.carrier.throw(ExitSignal(self.pending_exit))

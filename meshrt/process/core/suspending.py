@@ -46,6 +46,8 @@ class Suspending:
             return end.value
         finally:
             process.nested -= 1
+            # The value may contain an exception, whose traceback refers to this frame.
+            value = None
 
 
 @preemptible_in_callback

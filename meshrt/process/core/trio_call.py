@@ -86,6 +86,7 @@ def _await_in_own_task(
             scheduler.operations -= 1
             end_work(process)
             process.resume(token, result)
+            del result
             scheduler.wake()
 
     scheduler.operations += 1
@@ -97,4 +98,8 @@ def _await_in_own_task(
     except ExitSignal:
         scope.cancel()
         raise
-    return result.unwrap()
+    try:
+        return result.unwrap()
+    finally:
+        # The traceback of an error refers to this frame.
+        del result

@@ -58,7 +58,12 @@ def work() -> None:
             step = process.step
             try:
                 if step(out) is not None:
-                    ready(process)
+                    if shared.worker is getcurrent():
+                        ready(process)
+                    else:
+                        # The process continues in its own greenlet, and this one becomes idle.
+                        process = out = step = None
+                        shared.worker.switch()
             except StopIteration as end:
                 # The process's generator has returned.
                 process.carrier.result = end.value

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any, Final
 
+from outcome import capture
 from trio import CapacityLimiter, to_thread
 from trio.lowlevel import RunVar
 
@@ -79,7 +80,11 @@ async def _work(me: Process, limit: int, function: Callable[..., Any], *argument
         limiters = {number: CapacityLimiter(number) for number in (_MAX_CPU_CALLS, _MAX_IO_CALLS)}
         _limiters.set(limiters)
     limiter: Any = _ProcessLimiter(me, limiters[limit])
-    return await to_thread.run_sync(function, *arguments, abandon_on_cancel=True, limiter=limiter)
+    # Trio would store an exception in a frame of its traceback, and that cycle keeps `arguments`.
+    outcomes = await to_thread.run_sync(
+        lambda: [capture(function, *arguments)], abandon_on_cancel=True, limiter=limiter
+    )
+    return outcomes.pop().unwrap()
 
 
 def install() -> None:
