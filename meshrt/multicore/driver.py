@@ -215,6 +215,8 @@ class Cores:
                 finally:
                     if not batch.abandoned:
                         self._deliver(batch, reply)
+                    batch.clear()
+                    del reply
         finally:
             if in_flight:
                 batch = in_flight.popleft()

@@ -65,7 +65,7 @@ class _Mapping:
 
     Attributes:
         next: The index of the first item that has not been started.
-        batches: The batches in flight, in workers or in local fallback jobs.
+        batches: The batches in flight, in workers or in local fallback jobs, by first index.
         overrun_jobs: The local jobs that exceeded their time slice, with their item indices.
     """
 
@@ -78,7 +78,7 @@ class _Mapping:
         self.outcomes: list[Any] = [None] * len(items)
         self.next = 0
         self.overrun_jobs: list[tuple[int, Process]] = []
-        self.batches: dict[Batch, None] = {}
+        self.batches: dict[int, Batch] = {}
         self.key = new_key()
 
     def run(self) -> Generator[Any, Any, List]:
@@ -152,6 +152,8 @@ class _Mapping:
                     due = monotonic() + _BATCH
         finally:
             scheduler.timers.cancel(timer)
+            # The closure refers to itself and to all items.
+            cut_short = None  # type: ignore[assignment]
         seconds = measure()
         if seconds > MIN_SECONDS:
             self.cores.missed += seconds
@@ -182,8 +184,9 @@ class _Mapping:
                 yield
         finally:
             scheduler.operations -= 1
-            for batch in self.batches:
+            for batch in self.batches.values():
                 self.cores.withdraw(batch)
+            self.batches.clear()
 
     def submit(self, function: bytes) -> None:
         """Serialize and submit the next batch."""
@@ -204,19 +207,19 @@ class _Mapping:
         sending = thread_time() - started_at
 
         def deliver(reply: Any) -> None:
-            self.take(batch, first, last, sending, reply)
+            self.take(first, last, sending, reply)
 
         is_short = seconds * (last - first) < SHORT_SECONDS
         batch = Batch(self.key, function, calls, deliver, is_short=is_short)
         self.next = last
-        self.batches[batch] = None
+        self.batches[first] = batch
         self.cores.submit(batch)
 
-    def take(self, batch: Batch, first: int, last: int, sending: float, reply: Any) -> None:
+    def take(self, first: int, last: int, sending: float, reply: Any) -> None:
         """Handle the reply for the items from `first` up to, but excluding, `last`."""
         if reply is None or reply[1] is None:
             self.estimate.is_local_only |= reply is not None
-            self.do_here(batch, first, last)
+            self.do_here(first, last)
             return
         from meshrt.multicore.serialization import decode
 
@@ -227,9 +230,9 @@ class _Mapping:
         self.estimate.record_remote_cost(
             seconds / calls, (sending + thread_time() - started_at) / calls
         )
-        self.finish(batch)
+        self.finish(first)
 
-    def do_here(self, batch: Batch, first: int, last: int) -> None:
+    def do_here(self, first: int, last: int) -> None:
         """Run a batch in local jobs instead of in a worker."""
         process = job.start(self.me, _MAP_LOCALLY, self.items[first:last], self.function)
         group = process.role
@@ -242,13 +245,13 @@ class _Mapping:
             else:
                 self.outcomes[first:last] = [result] * (last - first)
             self.cores.done_here()
-            self.finish(batch)
+            self.finish(first)
 
         process.at_exit(on_exit)
 
-    def finish(self, batch: Batch) -> None:
+    def finish(self, first: int) -> None:
         """Mark a batch as complete and resume the calling process."""
-        self.batches.pop(batch, None)
+        self.batches.pop(first, None)
         self.me.resume(self, None)
 
 

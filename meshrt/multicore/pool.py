@@ -56,6 +56,11 @@ class Batch:
         self.deliver = deliver
         self.abandoned = False
 
+    def clear(self) -> None:
+        """Drop the data of a finished batch, to which an idle worker's task may still refer."""
+        self.function = self.calls = b""
+        self.deliver = lambda _reply: None
+
 
 class Pool:
     """The queue of batches and the state of the workers.
