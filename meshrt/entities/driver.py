@@ -308,7 +308,11 @@ class Driver:
                 self.writer.queries.pop(attempt, None)
                 del self._open_queries[token]
         if result is not None:
-            return result.unwrap()
+            try:
+                return result.unwrap()
+            finally:
+                # The traceback of an error refers to this frame.
+                del result
         text = self.writer.error or "the store did not answer in time"
         raise StoreUnavailable(_STOPPED if self.is_stopped else text)
 

@@ -99,7 +99,11 @@ class _Worker:
             scheduler.operations -= 1
             if request.result is None:
                 self._cancel(me, request)
-        return result.unwrap()
+        try:
+            return result.unwrap()
+        finally:
+            # The traceback of an error refers to this frame.
+            del result, request
 
     def post(self, call: Callable[..., Any], *arguments: Any) -> None:
         """Queue a call without waiting for its result."""
