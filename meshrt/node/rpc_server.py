@@ -188,6 +188,7 @@ def _perform(
     me: Process, task: _CallTask, entry: Callable[..., Any], args: tuple[Any, ...]
 ) -> Generator[Any, Any, None]:
     value = entry(me, *args)
+    del args
     if value.__class__ is GeneratorType:
         # The function may suspend.
         value = yield from value

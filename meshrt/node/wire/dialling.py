@@ -46,6 +46,7 @@ from meshrt.node.wire.transport import TlsConnection
 from meshrt.sockets.renewal import Renewable
 from meshrt.system.descriptors import is_exhausted, real_cause
 from meshrt.system.forking import close_on_fork
+from meshrt.system.tracebacks import drop_tracebacks
 
 HANDSHAKE_DEADLINE: Final = 10.0
 
@@ -156,7 +157,7 @@ async def dial(
             sock = await _connect(*name.address)
         except (OSError, UnicodeError) as error:
             text = _os_text(error)
-            _clear_tracebacks(error)
+            drop_tracebacks(error)
             raise DialFailed(f"cannot connect to {name}: {text}", reason=text, tcp=True) from None
         connected = True
         expected = name.text if check_name else None
@@ -526,20 +527,6 @@ def _bind_one(family: int, address: tuple[object, ...]) -> socket.socket:
         sock.close()
         raise
     return sock
-
-
-def _clear_tracebacks(error: BaseException) -> None:
-    """Clear the tracebacks of `error` and its causes to break a reference cycle.
-
-    Trio stores connection errors in a local variable of the frames that raised them, so only the
-    cycle collector would free them.
-    """
-    error.__traceback__ = None
-    if isinstance(error, BaseExceptionGroup):
-        for nested_error in error.exceptions:
-            _clear_tracebacks(nested_error)
-    if error.__cause__ is not None:
-        _clear_tracebacks(error.__cause__)
 
 
 def _os_text(error: Exception) -> str:

@@ -259,6 +259,8 @@ class TlsConnection:
             while rest:
                 rest = rest[await self._send_some(rest) :]
                 self.last_sent = self._now()
+            # Even an empty view keeps the data.
+            del rest
             self._in_flight = 0
             self.sent_bytes += len(data)
             self._wake_if_drained()

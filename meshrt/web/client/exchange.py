@@ -11,6 +11,7 @@ from typing import Any, Final
 import httpx2
 import trio
 
+from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.client import errors
@@ -82,6 +83,7 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         ValueError,
         ImportError,
     ) as error:
+        drop_tracebacks(error)
         return Err(errors.CLOSED if pool.is_closed else errors.text_of(error))
 
 

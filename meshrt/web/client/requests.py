@@ -57,7 +57,8 @@ class Request:
     @property
     def size(self) -> int:
         """The approximate memory use, in bytes."""
-        return _OVERHEAD + len(self.url) + len(self.body)
+        headers = sum(len(name) + len(value) for name, value in self.headers)
+        return _OVERHEAD + len(self.url) + headers + len(self.body)
 
 
 def escape(text: str) -> str:

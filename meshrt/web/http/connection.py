@@ -364,13 +364,15 @@ class HttpConnection(Connection):
 
 @preemptible_in_callback
 def handle_requests(
-    me: Process, connection: HttpConnection, request: Request
+    me: Process, connection: HttpConnection, request: Request | None
 ) -> Generator[Any, Any, None]:
     """Run the process of a connection: handle `request` and all subsequent requests."""
     ahead = 0
     server = connection.server
     try:
         while True:
+            if request is None:
+                return
             handler = request.head.handler
             try:
                 if handler.__class__ is Suspending:
@@ -417,9 +419,9 @@ def handle_requests(
                 if connection.closed:
                     return
                 me.awaiting = connection
+                # An idle connection must not keep its last exchange.
+                request = response = None
                 next_request = yield
-                if next_request is None:
-                    return
             request = next_request
     except BaseException:
         # The process was terminated, possibly in the middle of a request.
@@ -427,6 +429,7 @@ def handle_requests(
             connection.close()
         else:
             status = 503 if scheduler.exiting else 500
-            request.report_status(status)
+            if request is not None:
+                request.report_status(status)
             connection.refuse(status)
         raise

@@ -9,10 +9,12 @@ from __future__ import annotations
 import logging
 import ssl
 from collections.abc import Callable, Generator
+from contextlib import suppress
 from functools import partial
 from time import monotonic
 from typing import Any, Final
 from urllib.parse import urlsplit
+from weakref import proxy as weak_proxy
 
 import trio
 from websockets.exceptions import (
@@ -31,6 +33,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
+from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client import errors
@@ -109,12 +112,16 @@ class OutboundConnection:
                     self.scope.cancel()
         except Exception as error:
             failure = _text_of(error)
+            drop_tracebacks(error)
         finally:
             self._is_leaving = True
             if self._process is None:
                 self._starter.resume(self, Err(failure))
             else:
                 self._deliver(close_frame or self._failure)
+            # Reference cycles inside `websockets` may keep this frame, and thus the connection.
+            del self._callbacks
+            self._outbox.clear()
             self.unsent = 0
             self.backlog.clear()
             scheduler.release(_HOLD)
@@ -133,6 +140,7 @@ class OutboundConnection:
                     continue
                 self._size += memory_size(message)
                 self._deliver(message)
+                del message
                 while self._size > MESSAGE:
                     self._taken = trio.Event()
                     await self._taken.wait()
@@ -145,30 +153,31 @@ class OutboundConnection:
             self._process.resume(self, None)
 
     async def _write(self, socket: ClientConnection) -> None:
-        try:
-            while True:
-                messages, self._outbox = self._outbox, []
-                for message in messages:
-                    if isinstance(message, CloseFrame):
-                        await socket.aclose(message.code, message.reason)
-                        return
-                    payload, is_text = message
-                    # `websockets` has no timeout for a server that stops reading during a send.
-                    with trio.move_on_after(
-                        PEER_TIMEOUT * (1 + len(payload) // HIGH_WATER_MARK)
-                    ) as deadline:
-                        await socket.send(payload, text=is_text)
-                    if deadline.cancelled_caught:
-                        self.drop_slow_peer()
-                        return
-                    self.unsent -= len(payload)
-                    if not self.unsent:
-                        self.backlog.clear()
+        with suppress(ConnectionClosed):
+            while await self._write_outbox(socket):
                 if not self._outbox:
                     self._outbox_ready = trio.Event()
                     await self._outbox_ready.wait()
-        except ConnectionClosed:
-            pass
+
+    async def _write_outbox(self, socket: ClientConnection) -> bool:
+        """Write the queued messages, and return whether the connection stays open."""
+        messages, self._outbox = self._outbox, []
+        for message in messages:
+            if isinstance(message, CloseFrame):
+                await socket.aclose(message.code, message.reason)
+                return False
+            payload, is_text = message
+            # `websockets` has no timeout for a server that stops reading during a send.
+            timeout = PEER_TIMEOUT * (1 + len(payload) // HIGH_WATER_MARK)
+            with trio.move_on_after(timeout) as deadline:
+                await socket.send(payload, text=is_text)
+            if deadline.cancelled_caught:
+                self.drop_slow_peer()
+                return False
+            self.unsent -= len(payload)
+            if not self.unsent:
+                self.backlog.clear()
+        return True
 
     # Methods for Mesh processes.
 
@@ -259,7 +268,8 @@ def _check_url(url: str) -> None:
 
 
 def _create_connection(nursery: trio.Nursery, stream: Any, *rest: Any, **options: Any) -> Any:
-    stream.receive_some = partial(stream.receive_some, _READ_SIZE)
+    # A bound method would form a reference cycle with the stream.
+    stream.receive_some = partial(type(stream).receive_some, weak_proxy(stream), _READ_SIZE)
     return ClientConnection(nursery, stream, *rest, **options)
 
 

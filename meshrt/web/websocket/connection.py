@@ -491,6 +491,8 @@ def message_loop(
         while True:
             if not connection.inbox:
                 me.awaiting = connection
+                # An idle connection must not keep its last message.
+                message = None
                 message = yield
                 if message is not None:
                     if waits:
