@@ -1,0 +1,156 @@
+from Support import confirm, confirmed, crash, hang, long
+
+fn port(name :: String) = Env.get_int(name, 0)
+
+fn url(path :: String) = "http://127.0.0.1:${port("HTTP_PORT")}${path}"
+
+fn ws_url() = "ws://127.0.0.1:${port("WS_PORT")}/"
+
+pub fn mirror(request :: Request) -> Response = HTTP.response(200, Request.body(request))
+
+fn answer_late(request :: Request) do
+  HTTP.stream(200, %{}, fn write -> write("a") and write(hang(Request.body(request))) end)
+end
+
+fn on_message(connection :: Int, text :: String) do
+  let room = "${connection}"
+  Ws.join(connection, room)
+  case text.slice(0, 1) do
+    "c" -> crash(text).length()
+    "r" ->
+      Ws.broadcast_except(room, text, connection)
+      Ws.broadcast_bytes_except(room, String.to_bytes(text), connection)
+      Ws.broadcast(room, text)
+    "b" -> Ws.broadcast_bytes(room, String.to_bytes(text))
+    _ -> Ws.send(connection, text)
+  end
+end
+
+fn options() = Ws.on_bytes(Ws.options(), Ws.send_bytes)
+
+fn router() do
+  HTTP.router()
+    |> HTTP.use(fn request, next -> next(request) end)
+    |> HTTP.route("/echo", mirror)
+    |> HTTP.route("/clustered", HTTP.clustered(mirror))
+    |> HTTP.route("/crash", fn request -> HTTP.response(200, crash(Request.body(request))) end)
+    |> HTTP.route("/late", answer_late)
+    |> HTTP.route("/file", fn _ -> HTTP.file("download") end)
+    |> HTTP.route("/stream", fn request ->
+      HTTP.stream(200, %{}, fn write -> write(Request.body(request)) end)
+    end)
+    |> HTTP.route("/broken", fn request ->
+      HTTP.stream_bytes(200, %{}, fn write ->
+        write(Request.body_bytes(request)) and crash("") == ""
+      end)
+    end)
+    |> HTTP.on_upload("/upload", 1000000, fn request ->
+      HTTP.response(200, File.read(Request.file(request)).unwrap())
+    end)
+    |> HTTP.ws_route("/socket", fn _ -> 1 end, on_message, fn _ -> () end, options())
+end
+
+pub fn start() do
+  let (certificate, key) = (Env.get("CERTIFICATE", ""), Env.get("KEY", ""))
+  spawn(fn -> HTTP.serve(router(), port("HTTP_PORT")) end)
+  spawn(fn -> HTTP.serve_tls(router(), port("HTTPS_PORT"), certificate, key) end)
+  spawn(fn -> Ws.serve(fn _ -> 1 end, on_message, fn _ -> () end, port("WS_PORT")) end)
+  spawn(fn ->
+    Ws.serve_tls(
+      fn _ -> 1 end,
+      on_message,
+      fn _ -> () end,
+      port("WSS_PORT"),
+      certificate,
+      key,
+      options()
+    )
+  end)
+end
+
+fn post(address :: String, body :: String) = Http.build(:post, address)
+  |> Http.body(body)
+  |> Http.timeout(long())
+
+# The client stays open, so the connection is idle afterwards.
+fn echoes(address :: String, body :: String) =
+  Http.send_with(Http.client(), post(address, body)).unwrap().body == body
+
+fn socket(address :: String) = Ws.connect(
+  address,
+  fn _, _ -> confirm() end,
+  fn _ -> confirm() end,
+  Ws.on_bytes(Ws.options(), fn _, _ -> confirm() end)
+).unwrap()
+
+pub fn evict_requests() = Http.send(Http.build(:get, "")).is_err()
+
+pub fn run(name :: String, payload :: String) -> Bool do
+  let bytes = String.to_bytes(payload)
+  case name do
+    "request" -> Http.send(post(url("/echo"), payload)).unwrap().body == payload
+    "idle connection" -> echoes(url("/echo"), payload)
+    "idle TLS connection" -> echoes("https://localhost:${port("HTTPS_PORT")}/echo", payload)
+    "bytes" -> Http.send_bytes(
+      Http.build(:post, url("/echo"))
+        |> Http.body_bytes(bytes)
+    ).is_ok()
+    "client closes" ->
+      let client = Http.client()
+      let response = Http.send_bytes_with(
+        client,
+        Http.build(:post, url("/echo"))
+          |> Http.json(payload)
+      )
+      Http.client_close(client)
+      response.is_ok()
+    "shortcut" -> HTTP.post(url("/echo"), payload) == Ok(payload)
+    "clustered route" -> echoes(url("/clustered"), payload)
+    "upload" -> echoes(url("/upload"), payload)
+    "download and file" -> Http.download(post(url("/echo"), payload), "download").is_ok()
+      and HTTP.get(url("/file")) == Ok(payload)
+    "unknown route" -> Http.send(post(url("/none"), payload)).unwrap().status == 404
+    "handler crashes" -> Http.send(post(url("/crash"), payload)).unwrap().status == 500
+    "connection is refused" -> Http.send(post("http://127.0.0.1:1", payload)).is_err()
+    "request times out" -> Http.send(
+      post("http://127.0.0.1:${port("SILENT_PORT")}", payload)
+        |> Http.timeout(50)
+    ).is_err()
+    "streamed response" -> echoes(url("/stream"), payload)
+    "streamed response crashes" -> Http.send(post(url("/broken"), payload)).is_err()
+    "stream" ->
+      Http.stream(post(url("/echo"), payload), fn _ -> "ok" end, fn _ -> confirm() end)
+      confirmed()
+    "stream fails" ->
+      Http.stream_bytes(post(url("/broken"), payload), fn _ -> "ok" end, fn _ -> confirm() end)
+      confirmed()
+    "stream is cancelled" ->
+      let stream = Http.stream(post(url("/late"), payload), fn _ -> "ok" end)
+      confirmed()
+      Http.cancel(stream) == ()
+    "dispatch" -> HTTP.dispatch(router(), "POST", "/echo", payload).body == payload
+    "dispatch crashes" -> Job.await(
+      Job.async(fn -> HTTP.dispatch_bytes(router(), "POST", "/crash", bytes) end)
+    ).is_err()
+    "WebSocket" -> Ws.send(socket(ws_url()), payload) == 0 and confirmed()
+    "WebSocket route" -> Ws.send_binary(socket(url("/socket").replace("http", "ws")), payload) == 0
+      and confirmed()
+    "WebSocket with TLS" -> Ws.send_bytes(socket("wss://localhost:${port("WSS_PORT")}/"), bytes)
+      == 0
+      and confirmed()
+    "WebSocket closes" ->
+      let connection = Ws.connect(ws_url(), fn _, _ -> confirm() end, fn _ ->
+        (confirm(), payload)
+      end).unwrap()
+      Ws.send(connection, payload) == 0
+        and confirmed()
+        and Ws.close(connection) == 0
+        and confirmed()
+    "WebSocket handler crashes" -> Ws.send(socket(ws_url()), "c" <> payload) == 0 and confirmed()
+    "WebSocket is refused" -> Ws.connect("ws://127.0.0.1:1", fn _, _ -> payload end, fn _ -> () end)
+      .is_err()
+    "broadcast" -> Ws.send(socket(ws_url()), "r" <> payload) == 0 and confirmed()
+    "broadcast of bytes" -> Ws.send(socket(ws_url()), "b" <> payload) == 0 and confirmed()
+    _ -> false
+  end
+end

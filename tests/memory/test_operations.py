@@ -1,0 +1,101 @@
+"""Every operation frees its payload without the cycle collector, and leaves no cyclic garbage.
+
+The cases are the arms of the functions `run` in the program `operations`. Each gets a large string,
+and returns whether its operation succeeded, failed or timed out as planned. The caller stays alive,
+as do the actors, services and connections that the case does not stop.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+import pytest
+
+from meshrt import std
+from meshrt.library.functions import LIBRARY
+from tests.memory.probed_nodes import CASES, PROGRAM, ProbedNode, probed_nodes
+
+SLOW = {"processes: job map in workers"}
+
+# The cases that leave small cycles, which do not refer to the payload.
+WITH_CYCLES = {
+    # Each call builds a routing table, which a server does only once.
+    "web: dispatch",
+    "web: dispatch crashes",
+    # The cycles are inside `websockets`.
+    "web: WebSocket closes",
+    "web: WebSocket handler crashes",
+}
+
+# The functions that need no case, by module. They take only names, pids and numbers, build a value
+# for another function, or exist only in tests.
+WITHOUT_PAYLOAD = {
+    "Continuity": "acknowledge_replica authority_status mark_completed submit",
+    "Entity": "advance restart",
+    "Global": "unregister",
+    "Group": "leave local members unsubscribe",
+    "HTTP": "admin compress log on_delete on_get on_patch on_post on_put response_bytes "
+    "response_with_headers set_cookie static with_header",
+    "Http": "follow_redirects header query",
+    "Job": "",
+    "Lease": "",
+    "Name": "of register unregister whereis",
+    "Node": "disconnect list of ping read_cookie start_client start_client_from_env "
+    "start_from_env stop",
+    "Process": "link list register self trap_exit unlink unregister whereis",
+    "Service": "",
+    "Supervisor": "child count",
+    "Timer": "now_ms now_us",
+    "Workflow": "handle id idempotency_key now patched",
+    "Ws": "allow_origin leave protocol protocols",
+}
+
+
+@pytest.fixture(scope="module")
+def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[ProbedNode]]:
+    with probed_nodes(tmp_path_factory.mktemp("memory")) as started:
+        yield started
+
+
+def leftovers(nodes: list[ProbedNode], case: str, seconds: float) -> tuple[list[str], list[str]]:
+    """Run a case, and return the large blocks and the cyclic garbage that it leaves."""
+    for node in nodes:
+        node.ask("start")
+    is_as_planned = nodes[0].ask(case)
+    blocks = [block for node in nodes for block in node.retained(seconds)]
+    garbage = [name for node in nodes for name in node.ask("stop")]
+    assert is_as_planned
+    return blocks, [] if case in WITH_CYCLES else garbage
+
+
+@pytest.mark.parametrize(
+    "case", [pytest.param(case, marks=pytest.mark.slow) if case in SLOW else case for case in CASES]
+)
+def test_operation_frees_its_payload(nodes: list[ProbedNode], case: str) -> None:
+    # The first run on each node imports modules and fills caches, and an entity or a workflow may
+    # run on either. A leak, in contrast, repeats.
+    assert nodes[0].ask(case)
+    for seconds in (0.2, 0.5, 1, 3, 10):
+        if (found := leftovers(nodes, case, seconds)) == ([], []):
+            break
+    assert found == ([], [])
+
+
+def test_probe_finds_a_kept_payload(nodes: list[ProbedNode]) -> None:
+    blocks, _ = leftovers(nodes, "keep", 0)
+    assert any("main.mpl" in block for block in blocks)
+
+
+def test_probe_finds_a_cycle(nodes: list[ProbedNode]) -> None:
+    _, garbage = leftovers(nodes, "cycle", 0)
+    assert "make_cycle.<locals>.itself" in garbage
+
+
+def test_every_function_has_a_case_or_no_payload() -> None:
+    std.load()
+    names = {name.partition("/")[0] for name in LIBRARY}
+    operations = {name for name in names if name.partition(".")[0] in WITHOUT_PAYLOAD}
+    source = "".join(path.read_text() for path in PROGRAM.glob("*.mpl"))
+    exempt = {f"{module}.{name}" for module, row in WITHOUT_PAYLOAD.items() for name in row.split()}
+    assert operations - set(re.findall(r"\b[A-Z]\w*\.\w+", source)) == exempt
