@@ -20,7 +20,7 @@ from collections.abc import Sequence, Set
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.pyast.facts import ActorTailCall, MailboxScan
 from meshc.lower.pyast.liveness import live_before
-from meshc.lower.pyast.rewriting import replace, stored_names
+from meshc.lower.pyast.rewriting import all_rewritten, replace, rewritten, stored_names
 from meshc.lower.pyast.walking import parts_of, walk
 
 
@@ -48,11 +48,13 @@ class _Releaser:
         self._f = module.reopen_function(function)
         self._function, self._members = function, members
         nodes = _own_nodes(function)
-        self._holders = (_parameters(function) | _data_variables(nodes)) - _captured(nodes) - {"me"}
+        variables = _parameters(function) | _data_variables(nodes)
+        self._holders = variables.difference({"me"}, *map(_shared_names, nodes))
         # A variable that seems to be read before its assignment may carry a value to a later
         # iteration. Those of a `receive` only seem so because it runs the arm after its scan.
         scans = (stored_names(node) for node in nodes if isinstance(node, MailboxScan))
-        self._carried = set(live_before(function.body)).difference(*scans) - _parameters(function)
+        live = live_before(all_rewritten(function.body, _without_scope))
+        self._carried = set(live).difference(_parameters(function), *scans)
 
     def block(
         self, body: Statements, in_scope: Set[str] = frozenset(), in_loops: Set[str] = frozenset()
@@ -62,8 +64,7 @@ class _Releaser:
         out: Statements = []
         for node in body:
             before = py.move_to(node)
-            assigned = stored_names(node)
-            assigned.update(part.name for part in walk(node) if isinstance(part, ast.FunctionDef))
+            assigned = stored_names(rewritten(node, _without_scope))
             match node:
                 case ast.If() | ast.For() | ast.While():
                     header = (part for part in parts_of(node) if isinstance(part, ast.expr))
@@ -139,12 +140,35 @@ def _data_variables(nodes: Sequence[ast.AST]) -> set[str]:
     return names
 
 
-def _captured(nodes: Sequence[ast.AST]) -> set[str]:
-    """Return the variables that closures may share, as opposed to copy."""
-    closures = (node for node in nodes if isinstance(node, ast.FunctionDef | ast.Lambda))
-    return {
-        node.id
-        for closure in closures
-        for node in walk(closure)
-        if isinstance(node, ast.Name) and node.id not in _parameters(closure)
-    }
+def _free_names(node: ast.AST) -> set[str]:
+    """Return the variables of the enclosing scope that `node` reads, now or later."""
+    match node:
+        case ast.Name(name):
+            return {name}
+        case ast.FunctionDef() | ast.Lambda():
+            return _shared_names(node) | _free_names(node.args)
+    names = set[str]().union(*map(_free_names, parts_of(node)))
+    if isinstance(node, ast.ListComp):
+        targets = (stored_names(loop.target) for loop in node.generators)
+        return names.difference(*targets) | _free_names(node.generators[0].iter)
+    return names
+
+
+def _shared_names(node: ast.AST) -> set[str]:
+    """Return the variables that a closure shares, as opposed to those that it copies."""
+    if isinstance(node, ast.Lambda):
+        return _free_names(node.body) - _parameters(node)
+    if isinstance(node, ast.FunctionDef):
+        own = _parameters(node) | _data_variables(_own_nodes(node))
+        return set[str]().union(*map(_free_names, node.body)) - own
+    return set()
+
+
+def _without_scope(node: ast.AST) -> ast.AST | None:
+    """Reduce a nested scope to its reads, because its own variables may repeat outer names."""
+    if not isinstance(node, ast.FunctionDef | ast.Lambda | ast.ListComp):
+        return None
+    reads = ast.Tuple([ast.Name(name, ast.Load()) for name in _free_names(node)], ast.Load())
+    if isinstance(node, ast.FunctionDef):
+        return ast.Assign([ast.Name(node.name, ast.Store())], reads)
+    return reads

@@ -53,9 +53,6 @@ def _block(body: Sequence[ast.stmt], live: Live, on_break: Live, on_continue: Li
                 live = loaded_names(items) | inside | live
             case ast.Assign([target]):
                 live = loaded_names(node) | (live - _assigned_names(target))
-            case ast.FunctionDef(name):
-                used = {part.id for part in walk(node) if isinstance(part, ast.Name)}
-                live = used | (live - {name})
             case _:
                 names = {part.id for part in walk(node) if isinstance(part, ast.Name)}
                 live = names | live | on_break | on_continue if _jumps(node) else names | live
