@@ -16,7 +16,7 @@ from meshrt import std
 from meshrt.library.functions import LIBRARY
 from tests.memory.probed_nodes import CASES, PROGRAM, ProbedNode, probed_nodes
 
-SLOW = {"processes: job map in workers"}
+SLOW = {"processes: job map in workers", "processes: call reaches the default timeout"}
 
 # The cases that leave small cycles, which do not refer to the payload.
 WITH_CYCLES = {
@@ -40,11 +40,12 @@ WITHOUT_PAYLOAD = {
     "Http": "follow_redirects header query",
     "Job": "",
     "Lease": "",
-    "Name": "of register unregister whereis",
+    "Name": "register unregister whereis",
     "Node": "disconnect list of ping read_cookie start_client start_client_from_env "
     "start_from_env stop",
     "Process": "link list register self trap_exit unlink unregister whereis",
     "Service": "",
+    "Singleton": "",
     "Supervisor": "child count",
     "Timer": "now_ms now_us",
     "Workflow": "handle id idempotency_key now patched",

@@ -67,6 +67,15 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "last event" ->
       spawn(listener)
       confirmed()
+    "singleton stops" ->
+      let single = Name.of(Crypto.uuid4())
+      let manager = Singleton.start(single, fn -> spawn(sink, payload) end)
+      delivered(Singleton.get(single, long()), payload)
+      Process.exit(manager, "shutdown")
+      exited(manager)
+    "singleton fails to start" -> exited(
+      Singleton.start(Name.of(Crypto.uuid4()), fn -> spawn(sink, crash(payload)) end)
+    )
     "publication" ->
       let topic = Crypto.uuid4()
       join(topic)

@@ -20,6 +20,26 @@ actor editor(size :: Int) do
   end
 end
 
+actor indexer(sizes :: Map<Int, Int>) do
+  receive do
+    text ->
+      let words = for word in String.split(text, " ") do
+        word.to_upper()
+      end
+      let job = Job.async(fn -> words.map(fn word -> word <> text end) end)
+      let size = case (Job.await(job), %{1 => text}.find(1)) do
+        (Ok([first]), Some(copy)) when first != copy -> first.length()
+        (Err(other), _) | (_, Some(other)) -> other.length()
+        _ -> 0
+      end
+      for word in words do
+        Timer.sleep(word.length() % 2)
+      end
+      confirm()
+      indexer(sizes.put(size, Some(text <> "!").map(fn last -> last.length() end).unwrap_or(0)))
+  end
+end
+
 actor loader(document :: String) do
   sink(document.to_upper())
 end
@@ -98,6 +118,7 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "last selected message" ->
       send(spawn(editor, 0), Replace(payload))
       confirmed()
+    "values computed from the last message" -> delivered(spawn(indexer, %{}), payload)
     "process returns" -> exited(spawn(fn -> echo(payload) end))
     "process crashes" -> exited(spawn(fn -> crash(payload) end))
     "process crashes after a wait" -> fails(fn -> crash(Echo.sleep(Echo.start(""), payload)) end)
@@ -137,6 +158,10 @@ pub fn run(name :: String, payload :: String) -> Bool do
     "call with a timeout" -> Echo.sleep(Echo.start(""), payload, timeout: long()) == payload
     "call times out" -> Service.attempt(fn -> Echo.late(Echo.start(""), payload, timeout: 1) end)
       .is_err()
+      and release()
+    "call reaches the default timeout" -> Service.attempt(fn ->
+      Echo.late(Echo.start(""), payload)
+    end).is_err()
       and release()
     "call crashes" -> Service.attempt(fn -> Echo.crash(Echo.start(""), payload) end).is_err()
     "inline call crashes" ->
