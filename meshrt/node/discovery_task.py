@@ -30,6 +30,7 @@ PROOF_TIME = 2.0
 """The seconds that a peer has to authenticate after it claims a name.
 
 The limit is short because connections to the real node of that name may be delayed until then.
+If the handshake has been slow up to the claim, the peer gets twice the time that it took.
 """
 FIRST_PAUSE = 0.1
 MAX_EARLY_PAUSE = 1.0
@@ -135,7 +136,7 @@ class DiscoveryTask:
         host = f"[{address}]" if ":" in address else address
         where = NodeName(f"discovery@{host}:{self._port}", "discovery", address, self._port)
         attempts: list[tuple[str, int]] = []
-        scope = trio.CancelScope()
+        scope, started_at = trio.CancelScope(), trio.current_time()
 
         def inspect(peer: PeerInfo) -> str | None:
             """Return None to continue the handshake with `peer`, or the reason to abandon it."""
@@ -144,7 +145,8 @@ class DiscoveryTask:
             if attempt is None:
                 return "no connection is needed"
             attempts.append((peer.name, attempt))
-            scope.deadline = trio.current_time() + PROOF_TIME
+            now = trio.current_time()
+            scope.deadline = now + max(PROOF_TIME, 2 * (now - started_at))
             return None
 
         try:

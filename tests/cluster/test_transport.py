@@ -656,6 +656,18 @@ def test_idle_clients_are_dropped_at_the_handshake_deadline() -> None:
     run_with_mock_clock(test)
 
 
+def test_slow_handshake_between_nodes_outlasts_the_first_deadline() -> None:
+    async def test(clock: trio.testing.MockClock) -> None:
+        async with nodes(*TWO, deadline=1.0) as ((a, b), _nursery):
+            wire = replace(a.wire, identity=replace(a.wire.identity, flags=0))
+            connection = await dial(wire, b.name, inspect=lambda _peer: clock.jump(3.0))
+            connection.abort()
+            with pytest.raises(DialFailed):
+                await dial(wire, b.name, inspect=lambda _peer: clock.jump(5.0))
+
+    run_with_mock_clock(test)
+
+
 def test_oldest_pending_handshake_is_evicted_at_the_limit() -> None:
     async def test() -> None:
         async with nodes(*TWO, deadline=3600.0) as ((a, b), nursery):

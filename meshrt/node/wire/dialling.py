@@ -21,7 +21,7 @@ import trio
 from meshrt.node.wire.admission import Admission
 from meshrt.node.wire.ca_certificates import Contexts
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.connection import PeerInfo
+from meshrt.node.wire.connection import TOOL, PeerInfo
 from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.node.wire.cookies import weakness
 from meshrt.node.wire.handshake import (
@@ -49,6 +49,11 @@ from meshrt.system.forking import close_on_fork
 from meshrt.system.tracebacks import drop_tracebacks
 
 HANDSHAKE_DEADLINE: Final = 10.0
+EXTENSION: Final = 3
+"""The additional time, in deadlines, that a node allows another node that has answered.
+
+Such a peer is alive. If it is short of CPU time, starting again would only add to its work.
+"""
 
 _BACKLOG: Final = 1024
 # Connections accepted in one turn of Trio's loop. With a single one, a flood would overflow the
@@ -151,8 +156,8 @@ async def dial(
     With `check_name=False`, `name` only provides the address, and any node that `inspect` approves
     is accepted. The connection transfers no messages until its `run` is called.
     """
-    connected = False
-    with trio.move_on_after(wire.deadline):
+    connected, started_at = False, trio.current_time()
+    with trio.move_on_at(started_at + wire.deadline) as scope:
         try:
             sock = await _connect(*name.address)
         except (OSError, UnicodeError) as error:
@@ -161,8 +166,8 @@ async def dial(
             raise DialFailed(f"cannot connect to {name}: {text}", reason=text, tcp=True) from None
         connected = True
         expected = name.text if check_name else None
-        return await _initiate(wire, sock, name, expected, inspect)
-    limit = f"within {wire.deadline:g} s"
+        return await _initiate(wire, sock, name, expected, inspect, scope)
+    limit = f"within {round(scope.deadline - started_at, 2):g} s"
     raise DialFailed(
         f"no response from {name} {limit}", reason=f"no response {limit}", tcp=not connected
     )
@@ -181,6 +186,7 @@ async def _initiate(
     name: NodeName,
     expected: str | None,
     inspect: Inspect | None,
+    scope: trio.CancelScope,
 ) -> TlsConnection:
     agreed = False
     with _closing_unless_kept(sock) as owner:
@@ -190,6 +196,8 @@ async def _initiate(
             stream = owner.stream(context, server_side=False)
             await stream.handshake()
             agreed = True
+            if not wire.identity.flags & TOOL:
+                scope.deadline += EXTENSION * wire.deadline
             certificate = stream.peer_certificate_hash
             machine = Initiator(wire.identity, certificate, expected, inspect=inspect)
             machine.start()
@@ -416,7 +424,7 @@ class Listener:
                 await stream.handshake()
                 self._admission.finish_tls(scope)
                 event = await _accept(
-                    stream, listen_config, wire.identity, credentials.certificate_hash
+                    stream, listen_config, wire.identity, credentials.certificate_hash, scope
                 )
             except HandshakeFailed as failure:
                 peer_suffix = f" with {failure.peer}" if failure.peer else ""
@@ -444,14 +452,21 @@ async def _starts_tls(sock: socket.socket) -> bool:
 
 
 async def _accept(
-    stream: TlsStream, listen_config: _ListenConfig, identity: Identity, certificate_hash: bytes
+    stream: TlsStream,
+    listen_config: _ListenConfig,
+    identity: Identity,
+    certificate_hash: bytes,
+    scope: trio.CancelScope,
 ) -> Established | None:
     machine = Acceptor(identity, certificate_hash, confirm=listen_config.confirm)
-    while True:
-        for event in machine.receive(await stream.receive()):
+    # A peer closes the connection if it has only probed this node, or has another connection.
+    while data := await stream.receive():
+        for event in machine.receive(data):
             if isinstance(event, Hello):
                 rejection = listen_config.decide(event.peer)
                 if rejection is None:
+                    if not event.peer.is_tool:
+                        scope.deadline += EXTENSION * listen_config.wire.deadline
                     machine.accept()
                     continue
                 event = machine.refuse(*rejection)
@@ -461,6 +476,7 @@ async def _accept(
             stream.end_sending()
             return None
         await stream.send(machine.data_to_send())
+    return None
 
 
 def bind(name: NodeName) -> Listener:
