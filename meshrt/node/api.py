@@ -248,11 +248,13 @@ def call(
     cluster = node.cluster
     seconds = cluster.settings.call_time if timeout is None else timeout
     session = cluster.sessions.find(where)
-    if session is None and not (cluster.is_started and where == cluster.name):
+    if (session is None or not session.ready) and where != (self_name() or None):
         end = _now() + seconds
-        in_time = yield from _reach(me, node, where, seconds)
-        if not in_time:
-            return Err(TIMEOUT)
+        # An unresponsive third node must not use up the time of a call to a healthy one.
+        if not (yield from _reach(me, node, where, seconds / 2)):
+            is_connected = cluster.sessions.find(where) is not None
+            if not is_connected and not (yield from _reach(me, node, where, seconds / 2)):
+                return Err(TIMEOUT)
         session = cluster.sessions.find(where)
         if session is None:
             return Err(NOCONNECTION.text)
@@ -270,7 +272,8 @@ def _reach(
 ) -> Generator[Any, Any, bool]:
     """Connect to the node `where` if necessary. Return False only after `timeout` seconds."""
     cluster = node.cluster
-    if not cluster.is_started or where == cluster.name or cluster.sessions.find(where) is not None:
+    session = cluster.sessions.find(where)
+    if not cluster.is_started or where == cluster.name or (session is not None and session.ready):
         return True
     if not _is_name(where):
         return True

@@ -495,9 +495,9 @@ class Node:
     async def _dial(self, wire: TransportConfig, name: str, attempt: int) -> None:
         from meshrt.node.wire.dialling import DialFailed, dial
 
-        def inspect(_peer: PeerInfo) -> str | None:
-            # A dial that lost to the peer's own must not undo a later `Node.disconnect`.
-            return None if self.cluster.sessions.is_dialling(name, attempt) else "superseded"
+        def inspect(peer: PeerInfo) -> str | None:
+            is_needed = self.cluster.dial_answered(name, peer.creation, attempt)
+            return None if is_needed else "no connection is needed"
 
         target = names.parse(name)
         self._expect_peers(target.host)

@@ -12,10 +12,8 @@ from collections.abc import Collection
 import trio
 
 from meshrt.node.driver import Node
+from meshrt.node.state.joins import abbreviate_nodes
 from meshrt.system.settings import JOIN_TIMEOUT_MS
-
-# The number of missing peers that the log line names.
-_MAX_LOGGED_PEERS = 3
 
 
 async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
@@ -43,9 +41,7 @@ async def wait_for_peers(node: Node, peers: Collection[str]) -> None:
     finally:
         cluster.on_ready = None
     if timeout and (missing_nodes := missing()):
-        names = ", ".join(missing_nodes[:_MAX_LOGGED_PEERS]) + (
-            ", …" if len(missing_nodes) > _MAX_LOGGED_PEERS else ""
-        )
+        names = abbreviate_nodes(missing_nodes)
         node.report(
             f"start: continuing without {names} after {timeout:g} s ({JOIN_TIMEOUT_MS}). "
             "Global names may conflict when they connect"

@@ -171,10 +171,12 @@ def stop(me: Process) -> Generator[Any, Any, int]:
 def connect(me: Process, name: str) -> Generator[Any, Any, int]:
     """Connect to another node.
 
-    Returns 0 once the connection is established and that node's global names are known. Returns -1
-    if this program is not a node, and -2 if the other node is unreachable. Returns -3 if the name
-    is malformed or the connection is rejected, because the cookies differ or a live node with this
-    node's name is already connected.
+    Returns 0 once each of the two nodes is connected to the other's peers and knows their global
+    names. A peer that does not respond within 5 seconds is logged, and dialled in the background.
+
+    Returns -1 if this program is not a node, and -2 if the other node is unreachable. Returns -3 if
+    the name is malformed or the connection is rejected, because the cookies differ or a live node
+    with this node's name is already connected.
 
     Example: Node.connect("shop@localhost:4370") == -1
     """
@@ -235,12 +237,40 @@ def node_of(pid: Pid) -> str:
 def list_nodes() -> List:
     """Return the sorted names of the connected nodes.
 
+    A node leaves the list as soon as it begins a graceful stop, before its processes exit.
+
     Example: Node.list() == []
     """
     from meshrt.node import api
     from meshrt.values.collections.list import List
 
     return List.adopt(api.nodes())
+
+
+@mesh("Node.roles", "() -> List<String>", process=True, reads=True)
+def roles() -> List:
+    """Return the sorted roles of this program, which `MESH_NODE_ROLES` lists with commas.
+
+    Example: Node.roles() == []
+    """
+    from meshrt.node import api
+    from meshrt.values.collections.list import List
+
+    return List.adopt([*api.program_node().cluster.settings.roles])
+
+
+@mesh("Node.with_role", "(String) -> List<String>", process=True, reads=True)
+def with_role(role: str) -> List:
+    """Return the sorted names of the nodes that have `role`, among `Node.list()` and this node.
+
+    This node is left out unless it is started, and once it has begun a graceful stop.
+
+    Example: Node.with_role("gpu") == []
+    """
+    from meshrt.node import api
+    from meshrt.values.collections.list import List
+
+    return List.adopt(api.program_node().cluster.nodes_with_role(role))
 
 
 @mesh("Node.monitor", "(String) -> Int", process=True)

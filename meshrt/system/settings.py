@@ -208,6 +208,24 @@ class Address(Setting):
         return match[1] or match[2] or "127.0.0.1", int(match[3])
 
 
+class Words(Setting):
+    """Up to 64 lowercase words, separated by commas."""
+
+    def get(self) -> tuple[str, ...]:
+        """Return the distinct words, sorted."""
+        if not self.is_set():
+            return ()
+        import re
+
+        words = sorted({word.strip() for word in self.text().split(",")})
+        if len(words) > 64 or not all(re.fullmatch(r"[a-z0-9_-]{1,64}", word) for word in words):
+            raise self._invalid(
+                "a list such as `web,gpu`, with at most 64 words of 1 to 64 lowercase letters, "
+                "digits, `_` and `-`"
+            )
+        return tuple(words)
+
+
 class LogLevels(Setting):
     """`LEVEL` and `LOGGER=LEVEL` entries, separated by commas."""
 
@@ -287,6 +305,7 @@ PEERS = Text("MESH_PEERS")
 NODE_NAME = Text("MESH_NODE_NAME")
 NODE_HOST = Text("MESH_NODE_HOST")
 NODE_BIND = Text("MESH_NODE_BIND")
+NODE_ROLES = Words("MESH_NODE_ROLES")
 TLS_CA = Verbatim("MESH_TLS_CA")
 TLS_CERT = Verbatim("MESH_TLS_CERT")
 TLS_KEY = Verbatim("MESH_TLS_KEY")

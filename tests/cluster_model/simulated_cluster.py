@@ -219,7 +219,8 @@ class SimulatedCluster:
             "lock queue entries": names._locks._queues,
             "spawn requests": cluster._spawns._requests,
             "function calls": cluster.calls._calls,
-            "broken connections": cluster._membership._breaks,
+            "broken connections": cluster._membership.partitions.breaks,
+            "joins": cluster._joins._joins,
         }
         for what, items in left.items():
             if items:

@@ -8,8 +8,10 @@ from typing import TYPE_CHECKING
 
 from meshrt.node.discovery_task import PROOF_TIME
 from meshrt.node.handshake_errors import outcome_of_rejection, rejection_for
+from meshrt.node.state.effects import Dial
 from meshrt.node.state.session import Outcome
 from meshrt.node.wire.connection import PeerInfo
+from meshrt.node.wire.dialling import EXTENSION
 from meshrt.node.wire.handshake import (
     Acceptor,
     Established,
@@ -26,7 +28,7 @@ if TYPE_CHECKING:
 
 
 class Handshake(ABC):
-    """One side of a handshake. It fails if it does not complete before the connect timeout."""
+    """One side of a handshake. Its deadline is extended once the peer has answered."""
 
     def __init__(self, node: SimulatedNode, stream: Stream, machine: Acceptor | Initiator) -> None:
         self._node = node
@@ -37,11 +39,20 @@ class Handshake(ABC):
         stream.gate = node.when_awake
         stream.on_data = self._receive
         stream.on_end = self._abort
-        node.later(node.settings.connect_time, lambda: self._abort("timed out"))
+        self._has_answered = False
+        node.later(node.settings.connect_time, self._time_out)
+
+    def _time_out(self) -> None:
+        if not self._has_answered:
+            self._abort("timed out")
+        elif not self._over:
+            extension = EXTENSION * self._node.settings.connect_time
+            self._node.later(extension, lambda: self._abort("timed out"))
 
     def _receive(self, data: bytes) -> None:
         if self._over:
             return
+        self._has_answered = True
         try:
             events = self._machine.receive(data)
         except HandshakeFailed as failure:
@@ -108,10 +119,14 @@ class Dialling(Handshake):
         node: SimulatedNode,
         stream: Stream,
         certificate: bytes,
-        name: str,
+        dial: Dial,
         fail: Callable[[Outcome, str], None],
     ) -> None:
-        machine = Initiator(node.identity, certificate, name)
+        def inspect(peer: PeerInfo) -> str | None:
+            is_needed = node.cluster.dial_answered(dial.name, peer.creation, dial.attempt)
+            return None if is_needed else "no connection is needed"
+
+        machine = Initiator(node.identity, certificate, dial.name, inspect=inspect)
         super().__init__(node, stream, machine)
         self._fail = fail
         machine.start()
@@ -134,6 +149,7 @@ class Discovering(Handshake):
     """An outgoing handshake to a discovered address, where the peer's name is not yet known."""
 
     def __init__(self, node: SimulatedNode, stream: Stream, certificate: bytes) -> None:
+        self._started_at = node.now
         self._met: list[tuple[str, int]] = []
         machine = Initiator(node.identity, certificate, None, inspect=self._inspect)
         super().__init__(node, stream, machine)
@@ -145,7 +161,8 @@ class Discovering(Handshake):
         if attempt is None:
             return "already connected"
         self._met.append((peer.name, attempt))
-        self._node.later(PROOF_TIME, lambda: self._abort("no proof"))
+        proof_time = max(PROOF_TIME, 2 * (self._node.now - self._started_at))
+        self._node.later(proof_time, lambda: self._abort("no proof"))
         return None
 
     def _on_event(self, event: Hello | Refused | Established) -> None:

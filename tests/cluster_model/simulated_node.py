@@ -391,7 +391,7 @@ class SimulatedNode:
             else:
                 here, there = self.network.connect(self.name, effect.name)
                 Accepting(peer, there)
-                Dialling(self, here, peer.certificate, effect.name, fail)
+                Dialling(self, here, peer.certificate, effect, fail)
 
         attempt()
 

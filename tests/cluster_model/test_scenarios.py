@@ -22,6 +22,7 @@ def full_mesh(*names: str, seed: int = 1) -> SimulatedCluster:
     first, *others = cluster.start(*names)
     for node in others:
         node.connect(first.name)
+        cluster.run(1.0)
     cluster.settle(60.0)
     return cluster
 
@@ -342,6 +343,7 @@ def test_permanently_broken_connection_causes_bounded_traffic(disjoint: bool) ->
     cluster.network.cut("b@h", "c@h")
     for node in (b, c):
         node.connect("a@h")
+        cluster.run(1.0)
     cluster.run(600.0)
     assert a.cluster.nodes() == (["b@h"] if disjoint else ["b@h", "c@h"])
     # The count excludes heartbeats.

@@ -86,13 +86,13 @@ def test_failure_includes_the_event_log(monkeypatch: pytest.MonkeyPatch) -> None
     assert outcome.story
 
 
-def test_join_and_register_cost_four_messages_per_peer() -> None:
+def test_join_and_register_cost_a_fixed_number_of_messages_per_peer() -> None:
     small, large = cost.measure(4), cost.measure(8)
     # Registering takes a request, a vote, a commit and an acknowledgement per peer. Joining
-    # exchanges names and peer lists in both directions.
+    # exchanges roles, names, peer lists and confirmations in both directions.
     assert small.register[0] == 4 * 3 and large.register[0] == 4 * 7
     assert small.unregister[0] == 2 * 3 and large.unregister[0] == 2 * 7
-    assert small.join[0] == 4 * 3 and large.join[0] == 4 * 7
+    assert small.join[0] == 8 * 3 and large.join[0] == 8 * 7
     assert large.times[1] < 6
 
 

@@ -163,3 +163,7 @@ def test_clustered_work_fails_over() -> None:
 @pytest.mark.slow
 def test_clustered_work_that_crashes_its_node_is_rejected_alone() -> None:
     traces("cluster/crashes.test.mpl", "--sim-seed", "0")
+
+
+def test_members_have_roles_and_leave_the_list_before_their_processes_exit() -> None:
+    traces("cluster/node_list.test.mpl", "--sim-seed", "0")

@@ -7,6 +7,8 @@ It performs no I/O.
     settings                         timeouts and options
     session                          the life cycle of the connection to one peer
     membership                       formation of the full mesh
+    joins                            the wait of a new peer for that mesh
+    partial_partitions               the choice of peers to drop if the mesh is incomplete
     heartbeat                        heartbeats and failure detection
     suspected_peers                  peers that are unresponsive but not yet considered down
     duplicate_nodes                  conflicts between two nodes with the same name

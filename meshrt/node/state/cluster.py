@@ -28,6 +28,7 @@ from meshrt.node.state.effects import (
     Transmit,
 )
 from meshrt.node.state.heartbeat import Heartbeat
+from meshrt.node.state.joins import Joins
 from meshrt.node.state.links import Links
 from meshrt.node.state.membership import Membership
 from meshrt.node.state.name_registration import GlobalNames
@@ -51,9 +52,11 @@ from meshrt.node.wire.messages import (
     Leaving,
     Link,
     LostPeer,
+    Meshed,
     Message,
     Monitor,
     MonitorExit,
+    NodeInfo,
     PeerList,
     PidTriple,
     Ping,
@@ -102,12 +105,13 @@ class Cluster:
         emit = self._effects.append
         self._emit = emit
         self.sessions = Sessions(emit, self, settings.connect_time)
-        self._membership = Membership(emit, self.sessions, settings)
+        self._membership = Membership(emit, self.sessions, settings, epoch)
+        self._joins = Joins(emit, self.sessions, settings.connect_time / 2)
         self._heartbeat = Heartbeat(settings.ticktime)
         self._duplicates = DuplicateNodes(emit, settings.ticktime)
         # Called with the name of a peer that has failed, as opposed to one that has left.
         self.on_loss: Callable[[str], object] = lambda _name: None
-        # Called with the name of a peer whose global names have been merged.
+        # Called with the name of a peer whose session has become ready.
         self.on_ready: Callable[[str], object] | None = None
         self._names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
         self._names.rename(NO_NODE, 0, 0.0)
@@ -146,14 +150,11 @@ class Cluster:
         if self.is_started and not self.is_leaving:
             self.is_leaving = True
             for session in self.sessions.all():
-                self._send_extended(session, Leaving())
-
-    def _send_extended(self, session: Session, message: Message) -> None:
-        if session.connection.peer.is_extended:
-            self._emit(Transmit(session.connection, message))
+                self.sessions.send_extended(session, Leaving())
 
     def stop(self, reason: str, now: float) -> None:
         """Send `Goodbye` to all peers and stop the node."""
+        self._joins.clear()
         for session in self.sessions.all():
             self._leave(session, reason, now, stops=True)
         self.calls.session_closed(None)
@@ -166,6 +167,13 @@ class Cluster:
     def nodes(self) -> list[str]:
         """Return the names of the connected nodes that are not leaving, sorted."""
         return sorted(session.name for session in self.sessions.all() if session.is_listed)
+
+    def nodes_with_role(self, role: str) -> list[str]:
+        """Return the sorted names of the listed nodes with `role`, which may include this node."""
+        names = [peer.name for peer in self.sessions.all() if peer.is_listed and role in peer.roles]
+        if self.is_started and not self.is_leaving and role in self.settings.roles:
+            names.append(self.name)
+        return sorted(names)
 
     def pending_peers(self) -> list[str]:
         """Return the nodes that are about to be dialled, are connecting or are being synced."""
@@ -183,10 +191,9 @@ class Cluster:
             self.sessions.want(name, now, key)
 
     def join(self, name: str, now: float) -> None:
-        """Connect to `name` in the background, and keep trying if it starts late or is stalled."""
+        """Make `name` a static peer, which is dialled in the background whenever it is missing."""
         if self.is_started and name != self.name:
-            self.sessions.want(name, now)
-            self._membership.expect(name, now + self.settings.connect_time)
+            self._membership.add_static_peer(name, now)
 
     def introduce(self, name: str, now: float) -> None:
         """Dial a node that another source, such as the store of entities, lists as a member.
@@ -255,6 +262,15 @@ class Cluster:
             return None
         return self.sessions.meet(name, now)
 
+    def dial_answered(self, name: str, creation: int, attempt: int) -> bool:
+        """Record that a dial has reached `name`. Return whether to complete the handshake.
+
+        A probe stops here. So does a dial that lost to the peer's own, because it must not undo a
+        later `Node.disconnect`.
+        """
+        self._membership.on_answer(name, creation)
+        return self.sessions.is_dialling(name, attempt)
+
     def dial_did_fail(
         self, name: str, attempt: int, outcome: Outcome, text: str, now: float
     ) -> None:
@@ -273,21 +289,28 @@ class Cluster:
                     self._emit(Transmit(connection, Pong(message.token)))
             case Pong():
                 self._status_requests.pong(session, message.token, now)
+                self._membership.partitions.on_pong(session, now)
             case Goodbye():
                 cause = Cause.STOPPED if message.stops else Cause.LEFT
                 self.sessions.end(session, cause, message.reason, now)
                 if message.reason == DISCONNECT:
                     self._membership.forget(session.name)
                 elif message.reason == PARTITION:
-                    self._membership.dropped_by(session)
+                    self._membership.dropped_by(session, now)
             case Leaving():
                 if session.is_listed:
                     self._emit(MembershipChanged(session.name, has_joined=False))
                 session.is_leaving = True
             case PeerList():
-                self._membership.peers_of(session, message.names, now)
+                expected = self._membership.peers_of(session, message.names, now)
+                self._joins.on_peer_list(session, expected)
+            case NodeInfo():
+                session.joined_at, session.roles = message.joined_at, message.roles
+            case Meshed():
+                self._joins.on_meshed(session, now)
             case LostPeer():
                 self._membership.lost_by(session, message, now)
+                self._joins.on_lost_peer(session, message.name, now)
             case Link() | Unlink() | Unlinked() | Exit() | Monitor() | Demonitor() | MonitorExit():
                 self.links.receive(session, message)
             case Spawn(requester=requester):
@@ -309,10 +332,14 @@ class Cluster:
     # --------------------------------------------------------------- session callbacks
 
     def session_opened(self, session: Session, now: float) -> None:
+        self._joins.on_session_opened(session)
+        self._membership.on_session_opened(session, now)
         if self.is_leaving:
-            self._send_extended(session, Leaving())
-        self._membership.on_session_opened(session)
+            self.sessions.send_extended(session, Leaving())
         self._names.on_session_opened(session)
+
+    def session_synced(self, session: Session, now: float) -> None:
+        self._joins.on_synced(session, now)
 
     def session_ready(self, session: Session, now: float) -> None:
         self._node_monitors.up(session.name)
@@ -330,16 +357,17 @@ class Cluster:
         self._status_requests.session_closed(session)
         if session.is_listed:
             self._emit(MembershipChanged(session.name, has_joined=False))
+        self._node_monitors.down(session.name)
         if session.ready:
-            self._node_monitors.down(session.name)
             if cause in (Cause.LOST, Cause.RESTARTED):
                 self.on_loss(session.name)
             text = f"{session.name} left: {_DEPARTURES[cause]}"
             self._emit(Announce(text, session.name, cause in (Cause.STOPPED, Cause.CLOSED)))
         self._membership.on_session_closed(session, cause, now)
+        self._joins.on_session_closed(session, now)
 
-    def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
-        self._membership.dial_failed(name, now, name_in_use=name_in_use)
+    def dial_failed(self, name: str, now: float, *, name_in_use: bool, was_slow: bool) -> None:
+        self._membership.dial_failed(name, now, name_in_use=name_in_use, was_slow=was_slow)
 
     # ------------------------------------------------------------- pids
 
@@ -401,7 +429,8 @@ class Cluster:
     def monitor_node(self, number: int, name: str) -> None:
         """Subscribe the local process `number` to `nodeup` and `nodedown` events for `name`."""
         session = self.sessions.find(name)
-        connected = name == self.name or (session is not None and session.ready)
+        # The peer may be ready first, and its processes may have sent messages already.
+        connected = name == self.name or (session is not None and session.is_synced)
         self._node_monitors.add(number, name, connected=connected)
 
     def demonitor_node(self, number: int, name: str) -> bool:
@@ -462,6 +491,7 @@ class Cluster:
             elif self._heartbeat.wants_ping(session, now):
                 session.pinged_at = now
                 self._emit(Transmit(session.connection, Ping(0)))
+        self._joins.tick(now)
         self.sessions.tick(now)
         for session in self._membership.tick(now):
             self._leave(session, PARTITION, now)
@@ -478,6 +508,7 @@ class Cluster:
         times = [
             self._heartbeat_at,
             self.sessions.next_deadline(),
+            self._joins.next_deadline(),
             self._membership.next_deadline(),
             self._names.next_deadline(),
             self._spawns.next_deadline(),

@@ -3,21 +3,18 @@
 *Full mesh.* After each handshake, both sides send the names of their other peers, and each dials
 the nodes that it is not connected to. Failed dials are retried with exponential backoff. Nodes that
 were lost or have stopped are redialled too, because they may return (healing). A node is forgotten
-after an hour of failed dials, or immediately if it disconnected from this node only.
+after an hour of failed dials unless it is a static peer, or immediately after `Node.disconnect`.
 
 *Overlapping partitions.* If A loses B while C is still connected to both, the cluster is no longer
 a full mesh and the replicas of the global names would diverge. As in OTP's `global`
 (`prevent_overlapping_partitions`, OTP 25), the cluster then splits into disjoint groups:
 
 1. A node that loses a peer notifies all other peers. A node that cannot reach a newly announced
-   member notifies the peers that are connected to it.
-2. A node that is connected to both ends of a missing connection pings the other end, and allows the
-   two a grace period to reconnect.
-3. If both are alive and still disconnected, it selects a group. It visits the members in name order
-   and adds each one that has no known missing connection to those already added. It disconnects
-   from the rest. For a single broken connection, this drops the end with the higher name.
-
-All nodes compute the same group, so the result is a set of disjoint full meshes.
+   member does the same.
+2. A node that is connected to both ends of a missing connection allows the two a grace period to
+   reconnect.
+3. It then drops one of them, which `partial_partitions` chooses, and reports that as another
+   missing connection. The result is a set of disjoint full meshes.
 
 A dropped node is not redialled while the other end of the broken connection is still connected.
 That end is notified of the drop, and reunites the cluster when it reaches the node again, or if it
@@ -33,12 +30,14 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
-from meshrt.node.state.effects import Emit, Report, Transmit
+from meshrt.node.state.effects import Dial, Emit, Report, Transmit
+from meshrt.node.state.joins import abbreviate_nodes
+from meshrt.node.state.partial_partitions import Pair, PartialPartitions, pair_of
 from meshrt.node.state.session import Cause, Session, Sessions
 from meshrt.node.state.settings import Settings
-from meshrt.node.wire.messages import LostPeer, PeerList, Ping
+from meshrt.node.wire.messages import LostPeer, NodeInfo, PeerList
 from meshrt.node.wire.names import InvalidName, parse
 
 MAX_PEERS = 1024
@@ -46,8 +45,11 @@ MAX_DIALS = 128
 """The maximum number of concurrent dials. Each uses a socket, and file descriptors are limited."""
 FIRST_PAUSE = 0.5
 MAX_PAUSE = 60.0
+MAX_STATIC_PAUSE = 5.0
 GIVE_UP_AFTER = 3600.0
 DIALLING = math.inf
+PROBE = -1
+"""The attempt number of a dial that only checks whether a node is alive."""
 NEVER_CONNECTED = 0
 """The `LostPeer.creation` of a peer that could not be reached."""
 DROPPED = 0xFFFF_FFFF
@@ -62,25 +64,14 @@ class Redial:
         at: The time of the next dial.
         pause: The delay after the next failure, in seconds.
         until: The time after which the node is forgotten.
-        known_to: The peers that are connected to the node and have not yet been notified that this
+        is_listed: Whether a peer is connected to the node, and has not yet been notified that this
             node cannot reach it.
     """
 
     at: float
     pause: float
     until: float
-    known_to: set[str] = field(default_factory=set)
-
-
-@dataclass(slots=True)
-class Break:
-    """A connection between two other members that was reported as lost.
-
-    `reported_at` is the time of the report. At `due`, the group is split if both members are alive.
-    """
-
-    reported_at: float
-    due: float
+    is_listed: bool = False
 
 
 @dataclass(slots=True)
@@ -88,25 +79,35 @@ class Dropped:
     """A node that was dropped because `members` cannot reach it.
 
     The node that drops a peer is responsible for redialling it later.
+
+    Attributes:
+        members: In the order of the reports. Later ones may only have dropped the node as well.
+        is_alive: Whether the node has answered the last probe.
     """
 
     creation: int
-    members: set[str]
+    members: list[str]
+    is_alive: bool = True
 
 
 class Membership:
-    """The policy that decides which nodes to dial and which to disconnect."""
+    """The policy that decides which nodes to dial and which to disconnect.
 
-    def __init__(self, emit: Emit, sessions: Sessions, settings: Settings) -> None:
+    `epoch` is the offset in nanoseconds from event time to Unix time.
+    """
+
+    def __init__(self, emit: Emit, sessions: Sessions, settings: Settings, epoch: int) -> None:
         self._emit = emit
         self._sessions = sessions
         self._settings = settings
-        self._grace = settings.ticktime / 4
+        self._epoch = epoch
+        self._joined_at = 0
+        self.partitions = PartialPartitions(emit, sessions, settings.ticktime)
         self._redials: dict[str, Redial] = {}
-        self._breaks: dict[tuple[str, str], Break] = {}
+        self._static: set[str] = set()
         # For each missing connection that one end was prompted to dial, the time until which the
         # prompt is not repeated.
-        self._prompted: dict[tuple[str, str], float] = {}
+        self._prompted: dict[Pair, float] = {}
         self._announced: set[str] = set()
         # Nodes that were explicitly disconnected by either side. Peer lists do not trigger dials to
         # them.
@@ -120,7 +121,7 @@ class Membership:
     def clear(self) -> None:
         """Discard all state when the node stops."""
         self._redials.clear()
-        self._breaks.clear()
+        self._static.clear()
         self._prompted.clear()
         self._announced.clear()
         self._unwanted.clear()
@@ -128,10 +129,12 @@ class Membership:
         self._dropped_by.clear()
         self._abandoned.clear()
 
-    def expect(self, name: str, at: float) -> None:
-        """Dial `name` with backoff from the time `at`, unless it has connected by then."""
+    def add_static_peer(self, name: str, now: float) -> None:
+        """Dial `name` now, and whenever it is missing."""
+        self._static.add(name)
         if self._sessions.find(name) is None:
-            self._redials.setdefault(name, Redial(at, FIRST_PAUSE, at + GIVE_UP_AFTER))
+            self._redials[name] = Redial(DIALLING, FIRST_PAUSE, math.inf)
+            self._sessions.want(name, now)
 
     def introduce(self, name: str, now: float) -> None:
         """Dial `name` once, unless the two nodes are disconnected on purpose."""
@@ -143,7 +146,9 @@ class Membership:
     def untried_nodes(self) -> list[str]:
         """Return the nodes from peer lists whose first dial has not finished."""
         redials = self._redials.items()
-        return [name for name, redial in redials if redial.known_to and redial.pause == FIRST_PAUSE]
+        return [
+            name for name, redial in redials if redial.is_listed and redial.pause == FIRST_PAUSE
+        ]
 
     def is_separated(self, name: str, creation: int) -> bool:
         """Return whether this node has dropped that incarnation of `name`, or was dropped by it."""
@@ -154,7 +159,7 @@ class Membership:
 
     # ------------------------------------------------------------------- session events
 
-    def on_session_opened(self, session: Session) -> None:
+    def on_session_opened(self, session: Session, now: float) -> None:
         """Send the peer list to a new peer. If it was reported as lost, announce its return."""
         self._redials.pop(session.name, None)
         self._unwanted.discard(session.name)
@@ -165,6 +170,9 @@ class Membership:
             # The creation check rules out a second node with the same name.
             del self._dropped[session.name]
         others = [peer for peer in self._sessions.all() if peer is not session]
+        if not others:
+            self._joined_at = max(0, self._epoch + int(now * 1e9))
+        self._sessions.send_extended(session, NodeInfo(self._joined_at, self._settings.roles))
         peer_names = tuple(peer.name for peer in others[:MAX_PEERS])
         self._emit(Transmit(session.connection, PeerList(peer_names)))
         if session.name in self._announced:
@@ -175,17 +183,23 @@ class Membership:
     def on_session_closed(self, session: Session, cause: Cause, now: float) -> None:
         """Handle a closed session: report the loss and schedule a redial, depending on `cause`."""
         name = session.name
-        for pairs in (self._breaks, self._prompted):
+        for pairs in (self.partitions.breaks, self._prompted):
             for pair in [pair for pair in pairs if name in pair]:
                 del pairs[pair]
         self._reconsider_dropped(name, now)
         if cause is Cause.LOST:
             self._announce(name, session.creation)
         elif cause is Cause.STOPPED:
-            # The peer has notified the other members itself.
+            # The peer has notified the other members itself, but a newcomer may be waiting for it.
+            for peer in self._sessions.all():
+                if not peer.ready:
+                    self._emit(Transmit(peer.connection, LostPeer(name, session.creation)))
             self._notify_on_reconnect(name)
         else:
             self._redials.pop(name, None)
+            if name in self._dropped:
+                # By then, the two ends of the broken connection have stopped dialling each other.
+                self._redial_at(name, now + GIVE_UP_AFTER)
             self._check_for_dropped(name, now)
             return
         if self._settings.heal:
@@ -194,15 +208,21 @@ class Membership:
             first = 0.0 if self._sessions.own_name < name else FIRST_PAUSE
             self._redials[name] = Redial(now + first, pause, now + GIVE_UP_AFTER)
         else:
-            if len(self._abandoned) >= MAX_PEERS:
-                self._abandoned.clear()
-            self._abandoned.add(name)
+            _remember(self._abandoned, name)
 
-    def dropped_by(self, session: Session) -> None:
+    def dropped_by(self, session: Session, now: float) -> None:
         """Record that the peer of `session` has dropped this node to keep the groups disjoint."""
         if len(self._dropped_by) >= MAX_PEERS:
             self._dropped_by.clear()
         self._dropped_by[session.name] = session.creation
+        if session.name in self._static:
+            self._redial_at(session.name, now + MAX_STATIC_PAUSE)
+
+    def _redial_at(self, name: str, at: float) -> None:
+        """Dial `name` at the time `at` or earlier, unless healing is disabled."""
+        if self._settings.heal:
+            redial = self._redials.setdefault(name, Redial(at, FIRST_PAUSE, at + GIVE_UP_AFTER))
+            redial.at = min(redial.at, at)
 
     def _announce(self, name: str, creation: int) -> None:
         for peer in self._sessions.all():
@@ -211,9 +231,7 @@ class Membership:
 
     def _notify_on_reconnect(self, name: str) -> None:
         """Remember to notify the other peers when `name` reconnects."""
-        if len(self._announced) >= MAX_PEERS:
-            self._announced.clear()
-        self._announced.add(name)
+        _remember(self._announced, name)
 
     def _reconsider_dropped(self, departed_node: str, now: float) -> None:
         """Reconsider the nodes that were dropped because of `departed_node`, a former member."""
@@ -224,7 +242,7 @@ class Membership:
         """Remove `member` from the reasons for dropping `name`, and redial if none remain."""
         dropped = self._dropped.get(name)
         if dropped is not None and member in dropped.members:
-            dropped.members.discard(member)
+            dropped.members.remove(member)
             self._check_for_dropped(name, now)
 
     def _check_for_dropped(self, name: str, now: float) -> None:
@@ -236,11 +254,9 @@ class Membership:
         if dropped is None or dropped.members or self._sessions.find(name) is not None:
             return
         del self._dropped[name]
-        if self._settings.heal:
-            redial = Redial(now + FIRST_PAUSE, FIRST_PAUSE, now + GIVE_UP_AFTER)
-            self._redials.setdefault(name, redial)
+        self._redial_at(name, now + FIRST_PAUSE)
 
-    def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
+    def dial_failed(self, name: str, now: float, *, name_in_use: bool, was_slow: bool) -> None:
         """Schedule a retry with backoff, if `name` should be part of the mesh.
 
         A rejection because of a duplicate name is not reported, since other members should not drop
@@ -249,45 +265,47 @@ class Membership:
         redial = self._redials.get(name)
         if redial is None:
             return
-        if now >= redial.until:
+        is_static = name in self._static
+        if now >= redial.until and not is_static:
             self._forget(name)
             return
-        slow = redial.pause > 2 * FIRST_PAUSE
-        if slow and not name_in_use:
-            if name not in self._announced:
-                self._announce(name, NEVER_CONNECTED)
-            else:
-                self._notify_connected_peers(name, redial)
-            redial.known_to.clear()
-        redial.at = now + redial.pause
-        redial.pause = min(2 * redial.pause, MAX_PAUSE)
+        if redial.is_listed and redial.pause > 2 * FIRST_PAUSE and not name_in_use:
+            redial.is_listed = False
+            self._announce(name, NEVER_CONNECTED)
+        # A slow dial has waited already. A recovered node must connect within the grace period.
+        redial.at = now + (FIRST_PAUSE if was_slow else redial.pause)
+        redial.pause = min(2 * redial.pause, MAX_STATIC_PAUSE if is_static else MAX_PAUSE)
 
-    def _notify_connected_peers(self, name: str, redial: Redial) -> None:
-        """Report `name` as unreachable to peers that may have joined since the first report."""
-        for peer in sorted(redial.known_to):
-            session = self._sessions.find(peer)
-            if session is not None:
-                self._emit(Transmit(session.connection, LostPeer(name, NEVER_CONNECTED)))
+    def on_answer(self, name: str, creation: int) -> None:
+        """Record that a dial or a probe has reached a node that claims to be `name`."""
+        if name in self._dropped:
+            self._dropped[name].is_alive = True
+        if self._dropped_by.get(name, creation) != creation:
+            del self._dropped_by[name]
 
-    def peers_of(self, session: Session, peer_names: Iterable[str], now: float) -> None:
-        """Handle a peer list: the peer of `session` is connected to the nodes in `peer_names`."""
+    def peers_of(self, session: Session, peer_names: Iterable[str], now: float) -> list[str]:
+        """Handle a peer list: the peer of `session` is connected to the nodes in `peer_names`.
+
+        Returns those that this node is connected to or will dial.
+        """
+        expected = []
         for name in peer_names:
-            pair = _pair(session.name, name)
-            self._breaks.pop(pair, None)
+            pair = pair_of(session.name, name)
+            self.partitions.remove(pair)
             self._prompted.pop(pair, None)
-            if name == self._sessions.own_name or self._sessions.find(name) is not None:
+            if name == self._sessions.own_name or name in self._unwanted:
                 continue
-            if name in self._unwanted:
-                continue
-            if name in self._announced:
-                self._emit(Transmit(session.connection, LostPeer(name, NEVER_CONNECTED)))
-            redial = self._redials.get(name)
-            if redial is not None:
-                redial.at = min(redial.at, now)
-                redial.known_to.add(session.name)
-            elif len(self._redials) < MAX_PEERS and _dialable(name):
-                until = now + GIVE_UP_AFTER
-                self._redials[name] = Redial(now, FIRST_PAUSE, until, {session.name})
+            if self._sessions.find(name) is None:
+                if name not in self._redials:
+                    if len(self._redials) >= MAX_PEERS or not _dialable(name):
+                        continue
+                    self._redials[name] = Redial(now, FIRST_PAUSE, now)
+                redial = self._redials[name]
+                redial.at, redial.until = min(redial.at, now), now + GIVE_UP_AFTER
+                redial.is_listed = True
+                self._dropped_by.pop(name, None)
+            expected.append(name)
+        return expected
 
     def lost_by(self, session: Session, lost: LostPeer, now: float) -> None:
         """Handle a report that the peer of `session` has lost or cannot reach the node `lost`."""
@@ -304,7 +322,7 @@ class Membership:
             if unmet and foreign:
                 self._notify_on_reconnect(lost.name)
             return
-        pair = _pair(session.name, lost.name)
+        pair = pair_of(session.name, lost.name)
         if unmet:
             # Rate-limit this. The recipient replies with `LostPeer` while it cannot connect either,
             # so the three nodes would exchange messages in a loop.
@@ -314,15 +332,16 @@ class Membership:
         elif other.creation != lost.creation:
             return
         if self._settings.disjoint:
-            self._breaks.setdefault(pair, Break(now, now + self._grace))
-            self._emit(Transmit(other.connection, Ping(0)))
+            if not self.partitions.breaks:
+                for name, dropped in self._dropped.items():
+                    dropped.is_alive = False
+                    self._emit(Dial(name, PROBE))
+            self.partitions.add(pair, now)
 
     def forget(self, name: str) -> None:
         """Stop dialling `name` after an explicit disconnect by either side."""
         self._forget(name)
-        if len(self._unwanted) >= MAX_PEERS:
-            self._unwanted.clear()
-        self._unwanted.add(name)
+        _remember(self._unwanted, name)
 
     # --------------------------------------------------------------------------- time
 
@@ -333,61 +352,43 @@ class Membership:
         due_dials = [item for item in self._redials.items() if item[1].at <= now]
         due_dials.sort(key=lambda item: item[1].at)
         for name, redial in due_dials[: self._room_for_dials()]:
-            redial.at = DIALLING
-            self._sessions.want(name, now)
-        due = [pair for pair, item in self._breaks.items() if item.due <= now]
-        if not due:
-            return []
-        broken = {pair for pair, item in self._breaks.items() if self._both_live(pair, item)}
-        for pair in due:
-            if pair not in broken:
-                self._breaks[pair].due = now + self._grace
-        if broken.isdisjoint(due):
-            return []
-        for pair in sorted(broken):
-            del self._breaks[pair]
-        group = self._whole_group(broken)
-        leaving = [session for session in self._sessions.all() if session.name not in group]
-        for session in leaving:
-            at_odds = {member for member in group if _pair(session.name, member) in broken}
-            self._dropped[session.name] = Dropped(session.creation, at_odds)
+            if name in self._dropped_by:
+                # A static peer that has restarted no longer knows that it must redial this node.
+                redial.at = now + MAX_STATIC_PAUSE
+                self._emit(Dial(name, PROBE))
+            else:
+                redial.at = DIALLING
+                self._sessions.want(name, now)
+        alive = (dropped for dropped in self._dropped.values() if dropped.is_alive)
+        suspects = (name for dropped in alive for name in dropped.members[:1])
+        leaving = self.partitions.tick(self._joined_at, suspects, now)
+        for session, members in leaving.items():
+            self._dropped[session.name] = Dropped(session.creation, members)
             self._notify_on_reconnect(session.name)
-            for member in group:
-                end = self._sessions.find(member)
-                if end is None:
+            for peer in self._sessions.all():
+                if peer in leaving:
                     continue
                 # Other members may have a different view, and must not stay connected to both ends
                 # of the now missing connection. A report that the two ends have reconnected may
                 # also be in flight on the closing session, so prompt them to repeat it.
-                creation = DROPPED if member in at_odds else session.creation
-                self._emit(Transmit(end.connection, LostPeer(session.name, creation)))
-            text = f"partition: disconnecting {session.name}, which other members cannot reach"
-            self._emit(Report(text))
-        return leaving
+                creation = DROPPED if peer.name in members else session.creation
+                self._emit(Transmit(peer.connection, LostPeer(session.name, creation)))
+            text = f"{session.name}, which is not connected to {abbreviate_nodes(members)}"
+            self._emit(Report(f"partition: disconnecting {text}"))
+        return list(leaving)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
         times = []
-        if self._room_for_dials():
+        if self._redials and self._room_for_dials():
             times = [redial.at for redial in self._redials.values() if redial.at != DIALLING]
-        times += [item.due for item in self._breaks.values()]
+        if (check_at := self.partitions.next_deadline()) is not None:
+            times.append(check_at)
         return min(times, default=None)
 
     def _room_for_dials(self) -> int:
         under_way = sum(redial.at == DIALLING for redial in self._redials.values())
         return max(0, MAX_DIALS - under_way)
-
-    def _both_live(self, pair: tuple[str, str], item: Break) -> bool:
-        """Return whether both nodes have sent data since their connection was reported as lost."""
-        ends = [self._sessions.find(name) for name in pair]
-        return all(end and end.connection.last_received > item.reported_at for end in ends)
-
-    def _whole_group(self, broken: set[tuple[str, str]]) -> list[str]:
-        group: list[str] = []
-        for name in sorted(session.name for session in self._sessions.all()):
-            if all(_pair(name, member) not in broken for member in group):
-                group.append(name)
-        return group
 
     def _forget(self, name: str) -> None:
         self._redials.pop(name, None)
@@ -395,8 +396,11 @@ class Membership:
         self._dropped.pop(name, None)
 
 
-def _pair(first: str, other: str) -> tuple[str, str]:
-    return (first, other) if first < other else (other, first)
+def _remember(names: set[str], name: str) -> None:
+    """Add `name` to a set that peers must not be able to grow without limit."""
+    if len(names) >= MAX_PEERS:
+        names.clear()
+    names.add(name)
 
 
 def _dialable(name: str) -> bool:

@@ -13,11 +13,12 @@ class NodeMonitors:
 
     def __init__(self, emit: Emit) -> None:
         self._emit = emit
-        self._by_name: dict[str, dict[int, None]] = {}
+        # For each subscriber, whether it takes the node to be connected.
+        self._by_name: dict[str, dict[int, bool]] = {}
 
     def add(self, number: int, name: str, *, connected: bool) -> None:
         """Subscribe the process `number` to `name`. Send `nodedown` now if it is not connected."""
-        self._by_name.setdefault(name, {})[number] = None
+        self._by_name.setdefault(name, {})[number] = connected
         if not connected:
             self._emit(Notify(number, "nodedown", name))
 
@@ -38,10 +39,15 @@ class NodeMonitors:
 
     def up(self, name: str) -> None:
         """Send `nodeup` to the subscribers of `name`."""
-        for number in self._by_name.get(name, ()):
-            self._emit(Notify(number, "nodeup", name))
+        self._notify(name, connected=True)
 
     def down(self, name: str) -> None:
         """Send `nodedown` to the subscribers of `name`."""
-        for number in self._by_name.get(name, ()):
-            self._emit(Notify(number, "nodedown", name))
+        self._notify(name, connected=False)
+
+    def _notify(self, name: str, *, connected: bool) -> None:
+        watchers = self._by_name.get(name, {})
+        for number, was_connected in watchers.items():
+            if was_connected != connected:
+                watchers[number] = connected
+                self._emit(Notify(number, "nodeup" if connected else "nodedown", name))

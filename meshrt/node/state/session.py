@@ -14,19 +14,21 @@ takes part in this from the moment the peer claims a name.
 
 `duplicate_nodes` handles a different incarnation that claims the name of a connected peer.
 
-A session is *ready* once the peer's first snapshot of global names has been merged. Only then does
-the peer appear in `Node.list()` and `Node.connect` return.
+A session is *synced* once the peer's first snapshot of global names has been merged, and *ready*
+once it has passed the barrier of `joins`. Only then does the peer appear in `Node.list()` and
+`Node.connect` return.
 """
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 from enum import Enum
+from math import inf
 from typing import TYPE_CHECKING, Protocol
 
-from meshrt.node.state.effects import Close, Dial, Emit, Report, Resolve
+from meshrt.node.state.effects import Close, Dial, Emit, Report, Resolve, Transmit
 from meshrt.node.state.session_links import SessionLinks
-from meshrt.node.wire.messages import PidTriple
+from meshrt.node.wire.messages import Message, PidTriple
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -45,7 +47,7 @@ class State(Enum):
     DIALLING = "dialling"
     MEETING = "meeting"  # a node at a discovered address claims the name
     WAITING = "waiting"  # our dial lost to the peer's simultaneous dial
-    SYNCING = "syncing"  # connected; the peer's snapshot is not complete
+    SYNCING = "syncing"  # connected, but not ready
     READY = "ready"
 
 
@@ -61,7 +63,7 @@ class Event(Enum):
     EXPIRED = "expired"  # the connect timeout has expired
     CONNECTED = "connected"  # a new connection, with no live session
     DUPLICATE = "duplicate"  # a second connection, with a live session
-    SYNCED = "synced"  # the peer's snapshot is merged
+    SYNCED = "synced"  # the snapshots of the peer and of its peers are merged
     ENDED = "ended"  # the connection was lost or must be closed
 
 
@@ -142,6 +144,8 @@ class Session:
     Attributes:
         alive_from: The earliest time from which the heartbeat timeout is measured.
         ready: Whether the peer is visible to the program.
+        is_synced: Whether the peer's global names have been merged.
+        joined_at, roles: The fields of the peer's `NodeInfo`.
         is_leaving: Whether the peer has begun a graceful stop.
         round_trip: The last measured round-trip time, in seconds.
         claims: For each other incarnation that claims the name, the time at which the peer was last
@@ -155,6 +159,9 @@ class Session:
     alive_from: float
     opened_at: float
     ready: bool = False
+    is_synced: bool = False
+    joined_at: int = 0
+    roles: tuple[str, ...] = ()
     is_leaving: bool = False
     pinged_at: float = 0.0
     round_trip: float | None = None
@@ -178,16 +185,20 @@ class Observer(Protocol):
     def session_opened(self, session: Session, now: float) -> None:
         """Handle a new session. It can send messages, and has not received any yet."""
 
+    def session_synced(self, session: Session, now: float) -> None:
+        """Handle a session whose global names have been merged, and call `on_joined` later."""
+
     def session_ready(self, session: Session, now: float) -> None:
         """Handle a session that has become visible to the program."""
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
         """Handle a closed session, which has already been removed."""
 
-    def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
+    def dial_failed(self, name: str, now: float, *, name_in_use: bool, was_slow: bool) -> None:
         """Handle a failed attempt to connect to `name`.
 
         `name_in_use` is set if the peer is connected to another live node with this node's name.
+        `was_slow` is set if the peer's host was reachable, but the handshake ran out of time.
         """
 
 
@@ -206,6 +217,7 @@ class _Relation:
     session: Session | None = None
     waiters: list[tuple[int, float]] = field(default_factory=list)
     attempt: int = 0
+    dialled_at: float = inf
     retry_at: float = 0.0
     expires: float = 0.0
     failure: tuple[int, str] = (REFUSED, "")
@@ -349,8 +361,21 @@ class Sessions:
 
     def on_synced(self, session: Session, now: float) -> None:
         """Record that the peer's snapshot of global names has been merged."""
-        relation = self._relations[session.name]
-        self._step(relation, Event.SYNCED, now)
+        if not session.is_synced:
+            session.is_synced = True
+            relation = self._relations[session.name]
+            # The connection has succeeded, and the remaining wait has a shorter timeout of its own.
+            relation.waiters = [(key, now + self._connect_time) for key, _ in relation.waiters]
+            self._observer.session_synced(session, now)
+
+    def on_joined(self, session: Session, now: float) -> None:
+        """Make a synced session ready."""
+        self._step(self._relations[session.name], Event.SYNCED, now)
+
+    def send_extended(self, session: Session, message: Message) -> None:
+        """Send a message that was added after Mesh 0.3.0, if the peer accepts it."""
+        if session.connection.peer.is_extended:
+            self._emit(Transmit(session.connection, message))
 
     def end(self, session: Session, cause: Cause, reason: str, now: float) -> None:
         """Close `session`. The connection is aborted unless `cause` is `Cause.CLOSED`."""
@@ -392,6 +417,7 @@ class Sessions:
         relation.state, action = entry
         match action:
             case "dial":
+                relation.dialled_at = min(relation.dialled_at, now)
                 self._dial(relation)
             case "go_on":
                 self._attempt(relation)
@@ -428,7 +454,12 @@ class Sessions:
 
     def _fail(self, relation: _Relation, now: float) -> None:
         self._fail_waiters(relation)
-        self._observer.dial_failed(relation.name, now, name_in_use=relation.name_in_use)
+        # The peer's timeout can expire first, and then looks like any other closed connection.
+        is_late = now - relation.dialled_at >= self._connect_time / 2
+        was_slow = is_late and relation.failure[0] == REFUSED
+        self._observer.dial_failed(
+            relation.name, now, name_in_use=relation.name_in_use, was_slow=was_slow
+        )
 
     def _fail_waiters(self, relation: _Relation) -> None:
         code, text = relation.failure

@@ -8,7 +8,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from meshrt.system.settings import JOIN_TIMEOUT_MS, NET_DISJOINT, NET_HEAL, NET_TICKTIME_MS
+from meshrt.system.settings import (
+    JOIN_TIMEOUT_MS,
+    NET_DISJOINT,
+    NET_HEAL,
+    NET_TICKTIME_MS,
+    NODE_ROLES,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,6 +26,7 @@ class Settings:
         disjoint: Whether to drop connections so that a partial partition becomes a set of disjoint
             full meshes (see `membership`).
         heal: Whether to redial nodes that were lost or have stopped.
+        roles: The roles of this node, sorted.
     """
 
     ticktime: float = NET_TICKTIME_MS.default / 1000
@@ -30,6 +37,7 @@ class Settings:
     join_time: float = JOIN_TIMEOUT_MS.default / 1000
     disjoint: bool = True
     heal: bool = True
+    roles: tuple[str, ...] = ()
 
     @staticmethod
     def from_environment() -> Settings:
@@ -39,4 +47,5 @@ class Settings:
             join_time=JOIN_TIMEOUT_MS.seconds(),
             disjoint=NET_DISJOINT.is_enabled(),
             heal=NET_HEAL.is_enabled(),
+            roles=NODE_ROLES.get(),
         )

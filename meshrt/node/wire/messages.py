@@ -221,6 +221,24 @@ class Leaving(Message):
     """The sender has begun a graceful stop. The connection stays open until its `Goodbye`."""
 
 
+@message(0x61)
+class NodeInfo(Message):
+    """The first message of a session.
+
+    Attributes:
+        joined_at: The Unix time in nanoseconds since which the sender has had at least one peer.
+        roles: The sender's roles.
+    """
+
+    joined_at: U64
+    roles: tuple[str, ...]
+
+
+@message(0x62)
+class Meshed(Message):
+    """The sender has met the nodes in the receiver's first `PeerList`, or has stopped waiting."""
+
+
 @message(0x12)
 class PeerList(Message):
     """Up to 1024 nodes that the sender is connected to. The receiver dials those that it lacks."""

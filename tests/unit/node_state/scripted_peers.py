@@ -11,7 +11,7 @@ import trio
 from meshrt.node import api
 from meshrt.node.driver import Node
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.messages import Message, PidTriple, Send
+from meshrt.node.wire.messages import Message, PidTriple, RegistrySync, Send
 from meshrt.node.wire.outbox import NO_OUTBOX
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -65,9 +65,9 @@ def with_peers(test: Callable[[Process, Node, Line, Line], Steps]) -> None:
         lines = Line("a@h:1", hung=True), Line("b@h:1", hung=False)
         for line in lines:
             cluster.connection_up(line, node.now)
+            cluster.receive(line, RegistrySync((), True), node.now)
         node.flush()
-        # The peers are ready, and each has registered every name that ends with its own.
-        cluster.nodes = lambda: [line.peer.name for line in lines]
+        # Each peer has registered every name that ends with its own.
         cluster.whereis = lambda name: PidTriple(name.rpartition(" ")[2], 7, 5)
         yield from test(me, node, *lines)
         finished.append(True)

@@ -75,9 +75,7 @@ def test_invalid_node_names_in_lost_peer_messages_are_ignored() -> None:
     lab = Lab()
     z = lab.peer("z@h")
     lab.hear(z, LostPeer("x" * 100_000, 0), LostPeer("no name", 0), LostPeer("real@h", 0))
-    lab.take()
-    lab.hear(z, PeerList(("x" * 100_000, "no name", "real@h")))
-    assert lab.sent(LostPeer, z) == [LostPeer("real@h", 0)]
+    assert lab.cluster._membership._announced == {"real@h"}
 
 
 def dials(lab: Lab) -> list[do.Dial]:

@@ -8,12 +8,14 @@ from itertools import pairwise
 import pytest
 
 from meshrt.node.state import effects as do
+from meshrt.node.state import partial_partitions
 from meshrt.node.state.membership import (
     DROPPED,
     FIRST_PAUSE,
     GIVE_UP_AFTER,
     MAX_PAUSE,
     MAX_PEERS,
+    MAX_STATIC_PAUSE,
 )
 from meshrt.node.state.session import Outcome
 from meshrt.node.state.settings import Settings
@@ -21,7 +23,7 @@ from meshrt.node.wire.messages import Goodbye, LostPeer, PeerList, Ping, Pong, R
 from tests.support.environment import only_variables
 from tests.unit.node_state.node_lab import NAME, SETTINGS, FakeConnection, Lab
 
-GRACE = SETTINGS.ticktime / 4
+GRACE = partial_partitions.GRACE * SETTINGS.ticktime
 
 
 def dialled(lab: Lab) -> list[str]:
@@ -184,6 +186,7 @@ def broken(lab: Lab) -> tuple[FakeConnection, FakeConnection]:
 def test_higher_named_side_of_a_broken_connection_is_dropped() -> None:
     lab = Lab()
     low, high = broken(lab)
+    lab.wait(0.0)
     assert lab.sent(Ping, high)
     left = keep_alive(lab, 2 * GRACE, low, high)
     assert left == ["b@h"]
@@ -199,6 +202,47 @@ def test_no_node_is_dropped_if_the_connection_recovers_in_the_grace_period() -> 
     keep_alive(lab, GRACE / 2, low, high)
     lab.hear(low, PeerList(("b@h",)))
     assert keep_alive(lab, 5 * GRACE, low, high) == []
+
+
+def test_slow_answers_postpone_a_drop_for_a_limited_time() -> None:
+    lab = Lab()
+    low, high = broken(lab)
+    end = lab.now + partial_partitions.MAX_DELAY
+    while lab.now < end + 2 * GRACE:
+        assert lab.now >= end or lab.cluster.nodes() == ["a@h", "b@h"]
+        lab.wait(0.5)
+        lab.hear(low, Pong(0))
+        # `high` sends data, but is too far behind to answer the pings.
+        lab.hear(high, Ping(0))
+    assert lab.cluster.nodes() == ["a@h"]
+
+
+def test_own_stall_restarts_the_grace_period() -> None:
+    lab = Lab()
+    low, high = broken(lab)
+    keep_alive(lab, GRACE / 2, low, high)
+    lab.now += 2 * GRACE
+    assert keep_alive(lab, GRACE / 2, low, high) == []
+    assert keep_alive(lab, 2 * GRACE, low, high) == ["b@h"]
+
+
+def test_node_is_not_dropped_while_it_repairs_its_connections_one_by_one() -> None:
+    lab = Lab()
+    peers = [lab.peer(f"{name}@h") for name in "abcdef"]
+    lab.hear(peers[0], *(LostPeer(f"{name}@h", 1) for name in "bcdef"))
+    for name in "bcdef":
+        assert keep_alive(lab, GRACE / 2, *peers) == []
+        lab.hear(peers[0], PeerList((f"{name}@h",)))
+
+
+def test_handshake_that_timed_out_is_repeated_without_backoff() -> None:
+    lab = Lab()
+    lab.lose(lab.peer("z@h"))
+    for _ in range(5):
+        lab.wait(FIRST_PAUSE)
+        (dial,) = lab.every(do.Dial)
+        lab.wait(SETTINGS.connect_time)
+        lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
 
 
 def test_no_node_is_dropped_if_one_side_is_dead() -> None:
@@ -228,10 +272,10 @@ def test_dropping_a_node_is_announced_to_the_other_peers() -> None:
     lab = Lab()
     low, high = broken(lab)
     third = lab.peer("c@h")
-    for _ in range(3):
-        lab.wait(GRACE / 2)
+    for _ in range(16):
+        lab.wait(GRACE / 8)
         for peer in (low, high, third):
-            lab.hear(peer, Ping(1))
+            lab.hear(peer, Pong(0))
     transmitted = [effect for effect in lab.take() if isinstance(effect, do.Transmit)]
     news = [(e.connection, e.message) for e in transmitted if isinstance(e.message, LostPeer)]
     # `low` receives `DROPPED`, because it may have reconnected to the dropped node by now.
@@ -331,12 +375,12 @@ def test_unreachable_node_is_reported_to_the_peer_that_listed_it() -> None:
     assert announced == [LostPeer("new@h", 0)]
 
 
-def test_peer_that_lists_a_lost_node_is_notified_of_the_loss() -> None:
+def test_listed_node_is_not_reported_as_unreachable_before_it_is_dialled() -> None:
     lab = Lab()
     lab.lose(lab.peer("z@h", 7))
     peer = lab.peer("p@h")
     lab.hear(peer, PeerList(("z@h",)))
-    assert lab.sent(LostPeer, peer) == [LostPeer("z@h", 0)]
+    assert lab.sent(LostPeer, peer) == []
 
 
 def test_unreachable_node_receives_the_name_of_the_peer_that_dialled_it() -> None:
@@ -359,12 +403,17 @@ def test_settings_are_read_from_environment_variables() -> None:
         assert Settings.from_environment() == Settings(join_time=0.0, disjoint=False)
 
 
-def test_join_keeps_dialling_after_the_connect_timeout() -> None:
+@pytest.mark.parametrize("roles", ["web gpu", "web,", "GPU", "x" * 65])
+def test_invalid_roles_are_rejected(roles: str) -> None:
+    with only_variables(MESH_NODE_ROLES=roles), pytest.raises(ValueError, match="`web,gpu`"):
+        Settings.from_environment()
+
+
+def test_static_peer_is_never_forgotten() -> None:
     lab = Lab()
-    lab.cluster.join("late@host:1", lab.now)
-    for _ in range(3 * int(SETTINGS.connect_time)):
-        dialled(lab)
-        lab.wait(1)
-    dialled(lab)
-    lab.wait(MAX_PAUSE)
-    assert dialled(lab) == ["late@host:1"]
+    lab.cluster.join("z@h", lab.now)
+    for _ in range(2):
+        for _ in range(int(GIVE_UP_AFTER / MAX_STATIC_PAUSE) + 5):
+            lab.wait(MAX_STATIC_PAUSE)
+            assert dialled(lab) == ["z@h"]
+        lab.lose(lab.peer("z@h"))
