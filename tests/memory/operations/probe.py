@@ -12,6 +12,10 @@ from meshrt.web.client.requests import REQUESTS
 # A program may send a request again, so the last ones are kept on purpose. Keep only one.
 REQUESTS._max_sent_bytes = 0
 
+# The runtime must neither hide the garbage of a case nor add that of earlier cases.
+_freeze = gc.freeze
+gc.freeze = gc.unfreeze = lambda: None
+
 
 def next_case(outcome: bool) -> str:
     """Report the outcome of the last case, and answer commands until one names the next case."""
@@ -30,7 +34,7 @@ def start() -> None:
     # Even an explicit collection frees nothing now.
     gc.set_debug(gc.DEBUG_SAVEALL)
     gc.garbage.clear()
-    gc.freeze()
+    _freeze()
     tracemalloc.start()
 
 
