@@ -19,14 +19,14 @@ end
 test("a peer is dialled until it starts, and again after a loss") do
   Sim.run(fn ->
     start("a", %{"MESH_PEERS" => node("b")})
-    Timer.sleep(70000)
+    Timer.sleep(3700000)
     start("b", %{})
-    Sim.eventually("b joins", 70000, fn -> peers("a") == [node("b")] end)
+    Sim.eventually("b joins", 10000, fn -> peers("a") == [node("b")] end)
     Sim.crash("b")
     Timer.sleep(70000)
     assert_eq(peers("a"), [])
     Sim.restart("b")
-    Sim.eventually("b returns", 70000, fn -> peers("a") == [node("b")] end)
+    Sim.eventually("b returns", 10000, fn -> peers("a") == [node("b")] end)
   end)
 end
 
