@@ -21,6 +21,7 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.suspending import call
 from meshrt.system.atomic_files import overwriting
+from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -102,6 +103,7 @@ class Stream:
                     piece = await self._read_chunk()
                 except (httpx2.HTTPError, httpx2.StreamError, RequestError, OSError) as failure:
                     self.failure = text_of(failure)
+                    drop_tracebacks(failure)
                     self.outcome = Err(self.failure)
         return "" if self._is_cancelled else piece
 
