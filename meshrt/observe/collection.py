@@ -21,6 +21,7 @@ from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.core.spawning import spawned_count
+from meshrt.process.scheduling.gc_pacer import pacer
 from meshrt.system.stdio import DROPPED_BYTES
 
 # A census of more than this many processes is reused for this many seconds per process. That is
@@ -85,6 +86,8 @@ async def _refresh(refresher: Callable[[], Awaitable[None]]) -> None:
 
 @collector
 def _scheduler_samples() -> Iterator[Sample]:
+    # The pacer keeps the counts itself, so that a program without metrics need not import them.
+    metrics.GC_PAUSE.series = {(kind,): [*counts] for kind, counts in pacer.pauses.items()}
     yield metrics.RUNNABLE, (), len(QUEUE) + len(scheduler.background)
     yield metrics.TIMERS, (), len(scheduler.timers)
     yield metrics.SCHEDULER_CPU, (), thread_time()

@@ -12,6 +12,7 @@ from typing import Final, TypeVar
 
 from meshrt.observe.metrics import REGISTRY, Labels, Metric
 from meshrt.process.core.run_state import per_run
+from meshrt.system.gc_tuning import PAUSE_BUCKETS
 
 T = TypeVar("T")
 
@@ -127,6 +128,13 @@ UTILIZATION = _gauge(
     "Share of a core that the scheduler used in the last second.",
 )
 LAG = _duration("mesh_scheduler_lag_seconds", "Delay before a woken process runs.")
+GC_PAUSE = _declare(
+    "histogram",
+    "mesh_gc_pause_seconds",
+    "Time for which a garbage collection stopped all processes.",
+    "kind",
+    buckets=PAUSE_BUCKETS,
+)
 
 READY = _gauge("mesh_ready", "1 if the node is ready, and otherwise 0.")
 READINESS_STATUS = _gauge("mesh_readiness_status", "1 for the node's current status.", "status")

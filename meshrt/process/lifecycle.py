@@ -22,7 +22,7 @@ import signal
 import sys
 import threading
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from time import monotonic
 from types import FrameType
 from typing import Any, Final
@@ -47,6 +47,7 @@ from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
 from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch, in_turn
+from meshrt.process.scheduling.gc_pacer import pacer
 from meshrt.process.shutdown_deadline import ShutdownDeadline
 from meshrt.system.forking import TrioSockets
 from meshrt.system.gc_tuning import set_collector
@@ -353,14 +354,16 @@ def _interpreter_settings() -> Iterator[None]:
     In a background thread the runtime is a guest of a Python program. There it leaves the collector
     alone and never lowers the limit. A setting that Python code changes during the run stays."""
     depth, thresholds = sys.getrecursionlimit(), gc.get_threshold()
-    if threading.current_thread() is threading.main_thread():
+    is_main = threading.current_thread() is threading.main_thread()
+    if is_main:
         set_collector()
         allow_recursion(_DEPTH)
     else:
         allow_recursion(_DEPTH, least=depth)
     own_depth, own_thresholds = sys.getrecursionlimit(), gc.get_threshold()
     try:
-        yield
+        with pacer.enabled() if is_main and RUN_MODE.is_standalone else nullcontext():
+            yield
     finally:
         if sys.getrecursionlimit() == own_depth:
             sys.setrecursionlimit(depth)

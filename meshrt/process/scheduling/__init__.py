@@ -4,6 +4,7 @@ dispatcher         the Trio task that steps processes
 preemption         preemption by a timer signal
 thread_preemption  preemption outside of the main thread
 parking            the test whether non-suspending code may park its process
+gc_pacer           runs of the cycle collector between processes
 stall_detector     warnings about Python code that blocks the scheduler
 thread_offload     blocking calls that run in a thread while the process is parked
 async_stdio        standard output and standard error with backpressure

@@ -33,6 +33,7 @@ from meshrt.crash.report import report
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, ready, scheduler
 from meshrt.process.scheduling import async_stdio, preemption
+from meshrt.process.scheduling.gc_pacer import pacer
 
 # The number of steps between two checks of timers and I/O. Iterating over a tuple avoids allocating
 # the integers of a counter.
@@ -157,6 +158,8 @@ def _nothing_left() -> bool:
         if QUEUE:
             preemption.arm()
             _work_in_greenlets()
+        if pacer.heap is not None and monotonic() >= pacer.due:
+            pacer.step()
         if QUEUE or scheduler.background:
             return False
         scheduler.hooks.check_lifetime()
@@ -184,8 +187,11 @@ async def _dispatch() -> None:
             # Otherwise an actor whose socket is ready would wait for an iteration of Trio's loop
             # plus a tick.
             scheduler.sockets.poll()
-        due = timers.next_due()
         now = monotonic()
+        if now >= pacer.due:
+            pacer.step()
+            now = monotonic()
+        due = timers.next_due()
         if computing:
             # A background process has just run, so the run queue has priority for a tick.
             computed = now
