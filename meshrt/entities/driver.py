@@ -44,6 +44,7 @@ from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
+from meshrt.process.scheduling.gc_pacer import pacer
 from meshrt.system.wall_clock import wall_clock
 
 _T = TypeVar("_T")
@@ -151,6 +152,7 @@ class Driver:
         self._wake_at = inf
         self._open_queries: dict[object, Process] = {}
         self._stepped = trio.lowlevel.ParkingLot()
+        pacer.announce = self._announce_pause
         self.synchronize()
         scheduler.nursery.start_soon(self._run, name="entities")
 
@@ -335,6 +337,11 @@ class Driver:
         """Handle a message from another node."""
         self.host.receive(batch, time.monotonic())
         self._drive()
+
+    def _announce_pause(self, seconds: float) -> bool:
+        is_announced = self.host.announce_pause(seconds)
+        self._flush()
+        return is_announced
 
     def synchronize(self) -> None:
         """Take over the node's name and its connections, and dial the members."""

@@ -212,6 +212,8 @@ class Host:
                 self.wants_view, self._announced_at = True, now
             elif item == protocol.MESSAGES_STORED:
                 self.inbox.scanner.poll_at = 0.0
+            elif item == protocol.PAUSING:
+                self.membership.excuse(node, now)
         self.client.resend_suspects(now)
 
     def _compare_stores(self) -> None:
@@ -251,6 +253,13 @@ class Host:
         """Tell the other members that the members or claims have changed."""
         for member in self.membership.others():
             self._post(member.node, protocol.CLAIMS_CHANGED)
+
+    def announce_pause(self, seconds: float) -> bool:
+        """Tell the other members of a pause that could get this one evicted. Return if it did."""
+        others = self.membership.others() if seconds >= self.settings.lease / 4 else []
+        for member in others:
+            self._post(member.node, protocol.PAUSING)
+        return bool(others)
 
     # The store.
 

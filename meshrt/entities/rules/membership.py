@@ -14,10 +14,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from math import inf
+from typing import Final
 
 from meshrt.entities.rules.client_floors import ClientFloors
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.store.interface import Claim, Member, View
+
+# The seconds after its announcement of a pause in which a connected member is not evicted.
+_LONGEST_PAUSE: Final = 60.0
 
 
 class Membership:
@@ -60,6 +64,8 @@ class Membership:
         self._seen_alive: set[int] = set()
         # The time of the last view at which each other member was connected.
         self._connected_at: dict[int, float] = {}
+        # The time until which each member that has announced a pause may be silent.
+        self._excused: dict[int, float] = {}
 
     def update(self, view: View, now: float) -> None:
         """Take over a view that the store has just returned."""
@@ -84,6 +90,7 @@ class Membership:
         # A program that is refused has no connections, so their absence does not indicate a crash.
         self._seen_alive = set() if self.me.id else self._seen_alive & silence.keys()
         self._silence, self._viewed_at, self.version = silence, now, view.version
+        self._excused = {id_: until for id_, until in self._excused.items() if until > now}
         self.members = {member.id: member for member in view.members}
         if view.claims is not None:
             self.claims = {claim.name: claim for claim in view.claims}
@@ -114,6 +121,13 @@ class Membership:
         """Start counting again during a store outage, so that it evicts no member."""
         self._silence.clear()
 
+    def excuse(self, node: str, now: float) -> None:
+        """Tolerate a pause that the member on `node` has announced."""
+        for member in self.others():
+            # A member that has stopped committing must not keep its shards by announcing pauses.
+            if member.node == node and self._silence.get(member.id, 0.0) < self.settings.lease:
+                self._excused[member.id] = now + _LONGEST_PAUSE
+
     def others(self) -> list[Member]:
         """Return the other members."""
         return [member for member in self.members.values() if member.id != self.me.id]
@@ -127,6 +141,8 @@ class Membership:
         ]
 
     def _lease_of(self, member: Member) -> float:
+        if member.id in self._excused and member.node in self.connections:
+            return inf
         # An isolated member lacks connections because of its own fault.
         if member.node in self.connections or member.id in self._seen_alive or self.is_isolated:
             return self.settings.lease

@@ -47,6 +47,9 @@ PARKED: Final = -1
 CLAIMS_CHANGED: Final = "claims"
 MESSAGES_STORED: Final = "messages"
 
+# The sender is about to stop for a full garbage collection, and asks not to be evicted for it.
+PAUSING: Final = "pausing"
+
 _BATCH_ITEMS: Final = 512
 _BATCH_BYTES: Final = 1 << 20
 

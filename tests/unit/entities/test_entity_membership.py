@@ -279,3 +279,23 @@ def test_isolated_node_does_not_evict_a_member_that_stalls_briefly(
     pair[0].is_paused = True
     cluster.run(cluster.settings.lease / 2)
     assert cluster.members() == before
+
+
+@pytest.mark.parametrize("end", ["timeout", "crash"])
+def test_announced_pause_delays_the_eviction(
+    cluster: Cluster, pair: tuple[Node, Node], end: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (paused, other), lease, before = pair, cluster.settings.lease, cluster.members()
+    monkeypatch.setattr("meshrt.entities.rules.membership._LONGEST_PAUSE", 3 * lease)
+    assert not paused.host.announce_pause(lease / 10)
+    assert paused.host.announce_pause(lease)
+    cluster.tick()
+    paused.is_paused = True
+    cluster.run(2 * lease)
+    assert cluster.members() == before
+    # Another announcement without a commit gains no time.
+    other.host.membership.excuse(paused.name, other.now())
+    if end == "crash":
+        paused.kill()
+    cluster.run(lease / 2 if end == "crash" else 1.5 * lease)
+    assert cluster.members() == [other.host.membership.me.id]

@@ -187,6 +187,24 @@ test("the step of a paused node is repeated, and its run continues only once") d
   end)
 end
 
+@python("meshrt.process.scheduling.gc_pacer.pacer.announce", :here)
+fn announce_pause(seconds :: Float) -> Bool
+
+test("a node that has announced a full garbage collection is not evicted") do
+  Sim.run(1, fn ->
+    start_cluster()
+    let (victim, token) = (holder(), tokens().last())
+    assert(on(victim, fn -> announce_pause(4.0) end))
+    Timer.sleep(250)
+    Sim.pause(victim)
+    Timer.sleep(4 * lease_ms)
+    assert_eq(tokens().last(), token)
+    Sim.resume(victim)
+    await_successor(token)
+    check_exclusive()
+  end)
+end
+
 test("a partition between nodes repeats no step and moves no lease") do
   Sim.run(1, fn ->
     start_cluster()
