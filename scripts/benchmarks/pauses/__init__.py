@@ -1,0 +1,1 @@
+"""Benchmark of pauses and memory."""
