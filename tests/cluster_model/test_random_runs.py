@@ -46,6 +46,8 @@ def test_invariants_hold_with_25_nodes() -> None:
         Plan(65002028),
         # A dropped node was forgotten after a duplicate with its name joined and left.
         Plan(66003622),
+        # Three nodes that could not reach each other took turns in displacing one another.
+        Plan(1135, max_nodes=8),
     ],
 )
 def test_regression_seeds(plan: Plan) -> None:

@@ -16,6 +16,9 @@ in the following order, and keeps each one that has no break with a peer that it
 The breaks of one node can appear long after each other, and the first may have cost a healthy
 member its place. That break still counts while the dropped member is alive. The second break then
 identifies the faulty node, and the member returns.
+
+Unlike an order of names, this order changes with each drop, so several faulty nodes could displace
+each other forever. Peers that this node keeps dropping therefore come last, in the order of names.
 """
 
 from __future__ import annotations
@@ -24,6 +27,7 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import chain
+from math import inf
 
 from meshrt.node.state.effects import Emit, Transmit
 from meshrt.node.state.session import Session, Sessions
@@ -65,6 +69,8 @@ class PartialPartitions:
         self._unanswered: set[str] = set()
         # The nodes that have repaired a break since the last check, and may repair more.
         self._recovering: set[str] = set()
+        # The times and names of the recent drops.
+        self._drops: list[tuple[float, str]] = []
         self._check_at = 0.0
 
     def add(self, pair: Pair, now: float) -> None:
@@ -116,10 +122,19 @@ class PartialPartitions:
         if not due:
             return {}
         counts = Counter(chain(*live, suspects))
+        self._drops = [(at, name) for at, name in self._drops if now < at + 2 * self._max_delay]
+        drop_counts = Counter(name for _, name in self._drops)
+
+        def rank(name: str) -> tuple[float, int, str]:
+            is_flapping = drop_counts[name] > 1
+            return (inf, 0, name) if is_flapping else (counts[name], peers[name].joined_at, name)
+
         kept: list[str] = []
-        for name in sorted(peers, key=lambda name: (counts[name], peers[name].joined_at, name)):
+        for name in sorted(peers, key=rank):
             if all(pair_of(name, member) not in due for member in kept):
                 kept.append(name)
+            else:
+                self._drops.append((now, name))
         return {
             peer: [end for pair in live if name in pair for end in pair if end in kept]
             for name, peer in peers.items()
