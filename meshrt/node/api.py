@@ -33,6 +33,7 @@ from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
 from meshrt.process.behaviours import subscriptions
+from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
@@ -219,12 +220,18 @@ def spawn(
             me.link(process)
         return process
     yield from _reach(me, node, where)
-    outcome = yield from node.spawn(me, where, linked, function, args)
+    session = node.cluster.sessions.find(where)
+    # A failed start is repeated. Only a link stops the first process if its reply was lost.
+    outcome = yield from node.spawn(me, where, linked or me in spawning.STARTED, function, args)
     if isinstance(outcome, PidTriple):
         pid = node.pid(outcome)
         if me in spawning.STARTED:
             spawning.STARTED[me].append(pid)
         return pid
+    if (supervisor := supervisor_state(me)) is not None:
+        is_connected = session is not None and session is node.cluster.sessions.find(where)
+        cause = TIMEOUT if is_connected and outcome == NOCONNECTION else outcome.text[:1000]
+        supervisor.spawn_failure = f"spawn on {where} failed: {cause}"
     if linked:
         me.add_link(NULL_PID)
         me.exit(NULL_PID, reason_from_wire(outcome, node), linked=True)

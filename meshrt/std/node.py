@@ -359,7 +359,8 @@ def spawn(
     """Spawn an actor on another node with `Node.spawn(node, actor, arguments…)`.
 
     It connects to the node if necessary. Returns the actor's pid, or the null pid if the node is
-    unreachable, does not have the actor, or does not reply within 10 seconds.
+    unreachable, does not have the actor, or does not reply within 10 seconds. An actor that starts
+    after that timeout is killed. In a supervisor's start function, the actor is also linked.
 
     Example: Process.alive(Node.spawn("shop@localhost:4370", idle)) == false
     """

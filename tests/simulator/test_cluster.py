@@ -80,7 +80,10 @@ def test_subscribers_follow_the_members_of_groups_and_of_the_cluster() -> None:
 
 
 def test_supervisors_back_off_and_survive_the_loss_of_a_node() -> None:
-    traces("cluster/supervisors.test.mpl", "--sim-seed", "0")
+    trace = "".join(traces("cluster/supervisors.test.mpl", "--sim-seed", "0").values())
+    for cause in ("timeout", "noconnection"):
+        assert f"did not start: spawn on b@b:4370 failed: {cause}" in trace
+    assert re.search("Clients gave up: .*b@b:4370", trace)
 
 
 @pytest.mark.parametrize("seed", ["0", pytest.param("1", marks=pytest.mark.slow)])

@@ -1,15 +1,14 @@
 """Pending remote spawns.
 
-A request fails when its session closes. The requester of a linked spawn may exit or time out before
-the reply arrives. The new process then receives the exit signal that the link would have delivered,
-so it never outlives a failed `spawn_link`. An unlinked process continues to run even if the reply
-is lost.
+A request fails when its session closes. If the reply arrives after the timeout, the new process is
+killed. If the requester of a linked spawn exits while it waits, the process receives the signal
+that the link would have delivered. An unlinked process continues to run if the reply is lost.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
 from meshrt.node.state.effects import (
@@ -29,14 +28,14 @@ from meshrt.node.wire.messages import Exit, PidTriple, Spawn, SpawnReply, WireRe
 class Request:
     """A pending spawn.
 
-    `key` is None if the requester is no longer waiting. A linked process is then sent an exit
-    signal with `reason`.
+    `key` is None if the requester is no longer waiting. `reason` is then its exit reason, or None
+    if the request has timed out.
     """
 
     key: int | None
     session: Session
     spawn: Spawn
-    reason: WireReason = field(default=NOCONNECTION)
+    reason: WireReason | None = None
 
 
 class SpawnRequests:
@@ -102,7 +101,10 @@ class SpawnRequests:
             return
         child = session.triple(reply.number)
         if request.key is None:
-            if spawn.linked:
+            if request.reason is None:
+                signal = Exit(spawn.requester, child, WireReason("killed", "killed"), False)
+                self._emit(Transmit(session.connection, signal))
+            elif spawn.linked:
                 signal = Exit(spawn.requester, child, request.reason, True)
                 self._emit(Transmit(session.connection, signal))
             return

@@ -112,9 +112,11 @@ class SupervisorState:
     Attributes:
         owner: The process whose exit stops the supervisor, if the two are linked.
         starter: The process that waits for all children to start, or None after that.
+        starting: The child whose start function is running, or None.
+        spawn_failure: The reason why the last remote spawn of that function failed, or "".
     """
 
-    __slots__ = ("name", "owner", "starter", "supervision")
+    __slots__ = ("name", "owner", "spawn_failure", "starter", "starting", "supervision")
 
     owner: Pid | None
     starter: Process | None
@@ -123,6 +125,8 @@ class SupervisorState:
         self.name = ""
         self.owner = owner
         self.starter = starter
+        self.starting: Child | None = None
+        self.spawn_failure = ""
         self.supervision = Supervision("one_for_one", RestartIntensity(0, 0), ())
 
     def ready(self, _process: Process | None = None) -> None:
@@ -299,7 +303,11 @@ def _on_child_exit(
     if child is None:
         return
     plan = state.supervision.on_exit(pid, reason, monotonic())
-    yield from _begin_plan(me, state, plan, f"{child.name} {pid} exited: {reason.text}")
+    cause = f"{child.name} {pid} exited: {reason.text}"
+    # The crash report of a remote child is not in the log of this node.
+    if plan.failure is not None and pid.remote_node:
+        plan.failure += f" ({cause})"
+    yield from _begin_plan(me, state, plan, cause)
     if plan.delay:
         _restart_later(me, plan)
     else:
@@ -346,6 +354,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
     start = child.start
     assert start is not None
     started = STARTED[me] = []
+    state.starting, state.spawn_failure = child, ""
     try:
         if start.__class__ is Suspending:
             pid = yield from start.generator(me)
@@ -365,6 +374,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         return report(failure)
     finally:
         del STARTED[me]
+        state.starting = None
     rejection = _rejection(me, state, pid)
     if rejection is not None:
         _discard(me, started)
@@ -391,7 +401,7 @@ def _discard(me: Process, processes: list[Pid]) -> None:
 def _rejection(me: Process, state: SupervisorState, pid: Pid) -> str | None:
     """Return the reason why `pid`, the result of a start function, cannot be a child, or None."""
     if pid is NULL_PID:
-        return NOPROC.text
+        return state.spawn_failure or NOPROC.text
     if isinstance(pid, Process) and isinstance(pid.exit_reason, _NotStarted):
         return pid.exit_reason.text
     if pid is me:

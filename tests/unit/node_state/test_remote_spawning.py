@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from meshrt.node.state import effects as do
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.spawns import find_function
@@ -85,14 +87,15 @@ def test_linked_child_is_signalled_if_the_requester_exits_before_the_reply() -> 
         assert reply(lab, peer, request) == [do.Transmit(peer, signal)] * linked
 
 
-def test_linked_child_is_signalled_if_the_reply_arrives_after_the_timeout() -> None:
+@pytest.mark.parametrize("linked", [False, True])
+def test_child_is_killed_if_the_reply_arrives_after_the_timeout(linked: bool) -> None:
     lab = Lab()
     peer = lab.peer(PEER)
     peer.last_received = 1e9
-    key, request = ask(lab, linked=True)
+    key, request = ask(lab, linked=linked)
     lab.wait(SETTINGS.spawn_time)
     assert lab.results() == {key: NOCONNECTION}
-    signal = Exit(lab.own(1), PidTriple(PEER, 1, 50), NOCONNECTION, True)
+    signal = Exit(lab.own(1), PidTriple(PEER, 1, 50), WireReason("killed", "killed"), False)
     assert reply(lab, peer, request) == [do.Transmit(peer, signal)]
 
 

@@ -204,3 +204,68 @@ test("a later restart replaces a waiting one, and stop_child cancels it") do
     assert_eq((starts("a"), count()), (4, 1))
   end)
 end
+
+test("a spawn on a paused node leaves no second child behind") do
+  for ticktime in ["4000", "60000"] do
+    Sim.run(fn ->
+      for machine in ["a", "b"] do
+        start(machine, %{"MESH_NET_TICKTIME_MS" => ticktime, "MESH_LOG" => "info"})
+      end
+      on("a", fn ->
+        Process.register("top", spawn(Patient, fn -> Node.spawn(node("b"), client) end))
+        Process.alive(kill("second"))
+      end)
+      Timer.sleep(500)
+      Sim.pause("b")
+      Timer.sleep(12000)
+      Sim.resume("b")
+      Timer.sleep(15000)
+      assert_eq((count(), client_count("b")), (2, 1))
+    end)
+  end
+  ()
+end
+
+fn start_clients(machines :: List<String>, place :: Fun(Int) -> String) do
+  for machine in machines do
+    start(machine, %{})
+    connect("a", machine)
+  end
+  on("a", fn ->
+    Process.register("top", spawn(Clients))
+    for i in 0..10 do
+      Supervisor.start_child(top(), fn -> Node.spawn(place(i), client) end)
+    end
+    ()
+  end)
+end
+
+supervisor Clients do
+  strategy: simple_one_for_one
+  child client do
+    restart: permanent
+  end
+end
+
+test("the default limit covers two nodes that leave together") do
+  for leave in [fn m -> Sim.stop(m) end, fn m -> Sim.crash(m) end] do
+    Sim.run(fn ->
+      start_clients(["a", "b", "c", "d"], fn i -> Node.list()[i % Node.list().length()] end)
+      spawn(fn -> leave("b") end)
+      Timer.sleep(Random.int(0..10))
+      leave("c")
+      Timer.sleep(2000)
+      assert_eq((count(), client_count("d")), (10, 10))
+    end)
+  end
+  ()
+end
+
+test("restarts on a leaving node reach the limit") do
+  Sim.run(fn ->
+    start_clients(["a", "b"], fn _ -> node("b") end)
+    on("b", fn -> Process.alive(Database.start()) end)
+    Sim.stop("b")
+    Sim.eventually("it gives up", 2000, fn -> not on("a", fn -> Process.alive(top()) end) end)
+  end)
+end
