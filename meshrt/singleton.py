@@ -47,8 +47,8 @@ from meshrt.values import Err, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.typed_names import Name, global_name
 
-# The seconds between checks for changes that send no message, such as the start of the node.
-_CHECK_INTERVAL: Final = 1.0
+# The milliseconds between checks for changes that send no message, such as the start of the node.
+_CHECK_INTERVAL: Final = 1000
 
 # The shutdown timeout of an instance whose manager has no supervisor, in milliseconds.
 _SHUTDOWN: Final = 5000
@@ -56,18 +56,26 @@ _SHUTDOWN: Final = 5000
 # The longest pause between two lookups of `get`, in milliseconds.
 _MAX_POLL: Final = 50
 
-# The limit of a lease name. It also applies without a store, so that adding one breaks no program.
-_MAX_NAME_BYTES: Final = 512
+# The seconds after which a start function that is still running is logged.
+_SLOW_START: Final = 10
+
+# This fits a lease name. It also applies without a store, so that adding one breaks no program.
+_MAX_NAME_BYTES: Final = 500
 
 
 def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[Any, Any, Process]:
     """Implement `Singleton.start`."""
     if is_client():
         raise Panic("a client cannot run a singleton. Call `Singleton.start` on the nodes")
-    lock = _lock_name(name)
-    if not lock.isprintable() or len(lock.encode()) > _MAX_NAME_BYTES:
+    if not name.text.isprintable() or len((name.text + name.type).encode()) > _MAX_NAME_BYTES:
         raise Panic(
             "the name of a singleton must be printable and, with its type, at most 500 bytes"
+        )
+    parent = supervisor_state(me)
+    if parent is not None and (child := parent.starting) and child.restart != "permanent":
+        raise Panic(
+            f"the singleton `{name.text}` cannot be {child.restart}, because another node starts "
+            "it again when it exits. Make it permanent, or use a workflow for work that runs once"
         )
     return (yield from start_supervisor(me, _manage, False, name, function))
 
@@ -77,18 +85,34 @@ def get(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
     deadline, pause = monotonic() + ms / 1000, 1
     while (pid := api.whereis(global_name(name.text, name.type))) is NULL_PID:
         if monotonic() >= deadline:
-            raise CallFailed(f"noproc: the singleton `{name.text}` was not found within {ms} ms")
+            text = f"noproc: the singleton `{name.text}` was not found within {ms} ms"
+            if (holder := api.whereis(_lock_name(name))) is not NULL_PID:
+                where = api.node_of(holder) or "this program"
+                text += f": {where} is still starting it, or its type there is not `{name.type}`"
+            raise CallFailed(text)
         yield from me.sleep(pause)
         pause = min(2 * pause, _MAX_POLL)
     return pid
 
 
 def _lock_name(name: Name) -> str:
-    return f"Singleton<{name.type}> {name.text}"
+    # The type is left out, because an upgrade may rename it.
+    return f"Singleton {name.text}"
+
+
+def _is_isolated() -> bool:
+    """Return whether the store shows a larger group of nodes that cannot reach this one."""
+    if not STORE.is_set():
+        return False
+    from meshrt.entities.runtime import running_driver
+
+    driver = running_driver()
+    return driver is not None and driver.host.membership.is_isolated
 
 
 def _manage(me: Process, name: Name, function: Callable[..., Any]) -> Generator[Any, Any, None]:
     singleton = _Singleton(me, name, function)
+    me.at_exit(singleton.log_exit)
     candidate = job.start(me, Suspending(singleton.run_candidate))
     candidate.at_exit(lambda _: me.exit(candidate, candidate.exit_reason or NOPROC, linked=False))
     yield from supervise(me, "Singleton", "simple_one_for_one", 0, 0, [singleton.template])
@@ -105,17 +129,33 @@ class _Singleton:
         self._function = function
         self._manager = manager
         self._state = state
+        self._is_supervised = supervisor_state(state.owner) is not None
         self._node = api.program_node()
         self._name = global_name(name.text, name.type)
         self._lock = _lock_name(name)
 
     @property
-    def _may_take_over(self) -> bool:
+    def _is_leaving(self) -> bool:
+        return scheduler.draining or self._node.has_left
+
+    @property
+    def _may_run(self) -> bool:
         # After `Node.stop`, the name seems to be free, although the cluster still runs an instance.
-        return not (scheduler.draining or self._node.has_left)
+        return not (self._node.has_left or _is_isolated())
+
+    @property
+    def _may_take_over(self) -> bool:
+        return self._may_run and not scheduler.draining
 
     def _log(self, level: str, text: str) -> None:
         log.write(level, f"singleton {self.template.name} {text}", logger="mesh.supervisor")
+
+    def log_exit(self, manager: Process) -> None:
+        """Log the exit of a manager that no supervisor will restart."""
+        if not (self._is_supervised or scheduler.stopping):
+            reason = manager.exit_reason or NOPROC
+            level = "info" if reason.kind == "shutdown" else "warning"
+            self._log(level, f"has no supervisor, and will not run here again: {reason.text}")
 
     def run_candidate(self, me: Process) -> Generator[Any, Any, None]:
         """Run terms for as long as the manager lives."""
@@ -129,8 +169,9 @@ class _Singleton:
                 outcome = yield from lease_driver.hold(me, self._lock, term, is_spared=True)
             else:
                 outcome = yield from job.wait(me, job.start(me, term))
-            if isinstance(outcome, Err) and outcome != previous and self._may_take_over:
-                self._log("warning", f"stands by without its lease: {outcome._0}")
+            if isinstance(outcome, Err) and outcome != previous and not self._is_leaving:
+                effect = ". Any instance on this node was killed" if outcome._0 == "lost" else ""
+                self._log("warning", f"stands by without its lease: {outcome._0}{effect}")
             previous = outcome
             yield from _wait(me)
 
@@ -156,7 +197,7 @@ class _Singleton:
             self._manager.exit(me, reason, linked=False)
 
     def _take_lock(self, me: Process) -> Generator[Any, Any, bool]:
-        """Wait until `me` has the lock. Return False if this node is leaving."""
+        """Wait until `me` has the lock. Return False if this node is leaving or isolated."""
         while self._may_take_over:
             holder = api.whereis(self._lock)
             if holder is NULL_PID:
@@ -171,7 +212,13 @@ class _Singleton:
     @preemptible_in_callback
     def _run_instance(self, me: Process) -> Generator[Any, Any, Reason | None]:
         """Start the instance, and return its exit reason, or None if it has stopped for a move."""
-        instance = yield from call(me, self._function)
+        slow = f"is still starting after {_SLOW_START} s, and no other node can take over"
+        due = monotonic() + _SLOW_START
+        timer = scheduler.timers.start(due, lambda _timer: self._log("warning", slow))
+        try:
+            instance = yield from call(me, self._function)
+        finally:
+            scheduler.timers.cancel(timer)
         if not isinstance(instance, Process) or instance not in STARTED[me]:
             text = f"the start function must return a new local process, but returned {instance}"
             self._log("error", f"did not start: {text}")
@@ -182,7 +229,7 @@ class _Singleton:
         supervision.record_start(child, instance)
         self._log("info", f"runs on this node as {instance}")
         try:
-            while instance.alive and api.whereis(self._lock) is me and not self._node.has_left:
+            while instance.alive and api.whereis(self._lock) is me and self._may_run:
                 holder = api.whereis(self._name)
                 if holder is NULL_PID:
                     yield from api.register(me, self._name, instance)
@@ -203,7 +250,8 @@ class _Singleton:
 
     async def _hand_over(self, term: Process) -> None:
         """Let `term` stop its instance while the node is still connected."""
-        _wake(term)
+        term.send(None)
+        scheduler.wake()
         with trio.move_on_after((self.template.shutdown or 0) / 1000):
             await exit_of(term)
         term.interrupt(KILLED)
@@ -230,15 +278,10 @@ def _kill_trees(term: Process, pids: list[Pid]) -> None:
 def _wait(me: Process, *pids: Pid) -> Generator[Any, Any, None]:
     """Wait for a message, the exit of one of `pids` or the next check. The program may finish."""
     monitors = [me.watch(pid) for pid in pids]
-    timer = scheduler.timers.start(monotonic() + _CHECK_INTERVAL, lambda _timer: _wake(me))
+    me.start_timer(_CHECK_INTERVAL, awaited=False)
     try:
         yield from me.receive()
     finally:
-        scheduler.timers.cancel(timer)
+        me.stop_timer()
     for monitor in monitors:
         me.unwatch(monitor)
-
-
-def _wake(process: Process) -> None:
-    process.send(None)
-    scheduler.wake()

@@ -256,10 +256,10 @@ def _trace_failed_local_calls(module: Any) -> None:
 
 @patches.each_copy("meshrt.process.core.process")
 def _trace_processes(module: Any) -> None:
-    def start_timer(process: Any, ms: int) -> None:
+    def start_timer(process: Any, ms: int, awaited: bool = True) -> None:
         if process._timer is None:
             _timeouts[sim.running, process.number] = ms, mesh_position(sys._getframe())
-        plain_start_timer(process, ms)
+        plain_start_timer(process, ms, awaited)
 
     def expire(process: Any, timer: object) -> None:
         if process._timer is timer and process.waiting:

@@ -30,7 +30,8 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
     If `MESH_STORE` is set, the instance runs under a lease, as with `Lease.hold`. Otherwise each
     side of a network partition runs an instance, and the newer one stops when they reconnect.
 
-    Panics in a client, and if the name is not printable or exceeds 500 bytes with its type.
+    Panics in a client, in a child that is not `permanent`, and if the name is not printable or
+    exceeds 500 bytes with its type.
 
     Example: Process.alive(Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end)) == true
     """

@@ -88,7 +88,11 @@ def test_supervisors_back_off_and_survive_the_loss_of_a_node() -> None:
 
 @pytest.mark.parametrize("seed", ["0", pytest.param("1", marks=pytest.mark.slow)])
 def test_singleton_runs_once_and_moves(seed: str) -> None:
-    traces("cluster/singleton.test.mpl", "--sim-seed", seed)
+    trace = "".join(traces("cluster/singleton.test.mpl", "--sim-seed", seed).values())
+    assert "singleton desk is still starting after 10 s" in trace
+    assert "lost. Any instance on this node was killed" in trace
+    # The periodic checks of a manager are not events.
+    assert not re.search(r"b -> b <0\.\d+>: \(\)|timed out after 1000 ms", trace)
 
 
 def test_only_peers_without_a_current_cookie_are_disconnected() -> None:

@@ -263,17 +263,18 @@ class Process(Pid):
         """The number of unread messages, including skipped ones."""
         return len(self.mailbox) + len(self.skipped)
 
-    def start_timer(self, ms: int) -> None:
+    def start_timer(self, ms: int, awaited: bool = True) -> None:
         """Make the current `receive` return `TIMEOUT` after `ms` milliseconds.
 
         With 0, it times out after all currently runnable processes have run. With a negative value,
-        it never times out. Calls have no effect while the timer is running.
+        it never times out. Calls have no effect while the timer is running. Only an `awaited` timer
+        keeps the program alive.
         """
         if self._timer is not None or ms < 0:
             return
         if ms:
             due = monotonic() + min(ms, _MAX_TIMEOUT) / 1000
-            self._timer = scheduler.timers.start(due, self._expire, awaited=True)
+            self._timer = scheduler.timers.start(due, self._expire, awaited=awaited)
         else:
             self._timer = Timer(0.0, None)
             ready(Posted(partial(self._expire, self._timer)))

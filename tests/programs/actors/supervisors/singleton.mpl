@@ -36,4 +36,12 @@ fn main() do
     end
   end
   println("${Job.await(Job.async(fn -> Singleton.start(desk("\n"), fn -> old end) end))}")
+  spawn(Once)
+end
+
+supervisor Once do
+  child once do
+    restart: transient
+    start: fn -> Singleton.start(desk("once"), fn -> Desk.start("once") end) end
+  end
 end

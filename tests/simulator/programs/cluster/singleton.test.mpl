@@ -184,8 +184,6 @@ test("with a store, a partition or an outage never causes two instances") do
   Sim.run(fn ->
     start_cluster(["b", "c"], with_store)
     Sim.partition(["a"])
-    Timer.sleep(12000)
-    assert_eq(running("desk"), ["a"])
     Sim.outage(["a"])
     Sim.eventually("the instance is killed", 5000, fn -> running("desk").is_empty() end)
     assert_eq(history(), ["init"])
@@ -245,5 +243,35 @@ test("a crash loop reaches the restart limit") do
       on(machine, fn -> Process.register("faulty", spawn(Faulty)) end)
     end
     Sim.eventually("all supervisors give up", 20000, fn -> running("faulty").is_empty() end)
+  end)
+end
+
+test("with a store, an isolated node hands over to the majority") do
+  Sim.run(fn ->
+    start_cluster(["b", "c"], with_store)
+    Sim.partition(["a"])
+    await_events(3, 20000)
+    Sim.heal()
+    assert(settled() != "a")
+    assert_eq(history(), ["init", "terminated", "init"])
+  end)
+end
+
+test("a slow start keeps out a singleton with the same text and another type") do
+  in_both_modes(fn env ->
+    Sim.allow_panic("was not found")
+    Sim.start("a", env, fn ->
+      Node.start_from_env().unwrap()
+      Singleton.start(Name.of("desk"), fn ->
+        Timer.sleep(12000)
+        Slow.start()
+      end)
+    end)
+    Timer.sleep(3000)
+    start("b", env)
+    let outcome = Sim.on("b", fn -> Desk.host(Singleton.get(desk())) end)
+    assert("${outcome}".contains("a@a:4370 is still starting it, or its type there is not"))
+    Sim.stop("a")
+    assert_eq(host("b"), "b")
   end)
 end
