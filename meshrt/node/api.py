@@ -221,8 +221,12 @@ def spawn(
         return process
     yield from _reach(me, node, where)
     session = node.cluster.sessions.find(where)
-    # A failed start is repeated. Only a link stops the first process if its reply was lost.
-    outcome = yield from node.spawn(me, where, linked or me in spawning.STARTED, function, args)
+    if session is not None or _is_name(where):
+        # A failed start is repeated. Only a link stops the first process if its reply was lost.
+        outcome = yield from node.spawn(me, where, linked or me in spawning.STARTED, function, args)
+    else:
+        node.report(f"spawn on `{where}` failed: not a node name such as `name@host:port`")
+        outcome = NOCONNECTION
     if isinstance(outcome, PidTriple):
         pid = node.pid(outcome)
         if me in spawning.STARTED:

@@ -275,6 +275,8 @@ def _report_exit_signal(reason: Reason) -> None:
     if reason.kind == "error":
         return
     origin = "" if reason.pid is None else f" from the linked process {reason.pid}"
+    if reason.pid is NULL_PID:
+        origin = " from a failed `Node.spawn_link` or a link to the null pid"
     log.report(
         "error",
         "mesh.crash",

@@ -6,6 +6,7 @@ from meshrt.library.functions import mesh
 from meshrt.loader import LAZY_GLOBALS
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.system import settings
+from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -263,13 +264,16 @@ def roles() -> List:
 def with_role(role: str) -> List:
     """Return the sorted names of the nodes that have `role`, among `Node.list()` and this node.
 
-    This node is left out unless it is started, and once it has begun a graceful stop.
+    This node is left out unless it is started, and once it has begun a graceful stop. Panics if
+    `MESH_NODE_ROLES` could not contain `role`.
 
     Example: Node.with_role("gpu") == []
     """
     from meshrt.node import api
     from meshrt.values.collections.list import List
 
+    if not settings.NODE_ROLES.is_word(role):
+        raise Panic(f"`{role}` is not a role. Use 1 to 64 lowercase letters, digits, `_` and `-`")
     return List.adopt(api.program_node().cluster.nodes_with_role(role))
 
 

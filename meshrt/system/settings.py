@@ -211,14 +211,19 @@ class Address(Setting):
 class Words(Setting):
     """Up to 64 lowercase words, separated by commas."""
 
+    @staticmethod
+    def is_word(text: str) -> bool:
+        """Return whether `text` can be one of the words."""
+        import re
+
+        return re.fullmatch(r"[a-z0-9_-]{1,64}", text) is not None
+
     def get(self) -> tuple[str, ...]:
         """Return the distinct words, sorted."""
         if not self.is_set():
             return ()
-        import re
-
         words = sorted({word.strip() for word in self.text().split(",")})
-        if len(words) > 64 or not all(re.fullmatch(r"[a-z0-9_-]{1,64}", word) for word in words):
+        if len(words) > 64 or not all(map(self.is_word, words)):
             raise self._invalid(
                 "a list such as `web,gpu`, with at most 64 words of 1 to 64 lowercase letters, "
                 "digits, `_` and `-`"

@@ -47,7 +47,7 @@ def test_failed_spawn_returns_the_null_pid(member: type[Member], tmp_path: Path)
     a.error(f"cannot connect to {nobody}")
     a.error(f"spawn on {nobody} failed: not connected")
     assert a.call("spawn", "nonsense") == "<0.0>"
-    a.error("spawn on nonsense failed: not connected")
+    a.error("spawn on `nonsense` failed: not a node name")
     # Spawning connects automatically if the node is reachable.
     assert a.call("spawn", b.name).startswith(f"<{b.name}.")
     assert a.nodes() == [b.name]

@@ -312,7 +312,8 @@ class Host:
             ]
             self.log(
                 f"this node takes no shards, because it has no connection to {min(peers)}, which "
-                "uses the same store. Check the network, the node names and the cookie"
+                "uses the same store. Check the network, the node names, the cookie and "
+                "MESH_CLUSTER_NAME"
             )
 
     def rebalance(self, now: float) -> None:

@@ -52,6 +52,7 @@ def test_stray_node_ends_up_without_shards(cluster: Cluster, is_first: bool) -> 
     assert (shard_counts(stray), sum(shard_counts(*others))) == ([0], 8)
     assert [node.host.membership.is_isolated for node in (stray, *others)] == [True, False, False]
     assert "this node takes no shards, because it has no connection to n1" in stray.log[0]
+    assert "MESH_CLUSTER_NAME" in stray.log[0]
     assert (metrics.ENTITY_UNREACHABLE, (), 1) in host_samples(stray.host)
     assert ask(others[0], "add", 1) == (OK, 1) and not others[0].log
     assert not stray.leftovers()

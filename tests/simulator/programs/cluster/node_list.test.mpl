@@ -77,3 +77,7 @@ for is_signalled in [true, false] do
     end)
   end
 end
+
+test("a role that no node can have is an error") do
+  assert_raises(fn -> Node.with_role("Web") end)
+end
