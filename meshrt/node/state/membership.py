@@ -269,12 +269,17 @@ class Membership:
         if now >= redial.until and not is_static:
             self._forget(name)
             return
-        if redial.is_listed and redial.pause > 2 * FIRST_PAUSE and not name_in_use:
+        # A report makes work for every member, which would delay a mesh that is forming slowly.
+        recently = now - 2 * self._settings.connect_time
+        is_forming = was_slow and any(peer.opened_at > recently for peer in self._sessions.all())
+        is_persistent = redial.pause >= (MAX_PAUSE if is_forming else 4 * FIRST_PAUSE)
+        if redial.is_listed and is_persistent and not name_in_use:
             redial.is_listed = False
             self._announce(name, NEVER_CONNECTED)
         # A slow dial has waited already. A recovered node must connect within the grace period.
-        redial.at = now + (FIRST_PAUSE if was_slow else redial.pause)
-        redial.pause = min(2 * redial.pause, MAX_STATIC_PAUSE if is_static else MAX_PAUSE)
+        longest = FIRST_PAUSE if was_slow else MAX_STATIC_PAUSE if is_static else MAX_PAUSE
+        redial.at = now + min(redial.pause, longest)
+        redial.pause = min(2 * redial.pause, MAX_PAUSE)
 
     def on_answer(self, name: str, creation: int) -> None:
         """Record that a dial or a probe has reached a node that claims to be `name`."""

@@ -245,6 +245,22 @@ def test_handshake_that_timed_out_is_repeated_without_backoff() -> None:
         lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
 
 
+@pytest.mark.parametrize(("is_forming", "failures"), [(False, 3), (True, 8)])
+def test_timeouts_are_reported_later_while_other_handshakes_succeed(
+    is_forming: bool, failures: int
+) -> None:
+    lab = Lab(Settings(ticktime=600.0))
+    lab.hear(lab.peer("p@h"), PeerList(("z@h",)))
+    for failure in range(1, failures + 1):
+        lab.wait(FIRST_PAUSE)
+        (dial,) = lab.every(do.Dial)
+        if is_forming:
+            lab.peer(f"n{failure}@h")
+        lab.wait(SETTINGS.connect_time)
+        lab.cluster.dial_did_fail(dial.name, dial.attempt, Outcome.REFUSED, "", lab.now)
+        assert bool(lab.sent(LostPeer)) == (failure == failures)
+
+
 def test_no_node_is_dropped_if_one_side_is_dead() -> None:
     lab = Lab()
     low, high = broken(lab)
