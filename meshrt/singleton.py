@@ -53,6 +53,9 @@ _CHECK_INTERVAL: Final = 1000
 # The shutdown timeout of an instance whose manager has no supervisor, in milliseconds.
 _SHUTDOWN: Final = 5000
 
+# The milliseconds in which a lost holder can reconnect. A reset must not start a second instance.
+_TAKEOVER_MARGIN: Final = 2000
+
 # The longest pause between two lookups of `get`, in milliseconds.
 _MAX_POLL: Final = 50
 
@@ -204,7 +207,10 @@ class _Singleton:
                 # An instance that has lost a conflict, or another process, may have only the name.
                 holder = api.whereis(self._name)
             if holder is not NULL_PID:
+                session = self._node.cluster.sessions.find(holder.remote_node)
                 yield from _wait(me, holder)
+                if session is not None and not (session.is_leaving or holder.maybe_alive):
+                    yield from me.sleep(_TAKEOVER_MARGIN)
             elif (yield from api.register(me, self._lock, me)) == DONE:
                 return self._may_take_over
         return False

@@ -109,6 +109,17 @@ test("it moves after a graceful stop and a crash, without a restart") do
   end)
 end
 
+test("a reset of the connections starts no second instance") do
+  Sim.run(fn ->
+    start_cluster(["b", "c"], without_store)
+    for machine in ["c", "a"] do
+      Sim.reset(machine)
+      Timer.sleep(5000)
+    end
+    assert_eq((settled(), history()), ("a", ["init"]))
+  end)
+end
+
 test("a program hands over at Node.stop, and stands by until it is a node again") do
   in_both_modes(fn env ->
     start_cluster(["b", "c"], env)
