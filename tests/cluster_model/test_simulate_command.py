@@ -92,7 +92,7 @@ def test_join_and_register_cost_a_fixed_number_of_messages_per_peer() -> None:
     # exchanges roles, names, peer lists and confirmations in both directions.
     assert small.register[0] == 4 * 3 and large.register[0] == 4 * 7
     assert small.unregister[0] == 2 * 3 and large.unregister[0] == 2 * 7
-    assert small.join[0] == 8 * 3 and large.join[0] == 8 * 7
+    assert small.join[0] == 8 * 3 + 1 and large.join[0] == 8 * 7 + 1
     assert large.times[1] < 6
 
 

@@ -105,7 +105,7 @@ class Cluster:
         emit = self._effects.append
         self._emit = emit
         self.sessions = Sessions(emit, self, settings.connect_time)
-        self._membership = Membership(emit, self.sessions, settings, epoch)
+        self._membership = Membership(emit, self.sessions, settings)
         self._joins = Joins(emit, self.sessions, settings.connect_time / 2)
         self._heartbeat = Heartbeat(settings.ticktime)
         self._duplicates = DuplicateNodes(emit, settings.ticktime)
@@ -305,7 +305,7 @@ class Cluster:
                 expected = self._membership.peers_of(session, message.names, now)
                 self._joins.on_peer_list(session, expected)
             case NodeInfo():
-                session.joined_at, session.roles = message.joined_at, message.roles
+                self._membership.on_node_info(session, message)
             case Meshed():
                 self._joins.on_meshed(session, now)
             case LostPeer():
@@ -333,7 +333,7 @@ class Cluster:
 
     def session_opened(self, session: Session, now: float) -> None:
         self._joins.on_session_opened(session)
-        self._membership.on_session_opened(session, now)
+        self._membership.on_session_opened(session)
         if self.is_leaving:
             self.sessions.send_extended(session, Leaving())
         self._names.on_session_opened(session)

@@ -91,17 +91,13 @@ class Dropped:
 
 
 class Membership:
-    """The policy that decides which nodes to dial and which to disconnect.
+    """The policy that decides which nodes to dial and which to disconnect."""
 
-    `epoch` is the offset in nanoseconds from event time to Unix time.
-    """
-
-    def __init__(self, emit: Emit, sessions: Sessions, settings: Settings, epoch: int) -> None:
+    def __init__(self, emit: Emit, sessions: Sessions, settings: Settings) -> None:
         self._emit = emit
         self._sessions = sessions
         self._settings = settings
-        self._epoch = epoch
-        self._joined_at = 0
+        self._join_order = 0
         self.partitions = PartialPartitions(emit, sessions, settings.ticktime)
         self._redials: dict[str, Redial] = {}
         self._static: set[str] = set()
@@ -159,7 +155,7 @@ class Membership:
 
     # ------------------------------------------------------------------- session events
 
-    def on_session_opened(self, session: Session, now: float) -> None:
+    def on_session_opened(self, session: Session) -> None:
         """Send the peer list to a new peer. If it was reported as lost, announce its return."""
         self._redials.pop(session.name, None)
         self._unwanted.discard(session.name)
@@ -171,14 +167,30 @@ class Membership:
             del self._dropped[session.name]
         others = [peer for peer in self._sessions.all() if peer is not session]
         if not others:
-            self._joined_at = max(0, self._epoch + int(now * 1e9))
-        self._sessions.send_extended(session, NodeInfo(self._joined_at, self._settings.roles))
+            self._join_order = 0
+        info = self._node_info()
+        self._sessions.send_extended(session, info)
+        if any(peer.ready for peer in others):
+            # This estimate remains for a peer of Mesh 0.3.0.
+            session.join_order = _next_order(info)
         peer_names = tuple(peer.name for peer in others[:MAX_PEERS])
         self._emit(Transmit(session.connection, PeerList(peer_names)))
         if session.name in self._announced:
             self._announced.discard(session.name)
             for peer in others:
                 self._emit(Transmit(peer.connection, PeerList((session.name,))))
+
+    def on_node_info(self, session: Session, info: NodeInfo) -> None:
+        """Record a peer's details. If this node is joining, take the order after all others."""
+        session.join_order, session.roles = info.join_order or session.join_order, info.roles
+        if not self._join_order:
+            self._join_order = _next_order(info)
+            for peer in self._sessions.all():
+                self._sessions.send_extended(peer, self._node_info())
+
+    def _node_info(self) -> NodeInfo:
+        last_order = max(self._join_order, *(peer.join_order for peer in self._sessions.all()))
+        return NodeInfo(self._join_order, last_order, self._settings.roles)
 
     def on_session_closed(self, session: Session, cause: Cause, now: float) -> None:
         """Handle a closed session: report the loss and schedule a redial, depending on `cause`."""
@@ -366,7 +378,7 @@ class Membership:
                 self._sessions.want(name, now)
         alive = (dropped for dropped in self._dropped.values() if dropped.is_alive)
         suspects = (name for dropped in alive for name in dropped.members[:1])
-        leaving = self.partitions.tick(self._joined_at, suspects, now)
+        leaving = self.partitions.tick(self._join_order, suspects, now)
         for session, members in leaving.items():
             self._dropped[session.name] = Dropped(session.creation, members)
             self._notify_on_reconnect(session.name)
@@ -399,6 +411,11 @@ class Membership:
         self._redials.pop(name, None)
         self._announced.discard(name)
         self._dropped.pop(name, None)
+
+
+def _next_order(info: NodeInfo) -> int:
+    # A hostile peer must not cause an order that does not fit into a message.
+    return min(info.last_order + 1, 2**63 - 1)
 
 
 def _remember(names: set[str], name: str) -> None:

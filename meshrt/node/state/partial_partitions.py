@@ -9,8 +9,8 @@ The largest fully connected group is NP-hard to find, so the choice is greedy. I
 in the following order, and keeps each one that has no break with a peer that it has kept:
 
 1. The fewest breaks. If all breaks involve one node, that node is last, and only it is dropped.
-2. The earliest time of joining. A single break does not show which end is at fault, and a newcomer
-   must not displace a member.
+2. The order of joining. A single break does not show which end is at fault, and a newcomer
+   must not displace a member. The order is a logical clock, so it does not depend on clock skew.
 3. The name.
 
 The breaks of one node can appear long after each other, and the first may have cost a healthy
@@ -95,21 +95,23 @@ class PartialPartitions:
         """Return the time at which `tick` must next run, or None."""
         return self._check_at if self.breaks else None
 
-    def tick(self, joined_at: int, suspects: Iterable[str], now: float) -> dict[Session, list[str]]:
+    def tick(
+        self, join_order: int, suspects: Iterable[str], now: float
+    ) -> dict[Session, list[str]]:
         """Return the peers to drop, each with the remaining peers that it cannot reach.
 
         Each list is in the order of the reports.
 
         Args:
-            joined_at: This node's own `Session.joined_at`.
+            join_order: This node's own `Session.join_order`.
             suspects: For each dropped node that is alive, the peer that it could not reach.
         """
         if not self.breaks or now < self._check_at:
             return {}
         peers = {session.name: session for session in self._sessions.all()}
         self._check_responsiveness(peers, now)
-        own_rank = (joined_at, self._sessions.own_name)
-        seniors = {name for name, peer in peers.items() if (peer.joined_at, name) < own_rank}
+        own_rank = (join_order, self._sessions.own_name)
+        seniors = {name for name, peer in peers.items() if (peer.join_order, name) < own_rank}
         live, due = [], set()
         for pair, item in self.breaks.items():
             if all(peers[name].connection.last_received > item.reported_at for name in pair):
@@ -127,7 +129,7 @@ class PartialPartitions:
 
         def rank(name: str) -> tuple[float, int, str]:
             is_flapping = drop_counts[name] > 1
-            return (inf, 0, name) if is_flapping else (counts[name], peers[name].joined_at, name)
+            return (inf, 0, name) if is_flapping else (counts[name], peers[name].join_order, name)
 
         kept: list[str] = []
         for name in sorted(peers, key=rank):

@@ -145,7 +145,7 @@ class Session:
         alive_from: The earliest time from which the heartbeat timeout is measured.
         ready: Whether the peer is visible to the program.
         is_synced: Whether the peer's global names have been merged.
-        joined_at, roles: The fields of the peer's `NodeInfo`.
+        join_order, roles: The fields of the peer's `NodeInfo`.
         is_leaving: Whether the peer has begun a graceful stop.
         round_trip: The last measured round-trip time, in seconds.
         claims: For each other incarnation that claims the name, the time at which the peer was last
@@ -160,7 +160,7 @@ class Session:
     opened_at: float
     ready: bool = False
     is_synced: bool = False
-    joined_at: int = 0
+    join_order: int = 0
     roles: tuple[str, ...] = ()
     is_leaving: bool = False
     pinged_at: float = 0.0

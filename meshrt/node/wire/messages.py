@@ -223,14 +223,16 @@ class Leaving(Message):
 
 @message(0x61)
 class NodeInfo(Message):
-    """The first message of a session.
+    """The first message of a session. A node that had no peers repeats it once it has its order.
 
     Attributes:
-        joined_at: The Unix time in nanoseconds since which the sender has had at least one peer.
+        join_order: A Lamport timestamp of the sender's joining, or 0 if it has none yet.
+        last_order: The highest `join_order` of the sender and its peers.
         roles: The sender's roles.
     """
 
-    joined_at: U64
+    join_order: U64
+    last_order: U64
     roles: tuple[str, ...]
 
 

@@ -204,6 +204,13 @@ def test_no_node_is_dropped_if_the_connection_recovers_in_the_grace_period() -> 
     assert keep_alive(lab, 5 * GRACE, low, high) == []
 
 
+def test_newcomer_that_does_not_send_its_order_still_loses_a_tie() -> None:
+    lab = Lab()
+    member, newcomer = lab.peer("b@h"), lab.peer("a@h")
+    lab.hear(member, LostPeer("a@h", 1))
+    assert keep_alive(lab, 2 * GRACE, member, newcomer) == ["a@h"]
+
+
 def test_slow_answers_postpone_a_drop_for_a_limited_time() -> None:
     lab = Lab()
     low, high = broken(lab)
