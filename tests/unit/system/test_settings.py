@@ -40,6 +40,9 @@ def error_of(**variables: str) -> str:
 @pytest.mark.parametrize("setting", [s for s in VALIDATED if s != settings.CLUSTER_PORT], ids=str)
 def test_invalid_value_fails_the_check_with_one_short_line(setting: Setting) -> None:
     for text in INVALID:
+        if setting is settings.NODE_ROLES:
+            # Most of these words are valid roles.
+            text = f"{text},"
         message = error_of(**{setting.name: text})
         assert message.startswith(f"{setting} ")
         assert message.isprintable() and len(message) < 300
