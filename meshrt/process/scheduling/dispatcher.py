@@ -40,7 +40,7 @@ from meshrt.process.scheduling.gc_pacer import pacer
 _SLICE: Final = (None,) * 512
 
 # The seconds between two iterations of Trio's loop while no process is waiting for Trio.
-_TRIO_INTERVAL: Final = 0.001
+_TRIO_INTERVAL: Final = 0.004
 
 # The number of greenlets that may block between two checks for I/O.
 _BLOCKS: Final = 32
