@@ -63,6 +63,7 @@ from meshrt.process.core.process import ON_MAIN_EXIT, PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
+from meshrt.system.allocator import reuse_large_buffers
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Atom
@@ -206,6 +207,7 @@ class Node:
         from meshrt.node.wire.terms import TermCodec
 
         preload()
+        reuse_large_buffers()
         creation = secrets.randbits(32) or 1
         try:
             name = names.parse(text, allow_port_zero=True)
