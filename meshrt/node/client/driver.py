@@ -97,6 +97,7 @@ class ClientDriver:
         self._turn, self._woken_turn = 0, -1
         self._awake_at = Time(inf, inf)
         self._is_closing = self._is_stopped = self._has_connected = self._has_warned = False
+        self._is_rejected = False
 
     # Any thread.
 
@@ -222,11 +223,16 @@ class ClientDriver:
         self._failure = str(failure)
         if is_certain and not self._has_connected:
             self._open.fail_all(failure.status, self._failure)
+        elif is_certain and not self._is_rejected:
+            # The warning about the lost connection does not tell the operator to act.
+            self._is_rejected = self._has_warned = True
+            self._write("error", self._failure)
 
     def _on_connected(self, connection: Connection) -> None:
         if self._has_warned:
             self._write("info", f"connected to {connection.peer.name}")
         self._connection, self._has_connected, self._has_warned = connection, True, False
+        self._is_rejected = False
         self._pinged_at = self._leave_at = inf
         self._open.on_connected(connection.send, _now())
 

@@ -27,7 +27,14 @@ from meshrt.node.wire.messages import (
     Ping,
     Pong,
 )
-from meshrt.node.wire.statuses import OK, OVERLOADED, REDIRECTED, UNAVAILABLE, UNKNOWN
+from meshrt.node.wire.statuses import (
+    OK,
+    OVERLOADED,
+    REDIRECTED,
+    UNAUTHENTICATED,
+    UNAVAILABLE,
+    UNKNOWN,
+)
 from tests.unit.node_client.fake_connection import FakeConnection
 
 
@@ -38,15 +45,17 @@ class Cluster:
     cookie_watcher = None
 
     def __init__(self) -> None:
-        self.driver = ClientDriver(parse_target("host", "cookie"))
+        self.log: list[tuple[str, ...]] = []
+        target = parse_target("host", "cookie")
+        self.driver = ClientDriver(target, lambda *line: self.log.append(line))
         self.connections: list[FakeConnection] = []
         self.attempts: list[float] = []
-        self.is_down = False
+        self.failure: ConnectFailed | None = None
 
     async def dial(self) -> FakeConnection:
         self.attempts.append(trio.current_time())
-        if self.is_down:
-            raise ConnectFailed(UNAVAILABLE, "nothing listens")
+        if self.failure is not None:
+            raise self.failure
         self.connections.append(FakeConnection(f"n{len(self.connections)}@host"))
         return self.connections[-1]
 
@@ -188,12 +197,24 @@ async def test_client_moves_without_leaving_a_request_in_doubt(cluster: Cluster)
 
 @with_cluster
 async def test_attempts_back_off_and_a_timeout_names_their_failure(cluster: Cluster) -> None:
-    cluster.is_down = True
+    cluster.failure = ConnectFailed(UNAVAILABLE, "nothing listens")
     await cluster.lose_node()
     future = await cluster.submit(timeout=5)
     await trio.sleep(6)
     assert future.result(0) == (UNAVAILABLE, "nothing listens")
     assert all(0.5 <= later - earlier <= 1 for earlier, later in pairwise(cluster.attempts[-3:]))
+
+
+@with_cluster
+async def test_revoked_cookie_is_logged_once_for_each_outage(cluster: Cluster) -> None:
+    for _ in range(2):
+        cluster.failure = ConnectFailed(UNAUTHENTICATED, "wrong cookie")
+        await cluster.lose_node()
+        await trio.sleep(5)
+        assert cluster.log[-1] == ("error", "wrong cookie")
+        cluster.failure = None
+        await trio.sleep(2)
+    assert [level for level, _ in cluster.log] == ["warning", "error", "info"] * 2
 
 
 @with_cluster
