@@ -9,7 +9,7 @@ from meshrt.process import groups
 from meshrt.process.behaviours import subscriptions
 from meshrt.process.core.commit_hook import defer_until_commit
 from meshrt.process.core.entity_hooks import entity_hooks
-from meshrt.process.core.process import Process
+from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.sendable import sendable
 from meshrt.system.run_mode import RUN_MODE
@@ -64,11 +64,13 @@ def join(group: Group, pid: Pid) -> None:
     """Add a process to a group, so that it receives the messages that are published from now on.
 
     The process leaves when it exits. Joining again has no effect. Panics if the process is on
-    another node. A client waits for a node, and fails like a call if none is reachable. It logs a
-    warning whenever the process has missed messages.
+    another node, and for the null pid. A client waits for a node, and fails like a call if none is
+    reachable. It logs a warning whenever the process has missed messages.
 
     Example: (fn news :: Group<Int> -> Group.join(news, Process.self()) end)(Group.of("a")) == ()
     """
+    if pid is NULL_PID:
+        raise Panic("Group.join: this is the null pid, the result of a failed lookup or spawn")
     if (client := _client()) is not None:
         from meshrt.node.client import groups as client_groups
 

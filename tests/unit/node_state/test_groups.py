@@ -15,7 +15,7 @@ from meshrt.node.wire.terms import TermCodec
 from meshrt.process import groups
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.commit_hook import defer_until_commit
-from meshrt.process.core.process import Process
+from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import spawn
 from meshrt.std import group
@@ -54,6 +54,11 @@ def test_remote_process_cannot_join() -> None:
         yield from ()
 
     with_peers(test)
+
+
+def test_null_pid_cannot_join() -> None:
+    with pytest.raises(Panic, match="null pid"):
+        group.join(NEWS, NULL_PID)
 
 
 def test_publication_in_a_turn_waits_for_the_commit(monkeypatch: pytest.MonkeyPatch) -> None:
