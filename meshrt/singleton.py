@@ -50,9 +50,6 @@ from meshrt.values.structs.typed_names import Name, global_name
 # The milliseconds between checks for changes that send no message, such as the start of the node.
 _CHECK_INTERVAL: Final = 1000
 
-# The shutdown timeout of an instance whose manager has no supervisor, in milliseconds.
-_SHUTDOWN: Final = 5000
-
 # The milliseconds in which a lost holder can reconnect. A reset must not start a second instance.
 _TAKEOVER_MARGIN: Final = 2000
 
@@ -75,12 +72,17 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
             "the name of a singleton must be printable and, with its type, at most 500 bytes"
         )
     parent = supervisor_state(me)
-    if parent is not None and (child := parent.starting) and child.restart != "permanent":
+    if parent is None or (child := parent.starting) is None:
+        raise Panic(
+            f"the singleton `{name.text}` needs a supervisor. "
+            "Call `Singleton.start` in the `start` of a permanent child"
+        )
+    if child.restart != "permanent":
         raise Panic(
             f"the singleton `{name.text}` cannot be {child.restart}, because another node starts "
             "it again when it exits. Make it permanent, or use a workflow for work that runs once"
         )
-    return (yield from start_supervisor(me, _manage, False, name, function))
+    return (yield from start_supervisor(me, _manage, False, name, function, child.shutdown))
 
 
 def get(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
@@ -113,9 +115,10 @@ def _is_isolated() -> bool:
     return driver is not None and driver.host.membership.is_isolated
 
 
-def _manage(me: Process, name: Name, function: Callable[..., Any]) -> Generator[Any, Any, None]:
-    singleton = _Singleton(me, name, function)
-    me.at_exit(singleton.log_exit)
+def _manage(
+    me: Process, name: Name, function: Callable[..., Any], shutdown: int | None
+) -> Generator[Any, Any, None]:
+    singleton = _Singleton(me, name, function, shutdown)
     candidate = job.start(me, Suspending(singleton.run_candidate))
     candidate.at_exit(lambda _: me.exit(candidate, candidate.exit_reason or NOPROC, linked=False))
     yield from supervise(me, "Singleton", "simple_one_for_one", 0, 0, [singleton.template])
@@ -124,15 +127,16 @@ def _manage(me: Process, name: Name, function: Callable[..., Any]) -> Generator[
 class _Singleton:
     """This node's part of the singleton `name`. `template` specifies the child of `manager`."""
 
-    def __init__(self, manager: Process, name: Name, function: Callable[..., Any]) -> None:
+    def __init__(
+        self, manager: Process, name: Name, function: Callable[..., Any], shutdown: int | None
+    ) -> None:
         state = supervisor_state(manager)
         assert state is not None
         # Without a start function, `Supervisor.start_child` cannot add a second instance.
-        self.template = Child(name.text, None, "temporary", _SHUTDOWN)
+        self.template = Child(name.text, None, "temporary", shutdown)
         self._function = function
         self._manager = manager
         self._state = state
-        self._is_supervised = supervisor_state(state.owner) is not None
         self._node = api.program_node()
         self._name = global_name(name.text, name.type)
         self._lock = _lock_name(name)
@@ -152,13 +156,6 @@ class _Singleton:
 
     def _log(self, level: str, text: str) -> None:
         log.write(level, f"singleton {self.template.name} {text}", logger="mesh.supervisor")
-
-    def log_exit(self, manager: Process) -> None:
-        """Log the exit of a manager that no supervisor will restart."""
-        if not (self._is_supervised or scheduler.stopping):
-            reason = manager.exit_reason or NOPROC
-            level = "info" if reason.kind == "shutdown" else "warning"
-            self._log(level, f"has no supervisor, and will not run here again: {reason.text}")
 
     def run_candidate(self, me: Process) -> Generator[Any, Any, None]:
         """Run terms for as long as the manager lives."""
@@ -184,9 +181,6 @@ class _Singleton:
         me.trap_exit = True
         if not (yield from self._take_lock(me)):
             return
-        parent = supervisor_state(self._state.owner)
-        if parent is not None and (child := parent.supervision.child_of(self._manager)):
-            self.template.shutdown = child.shutdown
         started = STARTED[me] = []
         self._node.before_stop[me] = partial(self._hand_over, me)
         try:

@@ -20,7 +20,7 @@ _GET_TIMEOUT = 15_000
 def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[Any, Any, Pid]:
     """Offer to run the singleton `name` on this node, and return the pid of its manager at once.
 
-    Call this on every node that may run it, usually as the `start` of a supervisor's child. One
+    Call this on every node that may run it, in the `start` of a supervisor's child. One
     node calls `function`, which must spawn a local process, and registers that instance as `name`.
     The others stand by, and one of them takes over when that node leaves. State does not move.
 
@@ -30,10 +30,11 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
     If `MESH_STORE` is set, the instance runs under a lease, as with `Lease.hold`. Otherwise each
     side of a network partition runs an instance, and the newer one stops when they reconnect.
 
-    Panics in a client, in a child that is not `permanent`, and if the name is not printable or
-    exceeds 500 bytes with its type.
+    Panics in a client, outside the `start` of a `permanent` child, and if the name is not printable
+    or exceeds 500 bytes with its type.
 
-    Example: Process.alive(Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end)) == true
+    Example: Process.alive(Supervisor.start_child(spawn(Taxis),
+        fn -> Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end) end))
     """
     from meshrt import singleton
 
@@ -47,7 +48,8 @@ def get(me: Process, name: Name) -> Generator[Any, Any, Pid]:
     After that time, it fails like a service call, with `NoProcess`. Call it for each request,
     because the pid changes. On a node, it reads only local memory.
 
-    Example: (fn name -> Singleton.start(name, fn -> spawn(Fleet) end) != Singleton.get(name) end)(
+    Example: (fn name -> Supervisor.start_child(spawn(Taxis),
+        fn -> Singleton.start(name, fn -> spawn(Fleet) end) end) != Singleton.get(name) end)(
         Name.of("vans"))
     """
     return (yield from get_within(me, name, _GET_TIMEOUT))

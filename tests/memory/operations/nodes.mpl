@@ -12,6 +12,18 @@ fn group(name :: String) -> Group<String> = Group.of(name)
 
 fn join(name :: String) = Group.join(group(name), spawn(sink, ""))
 
+supervisor Singletons do
+  strategy: simple_one_for_one
+  max_restarts: 0
+  child singleton do
+    restart: permanent
+  end
+end
+
+fn supervise(name, start) do
+  Supervisor.start_child(spawn(Singletons), fn -> Singleton.start(name, start) end)
+end
+
 actor watcher(document :: String) do
   Node.monitor(absent(), document)
   Node.demonitor(absent())
@@ -69,12 +81,12 @@ pub fn run(name :: String, payload :: String) -> Bool do
       confirmed()
     "singleton stops" ->
       let single = Name.of(Crypto.uuid4())
-      let manager = Singleton.start(single, fn -> spawn(sink, payload) end)
+      let manager = supervise(single, fn -> spawn(sink, payload) end)
       delivered(Singleton.get(single, long()), payload)
       Process.exit(manager, "shutdown")
       exited(manager)
     "singleton fails to start" -> exited(
-      Singleton.start(Name.of(Crypto.uuid4()), fn -> spawn(sink, crash(payload)) end)
+      supervise(Name.of(Crypto.uuid4()), fn -> spawn(sink, crash(payload)) end)
     )
     "publication" ->
       let topic = Crypto.uuid4()

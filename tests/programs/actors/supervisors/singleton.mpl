@@ -30,12 +30,13 @@ fn main() do
   println("restarted: ${Singleton.get(desk("second")) != old}")
   println("${Service.attempt(fn -> Singleton.get(desk("missing"), 5) end)}")
   for start in [fn -> panic("no desk") end, fn -> old end] do
-    Process.monitor(Singleton.start(desk("broken"), start))
+    Process.monitor(supervise(desk("broken"), start))
     receive do
       (:down, _, _, reason) -> println(reason.split(",")[0])
     end
   end
   println("${Job.await(Job.async(fn -> Singleton.start(desk("\n"), fn -> old end) end))}")
+  println("${Job.await(Job.async(fn -> Singleton.start(desk("alone"), fn -> old end) end))}")
   spawn(Once)
 end
 
@@ -44,4 +45,16 @@ supervisor Once do
     restart: transient
     start: fn -> Singleton.start(desk("once"), fn -> Desk.start("once") end) end
   end
+end
+
+supervisor Singletons do
+  strategy: simple_one_for_one
+  max_restarts: 0
+  child singleton do
+    restart: permanent
+  end
+end
+
+fn supervise(name, start) do
+  Supervisor.start_child(spawn(Singletons), fn -> Singleton.start(name, start) end)
 end

@@ -43,6 +43,18 @@ supervisor Faulty do
   end
 end
 
+supervisor Singletons do
+  strategy: simple_one_for_one
+  max_restarts: 0
+  child singleton do
+    restart: permanent
+  end
+end
+
+fn supervise(name, start) do
+  Supervisor.start_child(spawn(Singletons), fn -> Singleton.start(name, start) end)
+end
+
 let with_store = %{
   "MESH_NET_TICKTIME_MS" => "4000",
   "MESH_LEASE_MS" => "5000",
@@ -215,7 +227,7 @@ test("the loss of the lease kills the whole tree of an instance") do
   Sim.run(fn ->
     Sim.start("a", with_store, fn ->
       Node.start_from_env().unwrap()
-      Singleton.start(Name.of("office"), fn -> spawn(Office) end)
+      supervise(Name.of("office"), fn -> spawn(Office) end)
       Sim.note("up", "")
     end)
     await_events(1, 5000)
@@ -273,7 +285,7 @@ test("a slow start keeps out a singleton with the same text and another type") d
     Sim.allow_panic("was not found")
     Sim.start("a", env, fn ->
       Node.start_from_env().unwrap()
-      Singleton.start(Name.of("desk"), fn ->
+      supervise(Name.of("desk"), fn ->
         Timer.sleep(12000)
         Slow.start()
       end)
