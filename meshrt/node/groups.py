@@ -132,7 +132,7 @@ class Groups:
     def members(self, me: Process, key: tuple[str, str]) -> Generator[Any, Any, List]:
         """Return the members of a group on this node and on all peers.
 
-        A group has one query in flight at a time. The callers that arrive meanwhile share the next
+        A group has one query in flight at a time. The callers that arrive during it share the next
         one, because the current one may miss a member that joined just before their call.
 
         Raises `CallFailed` unless each peer replies or disconnects within `MAX_SILENCE`.

@@ -83,7 +83,7 @@ def test_every_connectivity_graph_yields_full_meshes_and_heals(order: str, batch
 def test_badly_connected_newcomers_do_not_separate_the_members(unreachable: str) -> None:
     members = nodes("bcde")
     cluster = joined_in_order(members)
-    # A dead newcomer is no evidence against the members that it could not reach.
+    # A dead newcomer does not count against the members that it could not reach.
     for name in ("z@h", "a@h", "a@h"):
         for member in nodes(unreachable):
             cluster.network.cut(name, member)

@@ -152,7 +152,7 @@ def work():
     weakref.finalize(cycle, freed.set)
     gc.collect(1)
     del cycle
-    # Each round starts one of Python's collections, which do not reach the old cycle themselves.
+    # Each round starts an automatic collection, which does not reach the old cycle itself.
     for _ in range(100):
         log.append([[] for _ in range(2000)])
         log.clear()
