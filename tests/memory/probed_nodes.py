@@ -51,8 +51,10 @@ class ProbedNode:
 
 
 @contextmanager
-def probed_nodes(directory: Path) -> Iterator[list[ProbedNode]]:
-    """Start the node that runs the cases, and its peer."""
+def probed_nodes(
+    directory: Path, *, with_client: bool = False, **variables: str
+) -> Iterator[list[ProbedNode]]:
+    """Start two nodes and possibly a client. The first program of the result runs the cases."""
     own, peer, *ports = free_ports(6)
     authority = TestAuthority(directory / "tls")
     certificate, key = authority.files("localhost")
@@ -75,9 +77,10 @@ def probed_nodes(directory: Path) -> Iterator[list[ProbedNode]]:
             "MESH_ENTITIES_MAX": "1",
             # A heartbeat would replace the last message of a connection.
             "MESH_NET_TICKTIME_MS": "3600000",
+            **variables,
         }
         nodes: list[ProbedNode] = []
-        for name in (environment["PEER"], f"own@127.0.0.1:{own}"):
+        for name in (environment["PEER"], f"own@127.0.0.1:{own}", *["client"] * with_client):
             process = forking.Popen(
                 [*forking.MESHC, "run", str(PROGRAM)],
                 cwd=directory,

@@ -9,14 +9,29 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import closing
+from typing import Any
 
 import pytest
 
 from meshrt import std
 from meshrt.library.functions import LIBRARY
 from tests.memory.probed_nodes import CASES, PROGRAM, ProbedNode, probed_nodes
+from tests.support.trace_collector import Collector
 
 SLOW = {"processes: job map in workers", "processes: call reaches the default timeout"}
+
+CLIENT_CASES = [
+    "durable: call",
+    "durable: call with an id",
+    "durable: call crashes",
+    "durable: call times out",
+    "durable: cast",
+    "durable: workflow",
+    "durable: step crashes",
+    "durable: signal",
+    "durable: await times out and run is cancelled",
+]
 
 # The cases that leave small cycles, which do not refer to the payload.
 WITH_CYCLES = {
@@ -59,6 +74,31 @@ def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[ProbedNode]
         yield started
 
 
+@pytest.fixture(scope="module")
+def client_and_nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[ProbedNode]]:
+    with probed_nodes(tmp_path_factory.mktemp("memory"), with_client=True) as started:
+        yield started
+
+
+@pytest.fixture(scope="module")
+def production_nodes(
+    tmp_path_factory: pytest.TempPathFactory, postgres_server: tuple[Any, str]
+) -> Iterator[list[ProbedNode]]:
+    """Start nodes that use PostgreSQL and export traces."""
+    from tests.support.postgres.databases import database
+
+    with (
+        database(*postgres_server) as url,
+        closing(Collector()) as collector,
+        probed_nodes(
+            tmp_path_factory.mktemp("memory"),
+            MESH_STORE=url,
+            OTEL_EXPORTER_OTLP_ENDPOINT=collector.url,
+        ) as started,
+    ):
+        yield started
+
+
 def leftovers(nodes: list[ProbedNode], case: str, seconds: float) -> tuple[list[str], list[str]]:
     """Run a case, and return the large blocks and the cyclic garbage that it leaves."""
     for node in nodes:
@@ -70,10 +110,7 @@ def leftovers(nodes: list[ProbedNode], case: str, seconds: float) -> tuple[list[
     return blocks, [] if case in WITH_CYCLES else garbage
 
 
-@pytest.mark.parametrize(
-    "case", [pytest.param(case, marks=pytest.mark.slow) if case in SLOW else case for case in CASES]
-)
-def test_operation_frees_its_payload(nodes: list[ProbedNode], case: str) -> None:
+def assert_frees_payload(nodes: list[ProbedNode], case: str) -> None:
     # The first run on each node imports modules and fills caches, and an entity or a workflow may
     # run on either. A leak, in contrast, repeats.
     assert nodes[0].ask(case)
@@ -81,6 +118,25 @@ def test_operation_frees_its_payload(nodes: list[ProbedNode], case: str) -> None
         if (found := leftovers(nodes, case, seconds)) == ([], []):
             break
     assert found == ([], [])
+
+
+@pytest.mark.parametrize(
+    "case", [pytest.param(case, marks=pytest.mark.slow) if case in SLOW else case for case in CASES]
+)
+def test_operation_frees_its_payload(nodes: list[ProbedNode], case: str) -> None:
+    assert_frees_payload(nodes, case)
+
+
+@pytest.mark.parametrize("case", CLIENT_CASES)
+def test_client_frees_its_payload(client_and_nodes: list[ProbedNode], case: str) -> None:
+    assert_frees_payload(client_and_nodes, case)
+
+
+@pytest.mark.parametrize("case", [case for case in CASES if case not in SLOW])
+def test_operation_frees_its_payload_with_postgresql_and_tracing(
+    production_nodes: list[ProbedNode], case: str
+) -> None:
+    assert_frees_payload(production_nodes, case)
 
 
 def test_probe_finds_a_kept_payload(nodes: list[ProbedNode]) -> None:

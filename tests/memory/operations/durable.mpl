@@ -90,7 +90,7 @@ fn key(is_local :: Bool) -> String do
 end
 
 pub fn run(name :: String, payload :: String) -> Bool do
-  let id = key(true)
+  let id = key(Node.self() != "")
   case name do
     "call" -> Document.echo(id, payload, timeout: long()) == payload
     "call with an id" -> Document.echo(id, payload, id: "a") == payload

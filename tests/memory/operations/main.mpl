@@ -23,7 +23,12 @@ end
 fn serve(outcome :: Bool) = serve(run(next_case(outcome)))
 
 fn main() do
-  Node.start(Env.get("NODE", ""), "a cookie that only this test knows")
+  let (name, cookie) = (Env.get("NODE", ""), "a cookie that only this test knows")
+  if name == "client" do
+    Node.start_client(Nodes.peer(), cookie).unwrap()
+    return serve(true)
+  end
+  Node.start(name, cookie)
   if Node.self() != Nodes.peer() do
     Node.connect(Nodes.peer())
     Global.register("tally", Tally.start())
