@@ -6,11 +6,13 @@ start and exit, and executes the `Plan` that is returned.
 The strategies, restart types and restart intensity follow Erlang/OTP (Design Principles,
 "Supervisor Behaviour"). The intensity is a sliding window: the supervisor fails after more than
 `max_restarts` failures within `max_seconds`. A failure counts once, regardless of how many children
-it restarts. A restart that fails is another failure. Two rules go beyond OTP:
+it restarts. A restart that fails is another failure. Three rules go beyond OTP:
 
 * The loss of a node is one failure, regardless of how many children ran there.
-* With a `Backoff`, the limit also applies to each child on a clock that stops during its delays.
-  Otherwise long delays would spread a crash loop beyond the window, and it would never escalate.
+* Delays and failed restarts take no time in the window. Otherwise they would spread a crash loop
+  beyond it, and the loop would never escalate.
+* With a `Backoff`, children that restart independently have separate limits, as in Akka. The outage
+  that a supervisor survives then does not depend on the number of its children.
 """
 
 from __future__ import annotations
@@ -48,14 +50,13 @@ class Child:
         last_pid: The child's most recent process, even if it has exited.
         plan: The plan that will restart the child, or None.
         is_lost: Whether the node of its process is gone, and that failure has been counted.
-        waited: The sum of its backoff delays, in seconds.
-        history: Its own recent restarts, on a clock without those delays. Only backoff uses it.
+        limit: Its own restart limit, if it has one and has failed before.
     """
 
     __slots__ = (
-        "history",
         "is_lost",
         "last_pid",
+        "limit",
         "name",
         "pid",
         "plan",
@@ -63,7 +64,6 @@ class Child:
         "shutdown",
         "start",
         "starts",
-        "waited",
     )
 
     pid: Pid | None
@@ -81,8 +81,7 @@ class Child:
         self.last_pid: Pid | None = None
         self.plan: Plan | None = None
         self.is_lost = False
-        self.waited = 0.0
-        self.history: RestartIntensity | None = None
+        self.limit: RestartIntensity | None = None
 
     def copy(self) -> Child:
         """Return a new child with the same specification."""
@@ -98,16 +97,27 @@ class Child:
 class RestartIntensity:
     """A limit of `max_restarts` restarts within `seconds` seconds."""
 
-    __slots__ = ("_times", "max_restarts", "seconds")
+    __slots__ = ("_skipped", "_times", "max_restarts", "seconds")
 
     def __init__(self, max_restarts: int, seconds: int) -> None:
         self.max_restarts = max_restarts
         self.seconds = seconds
         self._times: deque[float] = deque()
+        self._skipped = 0.0
 
-    def allows(self, now: float) -> bool:
-        """Record a restart at `now` (seconds). Return False if it would exceed the limit."""
+    def skip(self, seconds: float) -> None:
+        """Stop the clock of the window for `seconds`, or until the next restart."""
+        self._skipped += seconds
+
+    def allows(self, now: float, *, is_retry: bool = False) -> bool:
+        """Record a restart at `now` (seconds). Return False if it would exceed the limit.
+
+        The retry of a failed restart counts as if no time had passed since the last one.
+        """
         times = self._times
+        if times and (is_retry or now - self._skipped < times[-1]):
+            self._skipped = now - times[-1]
+        now -= self._skipped
         while times and times[0] < now - self.seconds:
             times.popleft()
         if len(times) >= self.max_restarts:
@@ -261,20 +271,19 @@ class Supervision:
 
         The plan replaces any earlier plan of the children that it starts.
         """
-        limit, delay = self.limit, 0.0
-        is_allowed = child.is_lost or limit.allows(now)
-        if is_allowed and self.backoff is not None:
-            child.history = child.history or RestartIntensity(limit.max_restarts, limit.seconds)
-            is_allowed = child.history.allows(now - child.waited)
-            delay = self.backoff.delay(child.history.count - 1)
-        if not is_allowed:
+        limit, backoff = self.limit, self.backoff
+        if backoff is not None and self.strategy in ("one_for_one", "simple_one_for_one"):
+            limit = child.limit = child.limit or RestartIntensity(limit.max_restarts, limit.seconds)
+        is_counted = child.is_lost and limit is self.limit
+        if not (is_counted or limit.allows(now, is_retry=child.plan is not None)):
             return Plan(self.running(), failure=f"restart limit exceeded: {limit}")
         plan = self._apply_strategy(child)
-        plan.delay = delay
+        if backoff is not None:
+            plan.delay = backoff.delay(limit.count - 1)
+            limit.skip(0.0 if is_counted else plan.delay)
         for member in plan.start:
             member.plan = plan
             member.is_lost = False
-            member.waited += delay
             self._restarting[member.last_pid] = member
         return plan
 

@@ -7,7 +7,13 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
+from meshrt.process.behaviours.restart_policy import (
+    Backoff,
+    Child,
+    Plan,
+    RestartIntensity,
+    Supervision,
+)
 from meshrt.process.core.process import dead
 from meshrt.process.core.reason import (
     KILLED,
@@ -174,6 +180,40 @@ class TestLimit:
         limit = RestartIntensity(2, 10)
         times = [0.0, 5.0, 10.5, 15.5, 16.0]
         assert [limit.allows(now) for now in times] == [True, True, True, True, False]
+
+    @pytest.mark.parametrize("backoff", [None, Backoff(100, 1000)])
+    def test_slow_failed_restarts_reach_the_limit(self, backoff: Backoff | None) -> None:
+        family = Family("one_for_one", "permanent")
+        family.supervision.backoff = backoff
+        (child,) = family.exit("a").start
+        plans = [family.supervision.on_failure(child, now) for now in (10.0, 20.0, 30.0)]
+        assert [plan.failure is None for plan in plans] == [True, True, False]
+        assert [plan.delay for plan in plans[:2]] == ([0.2, 0.4] if backoff else [0, 0])
+
+    @pytest.mark.parametrize("strategy", ["one_for_all", "rest_for_one"])
+    def test_children_that_restart_together_share_their_backoff(self, strategy: str) -> None:
+        family = Family(strategy, *["permanent"] * 3)
+        family.supervision.backoff = Backoff(10_000, 60_000)
+        now = 0.0
+        for name, delay in zip("cab", (10, 20, 40), strict=True):
+            plan = family.exit(name, now=now)
+            assert plan.delay == delay
+            family.carry_out(plan)
+            now += delay + 1
+        assert family.exit("c", now=now).failure is not None
+
+    def test_only_the_elapsed_part_of_a_replaced_delay_is_skipped(self) -> None:
+        family = Family("rest_for_one", "permanent", "permanent")
+        family.supervision.backoff = Backoff(10_000, 60_000)
+        family.exit("b")
+        family.carry_out(family.exit("a", now=1))
+        assert family.exit("a", now=1 + 20 + 6).delay == 10
+
+    def test_independent_children_have_separate_limits_with_backoff(self) -> None:
+        family = Family("one_for_one", *["permanent"] * 5)
+        family.supervision.backoff = Backoff(100, 1000)
+        children = [child for name in "abcde" for child in family.exit(name).start]
+        assert [family.supervision.on_failure(child, 0.1).delay for child in children] == [0.2] * 5
 
     def test_denied_restart_is_not_recorded(self) -> None:
         limit = RestartIntensity(1, 10)
