@@ -47,6 +47,10 @@ from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
 IntLater = Generator[Any, Any, int]
 
+# The seconds for which a restart with backoff waits for a connection. A full dial timeout would
+# delay the supervisor's other children. The dial continues, so the next attempt can use its result.
+_RESTART_DIAL_WAIT = 0.25
+
 _node: RunLocal[Node] = RunLocal()
 
 
@@ -219,7 +223,9 @@ def spawn(
         if linked:
             me.link(process)
         return process
-    yield from _reach(me, node, where)
+    supervisor = supervisor_state(me)
+    will_retry = supervisor is not None and supervisor.will_retry_later
+    yield from _reach(me, node, where, _RESTART_DIAL_WAIT if will_retry else None)
     session = node.cluster.sessions.find(where)
     if session is not None or _is_name(where):
         # A failed start is repeated. Only a link stops the first process if its reply was lost.
@@ -232,7 +238,7 @@ def spawn(
         if me in spawning.STARTED:
             spawning.STARTED[me].append(pid)
         return pid
-    if (supervisor := supervisor_state(me)) is not None:
+    if supervisor is not None:
         is_connected = session is not None and session is node.cluster.sessions.find(where)
         cause = TIMEOUT if is_connected and outcome == NOCONNECTION else outcome.text[:1000]
         supervisor.spawn_failure = f"spawn on {where} failed: {cause}"

@@ -129,6 +129,11 @@ class SupervisorState:
         self.spawn_failure = ""
         self.supervision = Supervision("one_for_one", RestartIntensity(0, 0), ())
 
+    @property
+    def will_retry_later(self) -> bool:
+        """Whether the running start function is a restart with backoff."""
+        return bool(self.starting and self.starting.plan and self.starting.plan.delay)
+
     def ready(self, _process: Process | None = None) -> None:
         """Wake the starter, because all children have started or the supervisor has exited."""
         starter, self.starter = self.starter, None

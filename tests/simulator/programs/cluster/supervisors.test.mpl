@@ -195,7 +195,7 @@ test("a later restart replaces a waiting one, and stop_child cancels it") do
       kill("second")
       Timer.sleep(500)
       kill("first")
-      Timer.sleep(2000)
+      Timer.sleep(3000)
       let last = kill("second")
       Timer.sleep(500)
       assert_eq(Supervisor.stop_child(top(), last), 0)
@@ -267,5 +267,37 @@ test("restarts on a leaving node reach the limit") do
     on("b", fn -> Process.alive(Database.start()) end)
     Sim.stop("b")
     Sim.eventually("it gives up", 2000, fn -> not on("a", fn -> Process.alive(top()) end) end)
+  end)
+end
+
+supervisor Mixed do
+  strategy: simple_one_for_one
+  max_restarts: 20
+  backoff: 100
+  max_backoff: 10000
+  child client do
+    restart: permanent
+  end
+end
+
+test("children on an unreachable host do not block the restart of a local child") do
+  Sim.run(fn ->
+    for machine in ["a", "b"] do
+      start(machine, %{"MESH_NET_TICKTIME_MS" => "4000"})
+    end
+    on("a", fn ->
+      Process.register("top", spawn(Mixed))
+      for machine in ["a", "b", "b", "b", "b", "b"] do
+        Supervisor.start_child(top(), fn -> Node.spawn(node(machine), client) end)
+      end
+      ()
+    end)
+    Sim.partition(["b"])
+    Timer.sleep(8000)
+    on("a", fn -> Process.exit(Group.local(clients())[0], "kill") end)
+    Timer.sleep(3000)
+    assert_eq(client_count("a"), 1)
+    Sim.heal()
+    Sim.eventually("the children return", 30000, fn -> count() == 6 end)
   end)
 end
