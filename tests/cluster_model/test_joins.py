@@ -51,6 +51,24 @@ def test_concurrent_newcomers_do_not_wait_for_the_timeout(seed: int) -> None:
     assert cluster.complete()
 
 
+@pytest.mark.parametrize("is_stuck", [False, True])
+@pytest.mark.parametrize("seed", range(8))
+def test_concurrent_newcomers_list_all_earlier_members(seed: int, is_stuck: bool) -> None:
+    cluster = with_names(seed, "abc", *"xyz")
+    if is_stuck:
+        cluster.network.cut("x@h", "y@h")
+    seen: list[object] = []
+
+    def on_return(node: SimulatedNode, code: int) -> None:
+        seen.append((code, node.cluster.nodes()[:3]))
+
+    for newcomer, member in zip("xyz", "abc", strict=True):
+        node = cluster.nodes[f"{newcomer}@h"]
+        node.connect(f"{member}@h", partial(on_return, node))
+    cluster.run(7.0 if is_stuck else 4.0)
+    assert seen == [(0, ["a@h", "b@h", "c@h"])] * 3
+
+
 def test_unresponsive_member_delays_only_the_first_connect_and_is_logged() -> None:
     cluster = with_names(1, "abc", "z")
     _, _, frozen, newcomer = cluster.living()

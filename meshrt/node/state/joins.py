@@ -5,8 +5,9 @@ is therefore not enough to use a cluster, as in OTP before `global:sync`.
 
 Each side of a new session sends its peer list and then its names. When a node has merged the names
 of the peer and of all nodes in that list, it sends `Meshed`. The session becomes ready when the
-peer and those nodes have sent `Meshed` too, so they enter `Node.list()` together. Sending `Meshed`
-never depends on receiving one, so nodes that join concurrently cannot deadlock.
+peer and those nodes have sent `Meshed` too. It also waits for the sessions of those nodes, whose
+lists may name another newcomer, so they enter `Node.list()` together. Sending `Meshed` never
+depends on receiving one, so nodes that join concurrently cannot deadlock.
 
 A failed dial does not end the wait, because the other node may succeed in the opposite direction.
 The wait for a node ends when the peer loses that node as well, or after a timeout.
@@ -15,7 +16,7 @@ The wait for a node ends when the peer loses that node as well, or after a timeo
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from math import inf
 
 from meshrt.node.state.effects import Emit, Report
@@ -32,11 +33,13 @@ class Join:
     Attributes:
         unsynced: The nodes whose global names are missing.
         unconfirmed: The nodes whose `Meshed` is missing.
+        members: The nodes in the peer's list, which must not become visible after it.
         has_confirmed: Whether this node has sent its own `Meshed`.
     """
 
     unsynced: set[str]
     unconfirmed: set[str]
+    members: set[str] = field(default_factory=set)
     deadline: float = inf
     has_confirmed: bool = False
 
@@ -60,6 +63,7 @@ class Joins:
             return
         join = self._joins[session]
         for name in names:
+            join.members.add(name)
             other = self._sessions.find(name)
             if other is None or not other.is_synced:
                 join.unsynced.add(name)
@@ -98,12 +102,20 @@ class Joins:
     def tick(self, now: float) -> None:
         """Continue without the nodes that have not responded in time."""
         for join in [join for join in self._joins.values() if join.deadline <= now]:
-            if join.unsynced:
-                missing = abbreviate_nodes(sorted(join.unsynced))
+            synced = self._synced()
+            late = [join, *(other for name, other in synced.items() if name in join.members)]
+            unsynced = {name for other in late for name in other.unsynced}
+            if unsynced:
+                missing = abbreviate_nodes(sorted(unsynced))
                 text = f"continuing without {missing} after {self._timeout:g} s"
                 self._emit(Report(f"connect: {text}. Their global names are missing"))
-            synced = [other for session, other in self._joins.items() if session.is_synced]
-            self._stop_waiting(join.unconfirmed | join.unsynced, synced, now)
+            for other in late:
+                other.members.clear()
+            nodes = unsynced.union(*(other.unconfirmed for other in late))
+            self._stop_waiting(nodes, synced.values(), now)
+
+    def _synced(self) -> dict[str, Join]:
+        return {session.name: join for session, join in self._joins.items() if session.is_synced}
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
@@ -123,8 +135,13 @@ class Joins:
             if not join.unsynced and not join.has_confirmed:
                 join.has_confirmed = True
                 self._sessions.send_extended(session, Meshed())
-        for session, join in list(self._joins.items()):
-            if join.has_confirmed and not join.unconfirmed:
+        ready = self._synced()
+        waiting = {name for name, join in ready.items() if join.unsynced or join.unconfirmed}
+        while waiting:
+            ready = {name: join for name, join in ready.items() if name not in waiting}
+            waiting = {name for name, join in ready.items() if join.members & waiting}
+        for session in list(self._joins):
+            if session.name in ready:
                 del self._joins[session]
                 self._sessions.on_joined(session, now)
 
