@@ -21,6 +21,7 @@ class SimulatedConnection:
     def __init__(self, node: SimulatedNode, stream: Stream, peer: PeerInfo) -> None:
         self.peer = peer
         self.stream = stream
+        self.has_old_cookie = False
         self.last_received = self.last_sent = node.now
         self.full = False
         self.ended_because: str | None = None

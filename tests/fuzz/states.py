@@ -47,6 +47,7 @@ class FuzzConnection:
         self.peer = PeerInfo(name, creation, dialled=dialled)
         self.closed = self.full = False
         self.queued_bytes = self.received_bytes = self.sent_bytes = 0
+        self.has_old_cookie = False
         self.last_received = self.last_sent = now
 
     def send(self, message: Message, sender: int | None = None) -> None:

@@ -8,10 +8,11 @@ its handshakes too, and closing connections would add to its work (compare Dadga
 The largest fully connected group is NP-hard to find, so the choice is greedy. It visits the peers
 in the following order, and keeps each one that has no break with a peer that it has kept:
 
-1. The fewest breaks. If all breaks involve one node, that node is last, and only it is dropped.
-2. The order of joining. A single break does not show which end is at fault, and a newcomer
+1. The peers that know the current cookie. Any other is losing its connections in a rotation.
+2. The fewest breaks. If all breaks involve one node, that node is last, and only it is dropped.
+3. The order of joining. A single break does not show which end is at fault, and a newcomer
    must not displace a member. The order is a logical clock, so it does not depend on clock skew.
-3. The name.
+4. The name.
 
 The breaks of one node can appear long after each other, and the first may have cost a healthy
 member its place. That break still counts while the dropped member is alive. The second break then
@@ -127,9 +128,11 @@ class PartialPartitions:
         self._drops = [(at, name) for at, name in self._drops if now < at + 2 * self._max_delay]
         drop_counts = Counter(name for _, name in self._drops)
 
-        def rank(name: str) -> tuple[float, int, str]:
-            is_flapping = drop_counts[name] > 1
-            return (inf, 0, name) if is_flapping else (counts[name], peers[name].join_order, name)
+        def rank(name: str) -> tuple[bool, float, int, str]:
+            peer = peers[name]
+            if drop_counts[name] > 1:
+                return (True, inf, 0, name)
+            return (peer.connection.has_old_cookie, counts[name], peer.join_order, name)
 
         kept: list[str] = []
         for name in sorted(peers, key=rank):

@@ -77,6 +77,10 @@ class Connection(Protocol):
         """
 
     @property
+    def has_old_cookie(self) -> bool:
+        """Whether the peer has missed a rotation, and knows only this node's second cookie."""
+
+    @property
     def queued_bytes(self) -> int:
         """Bytes accepted by `send` and not yet handed to the operating system."""
 

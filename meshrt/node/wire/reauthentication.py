@@ -36,7 +36,12 @@ _LABELS: Final = (b"mesh-RI", b"mesh-RA")
 
 
 class Reauthentication:
-    """One side of a connection to `peer`, whose handshake had `transcript` and proved `cookie`."""
+    """One side of a connection to `peer`, whose handshake had `transcript` and proved `cookie`.
+
+    Attributes:
+        has_old_cookie: Whether, at the last check, the peer could have proved this side's first
+            cookie but had not.
+    """
 
     def __init__(self, peer: PeerInfo, transcript: bytes, cookie: str) -> None:
         self._peer = peer
@@ -46,6 +51,7 @@ class Reauthentication:
         self._sent: tuple[str, ...] = ()
         self._received: tuple[str, ...] = ()
         self._failed_checks = 0
+        self.has_old_cookie = False
 
     @property
     def is_revoked(self) -> bool:
@@ -67,6 +73,8 @@ class Reauthentication:
         proved = [cookie for cookie in new if self._is_proved(cookie)]
         is_shared = proved or self._handshake_cookie in cookies
         self._failed_checks = 0 if is_shared else self._failed_checks + 1
+        has_first = cookies[0] in (self._handshake_cookie, *proved)
+        self.has_old_cookie = self._peer.is_extended and not has_first
         offered = new if self._peer.dialled else proved
         proofs = tuple(self._proof(self._own_label, cookie) for cookie in offered)
         if proofs == self._sent or not self._peer.is_extended:

@@ -117,6 +117,10 @@ class TlsConnection:
         return self._close_reason is not None
 
     @property
+    def has_old_cookie(self) -> bool:
+        return self.reauthentication.has_old_cookie
+
+    @property
     def queued_bytes(self) -> int:
         return self._writer.queued_bytes + self._writer.outbox.size + self._in_flight
 

@@ -31,6 +31,7 @@ class FakeConnection:
         self.closed = False
         self.full = False
         self.queued_bytes = self.received_bytes = self.sent_bytes = 0
+        self.has_old_cookie = False
         self.last_received = self.last_sent = now
 
     def send(self, message: Message) -> None:

@@ -58,6 +58,25 @@ test("removing a cookie closes every connection that knows only that one") do
   end)
 end
 
+test("a node that misses a slow rotation does not separate the others") do
+  Sim.run(fn ->
+    let rotated = ["d", "c", "b"]
+    (["a"] ++ rotated).map(member)
+    assert_eq(["b", "c", "d"].map(fn machine -> connect(machine, "a") end), [0, 0, 0])
+    one_by_one(rotated, fn -> write("cookie.also", new) end)
+    one_by_one(rotated, fn ->
+      write("cookie", new)
+      write("cookie.also", old)
+    end)
+    one_by_one(["d"], fn -> File.delete("cookie.also").unwrap() end)
+    for _ in 0..60 do
+      Timer.sleep(1000)
+      assert_eq(peers("d"), [node("b"), node("c")])
+    end
+    assert_eq(peers("a"), [])
+  end)
+end
+
 test("nodes start with weak cookies, and one gets a weak cookie later") do
   Sim.run(fn ->
     Sim.start("a", fn -> Node.start("n@a:1", "a long and random secret") end)
