@@ -9,6 +9,7 @@ import pytest
 
 from meshrt.node.state.membership import GIVE_UP_AFTER
 from meshrt.node.state.settings import Settings
+from tests.cluster_model.breakage import Breakage
 from tests.cluster_model.simulated_cluster import SimulatedCluster
 from tests.support.tiers import sampled
 
@@ -108,6 +109,23 @@ def test_second_break_of_an_old_member_brings_back_the_node_that_it_displaced(se
     assert cluster.lasting_groups(TICKTIME) == [nodes("a"), nodes("bcdef")]
     assert losses(cluster, nodes("bcdf")) == []
     heal(cluster)
+
+
+@pytest.mark.parametrize("seed", [83, 151])
+def test_many_faulty_nodes_stop_displacing_each_other(seed: int) -> None:
+    Breakage(seed, 7, 8).play()
+
+
+def test_earlier_drops_of_healthy_members_do_not_favour_one_faulty_node() -> None:
+    cluster = joined_in_order(nodes("abcde"))
+    for victim in nodes("cde"):
+        cluster.network.cut("a@h", victim)
+        cluster.run(2 * TICKTIME)
+        heal(cluster)
+    for member in nodes("de"):
+        cluster.network.cut("a@h", member)
+    cluster.run(3 * TICKTIME)
+    assert cluster.lasting_groups(TICKTIME) == [nodes("a"), nodes("bcde")]
 
 
 def test_partial_partition_heals_after_its_ends_have_stopped_dialling() -> None:

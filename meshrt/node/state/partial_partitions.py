@@ -20,6 +20,8 @@ identifies the faulty node, and the member returns.
 
 Unlike an order of names, this order changes with each drop, so several faulty nodes could displace
 each other forever. Peers that this node keeps dropping therefore come last, in the order of names.
+If several dropped peers have returned, the groups are *unstable*: witnesses with different
+histories undo each other's choices. Each then decides all breaks at once, and by name alone.
 """
 
 from __future__ import annotations
@@ -113,24 +115,30 @@ class PartialPartitions:
         self._check_responsiveness(peers, now)
         own_rank = (join_order, self._sessions.own_name)
         seniors = {name for name, peer in peers.items() if (peer.join_order, name) < own_rank}
-        live, due = [], set()
-        for pair, item in self.breaks.items():
-            if all(peers[name].connection.last_received > item.reported_at for name in pair):
-                live.append(pair)
-                # The oldest witness has seen the most drops, so it decides first. Its drop is one
-                # more break, which leads the other witnesses to the same choice.
-                delay = 0 if seniors.issubset(pair) else 2 * self._interval
-                if now >= item.responsive_since + self._grace + delay:
-                    due.add(pair)
+        live = [
+            pair
+            for pair, item in self.breaks.items()
+            if all(peers[name].connection.last_received > item.reported_at for name in pair)
+        ]
+        self._drops = [(at, name) for at, name in self._drops if now < at + 2 * self._max_delay]
+        drop_counts = Counter(name for _, name in self._drops if name in peers)
+        is_unstable = _is_unstable(live, drop_counts)
+        due = set()
+        for pair in live:
+            # The oldest witness has seen the most drops, so it decides first. Its drop is one
+            # more break, which leads the other witnesses to the same choice.
+            delay = 0 if is_unstable or seniors.issubset(pair) else 2 * self._interval
+            if now >= self.breaks[pair].responsive_since + self._grace + delay:
+                due.add(pair)
         if not due:
             return {}
+        if is_unstable:
+            due.update(live)
         counts = Counter(chain(*live, suspects))
-        self._drops = [(at, name) for at, name in self._drops if now < at + 2 * self._max_delay]
-        drop_counts = Counter(name for _, name in self._drops)
 
         def rank(name: str) -> tuple[bool, float, int, str]:
             peer = peers[name]
-            if drop_counts[name] > 1:
+            if is_unstable or drop_counts[name] > 1:
                 return (True, inf, 0, name)
             return (peer.connection.has_old_cookie, counts[name], peer.join_order, name)
 
@@ -162,6 +170,13 @@ class PartialPartitions:
                 self._unanswered.add(name)
                 self._pinged_at[name] = now
                 self._emit(Transmit(peers[name].connection, Ping(0)))
+
+
+def _is_unstable(breaks: list[Pair], drop_counts: Counter[str]) -> bool:
+    """Return whether one faulty node explains neither the breaks nor the earlier drops."""
+    has_common_end = len(breaks) > 1 and bool(set(breaks[0]).intersection(*breaks))
+    # The first break of a faulty node can cause one drop of another node.
+    return not has_common_end and sum(sorted(drop_counts.values())[:-1]) > 1
 
 
 def pair_of(first: str, second: str) -> Pair:
