@@ -17,7 +17,7 @@ from hypothesis.internal.charmap import intervals_from_codec
 from hypothesis.internal.conjecture import providers
 from hypothesis.internal.intervalsets import IntervalSet
 
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from meshrt.log.handler import HANDLER
 from meshrt.system.cores import usable_cores
 from meshrt.system.run_mode import RUN_MODE

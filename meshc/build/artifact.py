@@ -29,8 +29,8 @@ from meshc import __version__
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.confinement import writable
 from meshc.discovery import ProjectError
-from meshrt.loader import PACKAGE, PYTHON_ATTRIBUTE
-from meshrt.module_aliases import alias_code, aliases
+from meshrt.loading.loader import PACKAGE, PYTHON_ATTRIBUTE
+from meshrt.loading.module_aliases import alias_code, aliases
 from meshrt.system.atomic_files import write_atomically
 from meshrt.system.ownership import is_shared
 
@@ -55,8 +55,8 @@ try:
         from meshrt.system.init_process import fork_under_init
 
         fork_under_init()
-    from meshrt.loader import install_built
-    from meshrt.program import finish, start
+    from meshrt.loading.loader import install_built
+    from meshrt.program.startup import finish, start
 except ImportError as problem:
     sys.exit(
         "error: %s cannot load the Mesh runtime (%s); install it there with pip, or set "
@@ -92,9 +92,9 @@ _EPOCH = (1980, 1, 1, 0, 0, 0)
 def files_of(program: Program, packages: Sequence[str] = ()) -> dict[str, bytes]:
     """Return the contents of a program's `.pyc` files and `__main__.py`, keyed by path.
 
-    The files include the modules' aliases (`meshrt.module_aliases`). A module that has submodules
-    becomes the `__init__.pyc` of its directory. `packages` are the directories of the program's
-    dependencies, relative to the project, in which it also looks for Python modules.
+    The files include the modules' aliases (`meshrt.loading.module_aliases`). A module that has
+    submodules becomes the `__init__.pyc` of its directory. `packages` are the directories of the
+    program's dependencies, relative to the project, in which it also looks for Python modules.
     """
     codes = {alias: alias_code(name) for alias, name in aliases(program.codes).items()}
     codes.update(program.codes)

@@ -1,6 +1,6 @@
 """Formatting of encoded terms as Mesh expressions, without the program's type definitions.
 
-`meshrt.node.wire.terms` describes the encoding. The data is untrusted.
+`meshrt.terms.codec` describes the encoding. The data is untrusted.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import msgpack
 
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
-from meshrt.node.wire import terms
+from meshrt.terms import codec as terms
 from meshrt.values import List, Map, Queue, Set
 from meshrt.values.containers import CONTAINERS
 from meshrt.values.printer import format_atom, format_scalar

@@ -64,7 +64,7 @@ class Effects:
         replayed_lets: None, unless the build only replays workflows. Such a build evaluates only
             these top-level `let`s, and imports no Python package.
         has_lazy_globals: Whether top-level `let`s are evaluated, and Python packages imported, on
-            first use (`meshrt.lazy_globals`). The next two sets are empty otherwise.
+            first use (`meshrt.loading.lazy_globals`). The next two sets are empty otherwise.
         needing_process: The units that must run in a process, counting the `let`s that they read.
         using_processes: The subset that uses process operations, and does not merely wait.
     """

@@ -332,7 +332,9 @@ class Lowerer:
             return self.py.attribute(value, "body")
         if plan == ("json",):
             return self.py.call(self.runtime("meshrt.json.validate", "string_to_json"), [value])
-        return self.py.call(self.runtime("meshrt.coercion", "coerce"), [value, self._plan(plan)])
+        return self.py.call(
+            self.runtime("meshrt.json.coercion", "coerce"), [value, self._plan(plan)]
+        )
 
     def _plan(self, plan: Coercion | str | int | None) -> ast.expr:
         if isinstance(plan, tuple):

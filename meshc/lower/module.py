@@ -398,7 +398,7 @@ def _role_declarations(module: ModuleContext) -> list[ast.stmt]:
         if isinstance(ref, LibraryRef)
     }
     return [
-        py.expression(py.call(module.runtime("meshrt.loader", declaration), []))
+        py.expression(py.call(module.runtime("meshrt.loading.loader", declaration), []))
         for declaration, functions in _ROLES.items()
         if not names.isdisjoint(functions)
     ]
@@ -433,7 +433,7 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
         inits.append(py.expression(py.call(init, [])))
     if inits and effects.uses_store:
         # A stored timer or run must not read a `let` before it is initialized.
-        flag = module.runtime("meshrt.loader", "EVALUATING_LETS")
+        flag = module.runtime("meshrt.loading.loader", "EVALUATING_LETS")
         begin = py.call(py.attribute(py.name(flag), "append"), [py.constant(None)])
         finish = py.call(py.attribute(py.name(flag), "pop"), [])
         inits = [py.expression(begin), *inits, py.expression(finish)]

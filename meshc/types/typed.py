@@ -31,7 +31,7 @@ from meshc.types.environment.refs import (
 from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
 
 Coercion = tuple["str | int | Coercion | None", ...]
-"""An implicit conversion: a plan of `meshrt.coercion`, or `("body",)` for an HttpResponse."""
+"""An implicit conversion: a plan of `meshrt.json.coercion`, or `("body",)` for an HttpResponse."""
 
 
 @dataclass(slots=True, eq=False)

@@ -23,8 +23,8 @@ from meshrt.entities.rules.protocol import UNAVAILABLE
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import current_turn, defer_effect
 from meshrt.entities.runtime import current_driver
-from meshrt.entities.store.interface import Message
 from meshrt.process.core.run_state import per_run
+from meshrt.store.interface import Message
 from meshrt.system.settings import CLUSTER_RETENTION_MS
 from meshrt.values import entity_error
 from meshrt.workflows import client
@@ -72,7 +72,7 @@ class Records:
         }
         records.cast("settle", _settle, inline=True)
         records.cast("check", _check, inline=True)
-        driver.host.on_view.append(self._note_departures)
+        driver.host.on_snapshot.append(self._note_departures)
 
     def _note_departures(self) -> None:
         host, now = self.driver.host, monotonic()

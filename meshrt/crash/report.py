@@ -91,7 +91,7 @@ class Context(NamedTuple):
 
 
 class Hooks:
-    """Operations of higher layers, which `meshrt.program` provides.
+    """Operations of higher layers, which `meshrt.program.startup` provides.
 
     Attributes:
         describe_process: Return the context of a failure in the running process, first with names

@@ -1,7 +1,6 @@
 """Durable entities: services that are addressed by key and keep their state in a store.
 
     rules          the state machines, without I/O
-    store          SQLite and PostgreSQL
     schemas        the check of a build against the store
     admin          the operations of `meshc entities`
     bulk           the operations of `meshc store`

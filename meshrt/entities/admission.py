@@ -72,7 +72,7 @@ class Admission:
         self._remaining: list[Step] = []
         self._round: Round | None = None
         self.completed_at = self._round_at = self._restarted_at = -inf
-        host.client.may_send = self.is_complete
+        host.caller.may_send = self.is_complete
 
     def add(self, step: Step) -> None:
         """Append a step, before the first admission."""
@@ -108,7 +108,7 @@ class Admission:
                 if not delay and now() - self._restarted_at >= _RESTART_INTERVAL:
                     # A script whose first call timed out during each search could never start.
                     self._restarted_at = now()
-                    host.client.restart_default_timeouts(now())
+                    host.caller.restart_default_timeouts(now())
                 return
             self._remaining, self._round = self._remaining[1:], None
         self._round_at = -inf

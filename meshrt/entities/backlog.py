@@ -12,9 +12,9 @@ from math import inf
 from typing import Final
 
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.store.interface import Store
 from meshrt.entities.writer import Clock, Writer
 from meshrt.observe import runtime_metrics as metrics
+from meshrt.store.interface import Store
 
 _MIN_REST: Final = 1.0
 _REST_FACTOR: Final = 20

@@ -15,19 +15,19 @@ from weakref import WeakKeyDictionary
 from meshrt.entities.rules.protocol import INCOMPATIBLE, UNAVAILABLE
 from meshrt.entities.runtime import TYPES
 from meshrt.entities.schemas.records import member_digests, read_schema
-from meshrt.entities.store.interface import Member, StoreUnavailable
 from meshrt.node.client_operations import RequestFailed, malformed
 from meshrt.node.wire.statuses import MATCH_BUILDS
 from meshrt.schema.call_schema import CallSchema, Conflict, conflict
 from meshrt.schema.model import InvalidSchema, Schema
 from meshrt.schema.registry import current_schema
+from meshrt.store.interface import Member, StoreUnavailable
 
 if TYPE_CHECKING:
     from meshrt.entities.driver import Driver
     from meshrt.entities.rules.membership import Membership
-    from meshrt.entities.store.tables import SqlStore
     from meshrt.node.wire.messages import ClientRequest
     from meshrt.process.core.process import Process
+    from meshrt.store.tables import SqlStore
 
 # The total length of the call schemas at which the cache of a build is cleared.
 _MAX_CACHED: Final = 16 << 20

@@ -10,8 +10,6 @@ from contextlib import AbstractAsyncContextManager, nullcontext
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities import runtime
-from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.opening import existing_file, postgres_url, store_for_reading
 from meshrt.entities.view_waits import ViewWaits
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
@@ -19,6 +17,8 @@ from meshrt.sql.read_only.pool import ReadOnlyPool
 from meshrt.sql.read_only.postgres import PrimaryOpener
 from meshrt.sql.read_only.session import FailedQuery, Policy
 from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
+from meshrt.store.interface import StoreError
+from meshrt.store.opening import existing_file, postgres_url, store_for_reading
 from meshrt.system.settings import QUERY_TIMEOUT_MS, STORE, InvalidSetting
 from meshrt.values import Err
 from meshrt.values.panic import Panic
@@ -27,11 +27,11 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from meshrt.entities.store.tables import SqlStore
     from meshrt.process import Process
     from meshrt.sql.database import Connection, Dialect
     from meshrt.sql.instrument import Steps
     from meshrt.sql.pool import Opener
+    from meshrt.store.tables import SqlStore
 
 _CONNECTIONS: Final = 8
 

@@ -21,7 +21,7 @@ from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.gateway import stored_keys
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, unknown_fields_of
 from meshrt.entities.rules.source_names import SOURCE_NAMES, handler_title
@@ -34,19 +34,19 @@ from meshrt.entities.rules.turn import (
     serialize,
 )
 from meshrt.entities.runtime import TYPES, current_driver, register
-from meshrt.entities.store.interface import (
-    Key,
-    Message,
-    StoreUnavailable,
-    decode_key,
-    encode_key,
-)
 from meshrt.node.client.current import Client, current_client, exchange
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.schema.registry import call_schema_text
+from meshrt.store.interface import (
+    Key,
+    Message,
+    StoreUnavailable,
+    decode_key,
+    encode_key,
+)
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Some
 from meshrt.values.collections.list import List

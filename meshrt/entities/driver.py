@@ -21,17 +21,15 @@ from meshrt.crash.report import report
 from meshrt.entities.admission import Admission, Step
 from meshrt.entities.backlog import Census, MessageCensus
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import MAX_LOST_OWNERS, Call
+from meshrt.entities.rules.caller import MAX_LOST_OWNERS, Call
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.instrument import INSTRUMENTS, Steps
 from meshrt.entities.rules.placement import shards_to_release
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import RUNNING, Behaviour, Turn, enclosing_turn
-from meshrt.entities.store.interface import Store, StoreError, StoreUnavailable
-from meshrt.entities.store.tables import SqlStore
 from meshrt.entities.views.hosting import ViewHosting
 from meshrt.entities.writer import Clock, Writer
-from meshrt.loader import EVALUATING_LETS
+from meshrt.loading.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
@@ -45,6 +43,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
 from meshrt.process.scheduling.gc_pacer import pacer
+from meshrt.store.interface import Store, StoreError, StoreUnavailable
+from meshrt.store.tables import SqlStore
 from meshrt.system.wall_clock import wall_clock
 
 _T = TypeVar("_T")
@@ -272,7 +272,7 @@ class Driver:
             self._drive()
             yield
         finally:
-            host.client.close(call)
+            host.caller.close(call)
         if call.has_crashed_owners and turn is not None and turn.message is not None:
             # Each retry of the message would otherwise crash more nodes.
             turn.crashes = turn.message.crashes + MAX_LOST_OWNERS
@@ -324,7 +324,7 @@ class Driver:
         self._expiry = None if due == inf else scheduler.timers.start(due, self._expire)
 
     def _expire(self, _timer: Timer) -> None:
-        client, now = self.host.client, time.monotonic()
+        client, now = self.host.caller, time.monotonic()
         is_candidate = self.host.membership.me.id and not self.admission.is_complete()
         for call in client.expire(now, self.writer.error or (_CANDIDATE if is_candidate else "")):
             if not call.is_long_poll:
@@ -359,7 +359,7 @@ class Driver:
             self.writer.restart_join()
         if name != membership.me.node:
             membership.me = membership.me._replace(node=name)
-            host.wants_view = True
+            host.wants_snapshot = True
         if node is not None and name:
             sessions = {session.name: session for session in node.cluster.sessions.all()}
             old_sessions, self._sessions = self._sessions, sessions
@@ -408,8 +408,8 @@ class Driver:
             else:
                 self._budget -= _SPAWN_SURCHARGE
                 self._spawn(turn)
-        if host.client.done:
-            done, host.client.done = host.client.done, []
+        if host.caller.done:
+            done, host.caller.done = host.caller.done, []
             for call in done:
                 call.waiter.resume(call, None)
         if not self._is_posted and (host.outbox or owner.can_run):
@@ -480,7 +480,7 @@ class Driver:
     def is_busy(self) -> bool:
         """Whether the program must not exit yet. Timers do not count, nor casts in an outage."""
         host = self.host
-        if host.client.calls:
+        if host.caller.calls:
             return True
         is_candidate = bool(host.membership.me.id) and not self.admission.is_complete()
         has_work = is_candidate or host.inbox.has_casts or self.views.delays_exit
@@ -518,7 +518,7 @@ class Driver:
             await self.drain()
             for hook in self.before_leave:
                 await hook()
-            await self.until(lambda: writer.error or host.client.has_only_long_polls, _EXIT_TIMEOUT)
+            await self.until(lambda: writer.error or host.caller.has_only_long_polls, _EXIT_TIMEOUT)
             host.is_closed = True
             host.rebalance(time.monotonic())
             await self._hand_over(lambda: not host.membership.me.id)

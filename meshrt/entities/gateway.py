@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call, ClientOrigin
+from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.placement import shard_name
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.runtime import TYPES, current_driver
-from meshrt.entities.store.interface import Store, StoreUnavailable
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
+from meshrt.store.interface import Store, StoreUnavailable
 from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 

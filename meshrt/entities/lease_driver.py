@@ -65,7 +65,7 @@ class _Watchdog:
         self.bodies: dict[Process, str | None] = {}
         self.spared: set[Process] = set()
         self._timer: Timer | None = None
-        driver.host.on_view.append(self._grant)
+        driver.host.on_snapshot.append(self._grant)
         driver.host.on_failure.append(self._refuse)
         driver.host.on_fenced.append(self._check)
         driver.after_step.append(self._check)

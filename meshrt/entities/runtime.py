@@ -26,8 +26,7 @@ from meshrt.entities.metrics import host_samples, store_samples
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.schemas.step import SchemaStep, check_migration
-from meshrt.entities.store.opening import configured_store, memory_store
-from meshrt.loader import EVALUATING_LETS, LAZY_GLOBALS
+from meshrt.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.node.client.current import is_client, may_become_client
 from meshrt.observe import health
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
@@ -39,6 +38,7 @@ from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.schema import registry
+from meshrt.store.opening import configured_store, memory_store
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT, STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
@@ -183,7 +183,7 @@ def _on_refused(text: str) -> None:
         RUN_MODE.forbid_restart()
         scheduler.hooks.stop(StartupFailure())
         # Each of these processes would otherwise report a crash.
-        for call in list(driver.host.client.calls.values()):
+        for call in list(driver.host.caller.calls.values()):
             call.waiter.interrupt(PROGRAM_END)
 
 
@@ -235,7 +235,7 @@ def _will_host() -> bool:
 
 @preemptible_passthrough
 def _host_after_lets(_me: Process) -> None:
-    from meshrt.lazy_globals import evaluate_all
+    from meshrt.loading.lazy_globals import evaluate_all
 
     try:
         evaluate_all()

@@ -17,12 +17,11 @@ from functools import partial
 from typing import Final
 
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
 from meshrt.entities.rules.protocol import Item, Request
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Cast, Turn
-from meshrt.entities.store.interface import Message
 from meshrt.observe.tracing.spans import (
     CLIENT,
     CONSUMER,
@@ -36,6 +35,7 @@ from meshrt.observe.tracing.spans import (
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.store.interface import Message
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 MAX_HOPS: Final = 32

@@ -11,9 +11,9 @@ from meshrt.entities import runtime
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import RUNNING
-from meshrt.entities.store.opening import MemoryStore
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
+from meshrt.store.opening import MemoryStore
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
 

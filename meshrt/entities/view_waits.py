@@ -16,18 +16,18 @@ from meshrt.entities import runtime
 from meshrt.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
 from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.rules.turn import Behaviour, enclosing_turn
-from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.view_catalogue import version_of
+from meshrt.store.interface import StoreError
+from meshrt.store.view_catalogue import version_of
 from meshrt.values import Err
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from contextlib import AbstractAsyncContextManager
 
-    from meshrt.entities.store.tables import SqlStore
     from meshrt.process import Process
     from meshrt.sql.pool import Pool
     from meshrt.sql.read_only.session import FailedQuery
+    from meshrt.store.tables import SqlStore
 
 _CATALOGUE: Final = """
 SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT NULL"""
@@ -95,7 +95,7 @@ class ViewWaits:
             admission, writer = driver.admission, driver.writer
 
             def is_decided() -> bool:
-                return admission.is_complete() or driver.host.client.is_paused
+                return admission.is_complete() or driver.host.caller.is_paused
 
             # A turn can only run after an admission, and a later one must not wait for it.
             if enclosing_turn(me) is None:

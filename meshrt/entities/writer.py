@@ -21,9 +21,9 @@ from meshrt.entities.metrics import record_commit
 from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.protocol import REFUSED, REPLY_LIFETIME
-from meshrt.entities.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
-from meshrt.entities.store.tables import PURGE_LIMIT
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
+from meshrt.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
+from meshrt.store.tables import PURGE_LIMIT
 
 # The shortest interval between two views, in seconds.
 _VIEW_INTERVAL: Final = 0.02
@@ -109,7 +109,7 @@ class Writer:
         committed_at: The same time, except that it outlasts an eviction.
         error: The reason why the store is unusable since the last operation, or "".
         has_left: Whether the member has deleted its row after the host was closed or refused.
-        clock_offset: The seconds by which the wall clock was ahead of the store's at the last view.
+        clock_offset: The seconds by which the wall clock was last ahead of the store's.
         queries: The queries to run, which take turns.
     """
 
@@ -140,7 +140,7 @@ class Writer:
         self._viewed_at = self._purged_at = -inf
         self._refused_since = inf
         self._has_logged_outage = False
-        # Whether the member has committed a claim since its last view.
+        # Whether the member has committed a claim since its last snapshot.
         self._has_unseen_claims = False
         # Polls and pages alternate, so that neither can starve the other.
         self._has_polled = False
@@ -201,7 +201,7 @@ class Writer:
             await self._leave_refused(str(refusal))
         else:
             operation.failing_since = inf
-            self._host.client.is_paused = False
+            self._host.caller.is_paused = False
             if self._has_logged_outage and operation.is_essential:
                 self._has_logged_outage = False
                 self._host.log("the store is available again")
@@ -225,7 +225,7 @@ class Writer:
             if duration >= host.settings.heartbeat:
                 host.membership.restart_timeouts()
             if isinstance(error, StoreFailure):
-                host.client.is_paused = True
+                host.caller.is_paused = True
                 host.fail_calls(REFUSED, self.error)
 
     # Membership.
@@ -276,7 +276,7 @@ class Writer:
         elif not node or "" in others:
             text = _SHARED_STORE
         else:
-            # The conflicting member has joined since the view, and the next view shows it.
+            # The conflicting member has joined since the snapshot, and the next one shows it.
             return
         host.log(text)
         host.fail_calls(REFUSED, text)
@@ -285,7 +285,7 @@ class Writer:
         """Record that the member cannot join, and return whether that should be reported."""
         host, now = self._host, self._clock.now()
         self._refused_since = min(self._refused_since, now)
-        is_needed = host.membership.me.node or host.client.calls or host.on_failure
+        is_needed = host.membership.me.node or host.caller.calls or host.on_failure
         return bool(is_needed) and now - self._refused_since >= host.settings.settling_time
 
     @property
@@ -311,19 +311,21 @@ class Writer:
 
     def _view_due(self) -> float:
         host = self._host
-        is_urgent = host.wants_view or host.client.is_waiting
+        is_urgent = host.wants_snapshot or host.caller.is_waiting
         return self._viewed_at + (_VIEW_INTERVAL if is_urgent else host.settings.heartbeat)
 
     async def _view(self) -> None:
         host, membership, clock = self._host, self._host.membership, self._clock
-        host.wants_view, wall_before = False, clock.wall()
+        host.wants_snapshot, wall_before = False, clock.wall()
         # The end of a pin lets this member load an entity, so a failover must not undo it.
-        view = await self._store.view(membership.version, membership.me.id, bool(membership.pins))
+        snapshot = await self._store.view(
+            membership.version, membership.me.id, bool(membership.pins)
+        )
         self._viewed_at, wall, self._has_unseen_claims = clock.now(), clock.wall(), False
-        self.clock_offset = (min(max(view.time, wall_before), wall) - view.time) / 1000
+        self.clock_offset = (min(max(snapshot.time, wall_before), wall) - snapshot.time) / 1000
         if abs(self.clock_offset) >= _MAX_CLOCK_OFFSET:
             host.log(_clock_warning(self.clock_offset))
-        host.apply_view(view, self._viewed_at, wall)
+        host.apply_snapshot(snapshot, self._viewed_at, wall)
         self._expired = membership.expired_members()
 
     async def _evict(self) -> None:

@@ -14,4 +14,5 @@ consists of dict, list, str, int, Numeral, bool and None.
     pointer           access to a part of a document
     pretty            the pretty-printer
     validate          validation of text that becomes a `Json` value
+    coercion          the run-time checks of implicit conversions to `Json`
 """

@@ -22,8 +22,8 @@ from typing import Any, Final
 import trio
 
 import meshrt
-from meshrt.lazy_globals import LazyLet
-from meshrt.loader import LAZY_GLOBALS, PYTHON_ATTRIBUTE
+from meshrt.loading.lazy_globals import LazyLet
+from meshrt.loading.loader import LAZY_GLOBALS, PYTHON_ATTRIBUTE
 from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode

@@ -22,8 +22,8 @@ from types import GeneratorType
 from typing import Any, Final, NoReturn
 
 from meshrt.crash.report import export_panic
-from meshrt.lazy_globals import LazyLet
-from meshrt.loader import LAZY_GLOBALS, install, start_logging
+from meshrt.loading.lazy_globals import LazyLet
+from meshrt.loading.loader import LAZY_GLOBALS, install, start_logging
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, frame
 from meshrt.multicore.serialization import decode, encode
 from meshrt.process.core.process import Process

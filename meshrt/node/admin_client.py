@@ -16,18 +16,12 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import TOOL, Connection
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity
-from meshrt.node.wire.messages import (
-    Call,
-    CallReply,
-    Message,
-    PidTriple,
-    StatusReply,
-    StatusRequest,
-)
+from meshrt.node.wire.messages import Call, CallReply, Message, StatusReply, StatusRequest
 from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.terms import TermCodec
 from meshrt.system.redaction import hide_passwords, redact_data
 from meshrt.system.settings import CLUSTER_NAME
+from meshrt.terms.codec import TermCodec
+from meshrt.terms.primitives import PidTriple
 
 
 class AdminRequestError(Exception):

@@ -31,7 +31,7 @@ from meshrt.node.state.name_table import is_global_name
 from meshrt.node.state.session import CONNECTED, REFUSED
 from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire import names
-from meshrt.node.wire.messages import CallReply, PidTriple
+from meshrt.node.wire.messages import CallReply
 from meshrt.process.behaviours import subscriptions
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
@@ -42,6 +42,7 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.system_messages import NO_REPLACEMENT
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import Err, Ok, Panic
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
 

@@ -53,7 +53,7 @@ from meshrt.node.static_peers import StaticPeers, configured_peers
 from meshrt.node.wire import names
 from meshrt.node.wire.connection import EXTENDED, SERVES_CLIENTS, TRACING
 from meshrt.node.wire.cookies import CookieFiles
-from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
+from meshrt.node.wire.messages import Call, CallReply, Message, Request, Spawn
 from meshrt.node.wire.peer_log import PREFIX, Reporter
 from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
@@ -66,6 +66,7 @@ from meshrt.process.scheduling.server_output import become_server
 from meshrt.system.allocator import reuse_large_buffers
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import Atom
 
 if TYPE_CHECKING:
@@ -204,7 +205,7 @@ class Node:
         from meshrt.node.wire.cookie_watcher import CookieWatcher
         from meshrt.node.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
         from meshrt.node.wire.handshake import Identity
-        from meshrt.node.wire.terms import TermCodec
+        from meshrt.terms.codec import TermCodec
 
         preload()
         reuse_large_buffers()

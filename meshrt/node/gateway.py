@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.node import service_requests
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.sending import unsendable_message
-from meshrt.node.wire.messages import ClientEvent, ClientRequest, ProtocolError
+from meshrt.node.wire.messages import ClientEvent, ClientRequest
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
+from meshrt.terms.primitives import ProtocolError
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
@@ -152,7 +153,7 @@ def _node() -> Any:
 
 def _decode(request: ClientRequest, data: bytes) -> Any:
     # This import is slow, and programs that start no node do not need it.
-    from meshrt.node.wire.terms import UnknownType
+    from meshrt.terms.codec import UnknownType
 
     try:
         return _node().codec.terms.decode(data)

@@ -16,15 +16,10 @@ from typing import TYPE_CHECKING, Final, Protocol
 
 from meshrt.node.responsiveness import enforce_hard_limit
 from meshrt.node.sending import unsendable_message
-from meshrt.node.wire.messages import (
-    GroupChange,
-    GroupMessage,
-    GroupSubscribe,
-    GroupUnsubscribe,
-    PidTriple,
-)
+from meshrt.node.wire.messages import GroupChange, GroupMessage, GroupSubscribe, GroupUnsubscribe
 from meshrt.process import groups
 from meshrt.process.behaviours.subscriptions import FEEDS
+from meshrt.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection

@@ -13,11 +13,12 @@ from weakref import WeakValueDictionary
 
 from meshrt.node import responsiveness
 from meshrt.node.sending import unsendable_message
-from meshrt.node.wire.messages import CallReply, PidTriple, Request, Send
+from meshrt.node.wire.messages import CallReply, Request, Send
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.groups import MEMBERS, Key, deliver
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import List, Panic
 
 if TYPE_CHECKING:

@@ -23,11 +23,12 @@ from meshrt.node import responsiveness
 from meshrt.node.sending import unsendable_message
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION, NOPROC
-from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request, WireReason
+from meshrt.node.wire.messages import Call, CallReply, Request, WireReason
 from meshrt.process.behaviours.call_failure import with_crash_site
 from meshrt.process.behaviours.service import record_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import Panic
 
 if TYPE_CHECKING:

@@ -36,7 +36,7 @@ _ALWAYS: Final = (
     "meshrt.values.collections.set",
     "meshrt.values.hashing",
     # The loader consults the aliases when a peer names a module that the program lacks.
-    "meshrt.module_aliases",
+    "meshrt.loading.module_aliases",
     # Logging and crash reports. `traceback` imports the other three on first use.
     "meshrt.log",
     "meshrt.observe.crash_context",

@@ -10,13 +10,14 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from meshrt.node.wire.messages import PidTriple, WireReason
+from meshrt.node.wire.messages import WireReason
 from meshrt.node.wire.outbox import NO_OUTBOX, SMALL_TERM
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
 from meshrt.system.redaction import abbreviate
+from meshrt.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from collections.abc import Generator

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.node.state.effects import StartProcess
 from meshrt.node.state.spawns import find_function
-from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request, TracedCall, TracedRequest
+from meshrt.node.wire.messages import Call, CallReply, Request, TracedCall, TracedRequest
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
@@ -24,6 +24,7 @@ from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
 from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.terms.primitives import PidTriple
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:

@@ -139,7 +139,7 @@ class Sender:
 def unsendable_message(error: Exception) -> str:
     """Return the panic message for a serialization error. Re-raise any other exception."""
     # This import is slow, and programs that start no node do not need it.
-    from meshrt.node.wire.terms import Unsendable
+    from meshrt.terms.codec import Unsendable
 
     if isinstance(error, TooLarge):
         size, limit = error.size, MAX_MESSAGE

@@ -313,8 +313,8 @@ def run(
     crashed, 130 after SIGINT and 143 after SIGTERM. With `halt`, holds do not keep the program
     alive.
 
-    `meshrt.program.run` passes in the higher layers: `install` is called before Trio starts, when
-    the state of the previous run is gone, and `before_main` is called under Trio.
+    `meshrt.program.startup.run` passes in the higher layers: `install` is called before Trio
+    starts, when the state of the previous run is gone, and `before_main` is called under Trio.
     """
     program = _Program(main, halt, before_main)
     _reset()

@@ -14,7 +14,7 @@ from meshrt.node.wire.statuses import OK, REFUSED, with_timeout
 from meshrt.process.behaviours.subscriptions import FEEDS, HAS_SUBSCRIBERS
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.groups import MEMBERS
-from meshrt.program import check_host_settings
+from meshrt.program.startup import check_host_settings
 from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected, unit_advice
 from meshrt.python.exception_mapping import client_error_class
 from meshrt.python.guest_code import is_guest_code

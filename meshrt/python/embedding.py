@@ -24,8 +24,8 @@ from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.lifecycle import discard_run
 from meshrt.process.scheduling.thread_preemption import Ticker
-from meshrt.program import check_host_settings
-from meshrt.program import run as run_processes
+from meshrt.program.startup import check_host_settings
+from meshrt.program.startup import run as run_processes
 from meshrt.system.forking import after_fork, notice_fork
 from meshrt.system.threads import check_thread_can_wait, start_thread
 

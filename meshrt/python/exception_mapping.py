@@ -6,7 +6,7 @@ import sys
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
 from meshrt.crash.report import message_of
-from meshrt.loader import python_setup
+from meshrt.loading.loader import python_setup
 from meshrt.python.errors import (
     AuthenticationFailed,
     CallInDoubt,

@@ -16,7 +16,7 @@ from outcome import capture
 from sniffio import current_async_library
 from trio.lowlevel import Abort, current_trio_token, reschedule, wait_task_rescheduled
 
-from meshrt import lazy_globals
+from meshrt.loading import lazy_globals
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, ExitSignal

@@ -12,7 +12,7 @@ from importlib import import_module
 from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
 
-from meshrt.loader import ProgramFinder, python_setup
+from meshrt.loading.loader import ProgramFinder, python_setup
 from meshrt.python.exception_mapping import text_with_advice
 from meshrt.python.module_path import add_project
 from meshrt.system.ownership import is_trusted_owner
@@ -40,7 +40,7 @@ def package(dotted: str) -> Any:
 
 def lazy_package(dotted: str) -> Callable[[], Any]:
     """Return a function that returns `package(dotted)`. Its first call imports the package."""
-    from meshrt.lazy_globals import LazyGlobal
+    from meshrt.loading.lazy_globals import LazyGlobal
 
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
@@ -83,7 +83,7 @@ def load_program(modules: Sequence[str]) -> None:
     """Import a program for a Python host, without evaluating its top-level `let`s.
 
     `modules` are Python names, with dependencies first."""
-    from meshrt.lazy_globals import LazyLet
+    from meshrt.loading.lazy_globals import LazyLet
 
     RUN_MODE.is_hosted = True
     LazyLet.run_in_process = _run_in_process

@@ -13,7 +13,7 @@ from collections.abc import Collection, Mapping
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
-from meshrt.loader import ProgramFinder
+from meshrt.loading.loader import ProgramFinder
 from meshrt.values import TYPES
 
 

@@ -81,7 +81,7 @@ def _announce_remote_calls(driver: Any) -> None:
 
 @patches.each_copy("meshrt.entities.rules.instrument")
 def _announce_entity_replies(_module: object) -> None:
-    from meshrt.entities.rules.client import Call
+    from meshrt.entities.rules.caller import Call
     from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
     from meshrt.entities.rules.protocol import OK
     from meshrt.sim.commit_events import handler_label

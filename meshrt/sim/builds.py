@@ -17,7 +17,7 @@ from meshrt.sim.kernel import sim
 from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Failure
 
 PACKAGE: Final = "mesh"
-"""`meshrt.loader.PACKAGE`. A shared module must not import that module at its top level."""
+"""`meshrt.loading.loader.PACKAGE`. A shared module must not import that module at its top level."""
 
 TEST_BUILD: Final = ""
 """The name of the test's own build."""
@@ -35,7 +35,7 @@ class Build:
     """
 
     def __init__(self, name: str, compiled: CompiledBuild) -> None:
-        from meshrt.loader import ProgramFinder
+        from meshrt.loading.loader import ProgramFinder
 
         codes = marshal.loads(compiled.codes)
         self.name = name

@@ -34,7 +34,7 @@ def _keep_handover_steps(module: Any) -> None:
     module._HANDOVER_SHARDS //= _SHARD_DIVISOR
 
 
-@patches.each_copy("meshrt.entities.store.tables")
+@patches.each_copy("meshrt.store.tables")
 def _evaluate_annotations(module: Any) -> None:
     # Each machine would otherwise do this in each run.
     for value in [*vars(module).values()]:
@@ -64,7 +64,7 @@ def _view_after_heartbeat(module: Any) -> None:
     real = patches.replace(module.Writer, "_commit", commit)
 
 
-@patches.each_copy("meshrt.entities.store.sqlite")
+@patches.each_copy("meshrt.store.sqlite")
 def _shorten_polls(module: Any) -> None:
     # A heartbeat has only the statement that starts every commit.
     templates = module.tables.FENCE, module.tables.MEMBERS
@@ -84,7 +84,7 @@ def _shorten_polls(module: Any) -> None:
     real = patches.replace(module.SqliteProcessStore, "_transact", transact)
 
 
-@patches.each_copy("meshrt.entities.store.sqlite_database")
+@patches.each_copy("meshrt.store.sqlite_database")
 def _watch_messages(module: Any) -> None:
     def run(database: Any, writes: bool, steps: Sequence[Any], *arguments: Any) -> Any:
         if writes and any(_MESSAGES in sql for sql, _ in steps):

@@ -194,7 +194,7 @@ def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
 
 @patches.each_copy("meshrt.entities.rules.instrument")
 def _trace_calls(_module: object) -> None:
-    from meshrt.entities.rules.client import Call
+    from meshrt.entities.rules.caller import Call
     from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
     from meshrt.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
 
@@ -229,7 +229,7 @@ def _trace_calls(_module: object) -> None:
                     text = _request_text(item.type, item.key, item.handler, _arguments(item.data))
                     record_message(text, None, entity_text(item.type, item.key), is_detail=True)
                 elif isinstance(item, Reply) and item.status == OK:
-                    call = driver.host.client.calls.get(item.number) if driver else None
+                    call = driver.host.caller.calls.get(item.number) if driver else None
                     reply = reply_text(call, item) if call else "(too late)"
                     record_message(f"entity reply {reply}", is_detail=True)
                 elif isinstance(item, Reply):

@@ -30,6 +30,7 @@ SHARED: Final = (
     "meshrt.node.wire.names",
     "meshrt.sim",
     "meshrt.system.settings",
+    "meshrt.terms.primitives",
     "meshrt.values",
 )
 """The packages and modules without the state of a node. All others are private."""

@@ -21,11 +21,11 @@ from importlib import import_module
 from types import CellType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Final, NamedTuple, NoReturn
 
-from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.sim.builds import PACKAGE, TEST_BUILD
 from meshrt.sim.copying import pack, unpack
 from meshrt.sim.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import sim
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import Struct, Variant
 from meshrt.values.adt import TYPES, wire_name
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -338,7 +338,7 @@ class _Linker:
 
     def _convert(self, constructor: Callable[..., Any], *fields: Any) -> Any:
         """Create a struct of the source, and return what the target would receive from a peer."""
-        from meshrt.node.wire import terms
+        from meshrt.terms import codec as terms
 
         # The fields belong to the target already, so pids and functions pass through unchanged.
         opaque: list[object] = []

@@ -33,7 +33,7 @@ CALLERS: Final[dict[tuple[Incarnation, int], str]] = {}
 
 # The modules that every machine needs.
 _RUNTIME: Final = (
-    *("meshrt.program", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
+    *("meshrt.program.startup", "meshrt.process.lifecycle", "meshrt.process.core.trio_call"),
     *("meshrt.observe.interception", "meshrt.observe.value_preview"),
     "meshrt.multicore.serialization",
 )
@@ -161,10 +161,10 @@ def _boot_in(isolate: Isolate, machine: Machine) -> None:
 
 
 def _run_program() -> None:
-    """Run the program of the current incarnation, as `meshrt.program.start` does in production."""
-    from meshrt.loader import start_logging
+    """Run the program of the current incarnation, as `startup.start` does in production."""
+    from meshrt.loading.loader import start_logging
     from meshrt.process.core.entity_hooks import entity_hooks
-    from meshrt.program import check_program_settings, run
+    from meshrt.program.startup import check_program_settings, run
 
     incarnation = sim.running
     # SIGTERM has its default effect until the runtime installs its handler.
@@ -204,7 +204,7 @@ def restart_after_outages() -> None:
 @preemptible_in_callback
 def _main(me: Process) -> Generator[Any, Any, None]:
     from meshrt.crash.report import check_end
-    from meshrt.loader import EVALUATING_LETS
+    from meshrt.loading.loader import EVALUATING_LETS
     from meshrt.process import ExitSignal, Suspending
     from meshrt.process.core.entry_points import code_of
     from meshrt.process.core.suspending import call

@@ -331,7 +331,7 @@ def _patch_session(module: Any) -> None:
     patches.replace(module, "_Worker", Worker)
 
 
-@patches.each_copy("meshrt.entities.store.sqlite_database")
+@patches.each_copy("meshrt.store.sqlite_database")
 def _patch_store_database(module: Any) -> None:
     patches.replace(module, "sqlite3", _SQLITE3)
     # Each transaction checks that the file has not been replaced.
@@ -353,7 +353,7 @@ def _patch_store_database(module: Any) -> None:
     real_connect = patches.replace(module, "connect", connect)
 
 
-@patches.each_copy("meshrt.entities.store.sqlite")
+@patches.each_copy("meshrt.store.sqlite")
 def _patch_store(module: Any) -> None:
     queues: dict[object, _Queue] = {}
 
@@ -393,7 +393,7 @@ def _patch_store(module: Any) -> None:
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
 
 
-@patches.each_copy("meshrt.entities.store.opening")
+@patches.each_copy("meshrt.store.opening")
 def _expect_new_store(module: Any) -> None:
     def configured_store() -> Any:
         store = real()

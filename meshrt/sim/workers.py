@@ -280,7 +280,7 @@ def _debugger_hook() -> Any:
     streams = open(0, closefd=False), open(1, "w", closefd=False)  # noqa: SIM115
 
     def hook() -> None:
-        from meshrt.debugger import Debugger
+        from meshrt.program.debugger import Debugger
 
         debugger: Any = Debugger()
         debugger.stdin, debugger.stdout = streams

@@ -18,6 +18,5 @@ ddl, partitions                CREATE, ALTER and DROP, and table partitions
 changeset                      validation of input
 constraint_errors              constraint violations as changeset errors
 orm, preload                   statements built from column names, and preloading of associations
-migrations                     schema migrations
 instrument, spans              the events of statements, and their tracing
 """

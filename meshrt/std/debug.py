@@ -22,10 +22,10 @@ def break_() -> None:
     if hooked and PYTHONBREAKPOINT.get() != "0":
         # A remote debugger blocks the scheduler's thread, also while it steps after this call.
         RUN_MODE.disable_watchdog()
-    if hooked and "meshrt.debugger" not in sys.modules:
+    if hooked and "meshrt.program.debugger" not in sys.modules:
         sys.breakpointhook()
         return
-    from meshrt.debugger import Debugger, await_turn
+    from meshrt.program.debugger import Debugger, await_turn
 
     await_turn()
     if hooked:

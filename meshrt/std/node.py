@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
-from meshrt.loader import LAZY_GLOBALS
+from meshrt.loading.loader import LAZY_GLOBALS
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.system import settings
 from meshrt.values.panic import Panic
@@ -27,7 +27,7 @@ _cookie_files: dict[str, str] = {}
 def _evaluate_lets() -> None:
     """Evaluate the `let`s that a Python host has not needed yet, before other nodes can call it."""
     if LAZY_GLOBALS:
-        from meshrt.lazy_globals import evaluate_all
+        from meshrt.loading.lazy_globals import evaluate_all
 
         evaluate_all()
 

@@ -36,9 +36,9 @@ def start(me: Process, name: Name, function: Callable[..., Any]) -> Generator[An
     Example: Process.alive(Supervisor.start_child(spawn(Taxis),
         fn -> Singleton.start(Name.of("fleet"), fn -> spawn(Fleet) end) end))
     """
-    from meshrt import singleton
+    from meshrt.singleton import manager
 
-    return (yield from singleton.start(me, name, function))
+    return (yield from manager.start(me, name, function))
 
 
 @mesh("Singleton.get", "(Name<T>) -> Pid<T>", suspends=True)
@@ -61,6 +61,6 @@ def get_within(me: Process, name: Name, ms: int) -> Generator[Any, Any, Pid]:
 
     Example: Service.attempt(fn -> send(Singleton.get(Name.of("none"), 1), 7) end) == Err(NoProcess)
     """
-    from meshrt import singleton
+    from meshrt.singleton import manager
 
-    return (yield from singleton.get(me, name, ms))
+    return (yield from manager.get(me, name, ms))

@@ -16,13 +16,13 @@ from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.turn import RUNNING, encode_name, serialize
 from meshrt.entities.runtime import current_driver
-from meshrt.entities.store.interface import encode_key
 from meshrt.node.client.current import Client, current_client
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.call_failure import catch_failed_call
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.store.interface import encode_key
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, gateway, outcomes, steps

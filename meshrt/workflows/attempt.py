@@ -16,12 +16,10 @@ from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.lease_driver import LOST, start_while_member
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import serialize
-from meshrt.entities.store.interface import decode_key, encode_key
-from meshrt.entities.store.tables import SqlStore
 from meshrt.observe.runtime_metrics import (
     WORKFLOW_MISMATCHES,
     WORKFLOW_STEP_DURATION,
@@ -33,6 +31,8 @@ from meshrt.process.core.quiescence import await_quiescence
 from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
+from meshrt.store.interface import decode_key, encode_key
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import redact
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic

@@ -16,15 +16,15 @@ from meshrt.entities.definition import CALL_TIMEOUT
 from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call, ClientOrigin
+from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import decode_term, encode_term
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import Message, StoreError, encode_key
-from meshrt.entities.store.tables import SqlStore
 from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
+from meshrt.store.interface import Message, StoreError, encode_key
+from meshrt.store.tables import SqlStore
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
 from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, source_name

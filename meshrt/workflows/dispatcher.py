@@ -27,13 +27,13 @@ import trio
 from meshrt import log
 from meshrt.entities.driver import Driver
 from meshrt.entities.runtime import current_driver, start_hosting
-from meshrt.entities.store import opening
-from meshrt.entities.store.interface import decode_key
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.store import opening
+from meshrt.store.interface import decode_key
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
 from meshrt.workflows import client, queries
@@ -103,7 +103,7 @@ class Dispatcher:
         self._wants_census = False
         self._stop_at = inf
         self._progress = trio.Event()
-        driver.host.on_view.append(self._on_view)
+        driver.host.on_snapshot.append(self._on_view)
         driver.idle_checks.append(self._is_idle)
         driver.censuses.append(RunCensus(driver, self._slots))
         driver.before_leave.append(self._finish_steps)

@@ -13,9 +13,9 @@ from typing import Final
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.schemas.facts import Fact
 from meshrt.entities.schemas.search import MESSAGE_TABLES, SOURCES, STATES, Contents, Source, Table
-from meshrt.entities.store.interface import JournalRow, Message, StateRow
-from meshrt.entities.store.tables import JOURNAL_COLUMNS
 from meshrt.schema.evidence import RUN, SIGNAL, STEP, VALUE_KINDS
+from meshrt.store.interface import JournalRow, Message, StateRow
+from meshrt.store.tables import JOURNAL_COLUMNS
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import FINISHED, Record, split_signal_name

@@ -11,13 +11,13 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.gateway import checked_driver, origin_of
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
-from meshrt.entities.store.interface import encode_key
 from meshrt.node.client.current import Client, exchange
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
+from meshrt.store.interface import encode_key
 from meshrt.workflows import client
 from meshrt.workflows.client import Address
 from meshrt.workflows.rules.record import TYPE_PREFIX, Record, split_signal_name

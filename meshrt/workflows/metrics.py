@@ -9,9 +9,9 @@ from typing import Final
 
 from meshrt.entities.backlog import Census
 from meshrt.entities.driver import Driver
-from meshrt.entities.store.interface import Store
-from meshrt.entities.store.tables import SqlStore
 from meshrt.observe import runtime_metrics as metrics
+from meshrt.store.interface import Store
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.registry import WORKFLOWS
 from meshrt.workflows.rules.record import (

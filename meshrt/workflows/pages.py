@@ -8,9 +8,9 @@ from typing import Any
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import Refusal, current_turn
 from meshrt.entities.runtime import current_driver
-from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.tables import SqlStore
 from meshrt.process.core.process import Process
+from meshrt.store.interface import StoreError
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import client, queries
 
 

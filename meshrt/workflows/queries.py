@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.rules.serialization import UnreadableState
-from meshrt.entities.store.interface import JournalRow
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import JournalRow
+from meshrt.store.tables import SqlStore
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import LANES, OFFERED, QUEUED, RETRYING, RUNNING, Record
 

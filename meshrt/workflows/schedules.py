@@ -27,7 +27,7 @@ from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal, current_turn, defer_effect
-from meshrt.loader import untested_modules
+from meshrt.loading.loader import untested_modules
 from meshrt.node.client.current import may_become_client
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process

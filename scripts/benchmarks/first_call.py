@@ -12,7 +12,7 @@ import marshal
 import sys
 from time import process_time
 
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from meshrt.system.gc_tuning import set_collector
 
 if __name__ == "__main__":

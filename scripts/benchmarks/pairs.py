@@ -21,7 +21,7 @@ from types import CodeType
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from meshrt.system.gc_tuning import set_collector
 
 ROOT = Path(__file__).parents[2]

@@ -25,7 +25,7 @@ from meshrt.observe.tracing import services
 from meshrt.observe.tracing.spans import CURRENT, FINISHED, MAX_QUEUED, parse_context
 from meshrt.process import Process
 from meshrt.process.behaviours.service import Service
-from meshrt.program import run
+from meshrt.program.startup import run
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.web.__main__ import TASKS, measure, serving

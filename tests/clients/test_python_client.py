@@ -29,7 +29,6 @@ from meshrt.node.client.current import HOST_CLIENT
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.wire.cookies import local_cookie_path
 from meshrt.node.wire.dialling import DialFailed
-from meshrt.node.wire.terms import MAX_ARRAY
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python import (
@@ -55,6 +54,7 @@ from meshrt.python import (
 from meshrt.python.asyncio import by_asyncio
 from meshrt.python.inbound_calls import in_process, submit
 from meshrt.python.thread import aside
+from meshrt.terms.codec import MAX_ARRAY
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy

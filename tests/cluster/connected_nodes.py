@@ -17,8 +17,8 @@ from meshrt.node.wire.messages import Message, Ping, SendMany
 from meshrt.node.wire.names import NodeName, parse
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.self_signed import make_credentials
-from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.transport import TlsConnection
+from meshrt.terms.codec import TermCodec
 
 CREDENTIALS = make_credentials()
 

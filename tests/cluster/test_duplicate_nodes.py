@@ -12,7 +12,7 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.terms import TermCodec
+from meshrt.terms.codec import TermCodec
 from tests.cluster.connected_nodes import Node, run
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Member
 

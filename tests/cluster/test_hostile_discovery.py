@@ -23,8 +23,8 @@ from meshrt.node.wire.handshake import Acceptor, Hello, Identity
 from meshrt.node.wire.names import NodeName
 from meshrt.node.wire.peer_log import BURST, Reporter
 from meshrt.node.wire.self_signed import make_credentials
-from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.tls import TlsStream
+from meshrt.terms.codec import TermCodec
 
 CREDENTIALS = make_credentials()
 OWN, CLAIMED = "a@127.0.0.1:1", "z@127.0.0.1:2"

@@ -27,7 +27,6 @@ from meshrt.node.wire.messages import (
     Monitor,
     MonitorExit,
     PeerList,
-    PidTriple,
     RegisterCommit,
     RegistrySync,
     Send,
@@ -38,8 +37,9 @@ from meshrt.node.wire.messages import (
     WireReason,
 )
 from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.transport import TlsConnection
+from meshrt.terms.codec import TermCodec
+from meshrt.terms.primitives import PidTriple
 from tests.cluster.mesh_programs import Program
 
 OWN, CREATION = "hostile@127.0.0.1:1", 77

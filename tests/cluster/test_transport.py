@@ -22,7 +22,6 @@ from meshrt.node.wire.messages import (
     PROTOCOL_VERSION,
     CallReply,
     Entry,
-    PidTriple,
     Ping,
     Pong,
     RegistrySync,
@@ -31,7 +30,6 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.names import NodeName, parse
 from meshrt.node.wire.self_signed import client_context, make_credentials
-from meshrt.node.wire.terms import Unsendable
 from meshrt.node.wire.transport import (
     HIGH_WATER,
     LOW_WATER,
@@ -40,6 +38,8 @@ from meshrt.node.wire.transport import (
     TlsConnection,
 )
 from meshrt.process.core.scheduler import scheduler
+from meshrt.terms.codec import Unsendable
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import Some
 from tests.cluster.connected_nodes import (
     TWO,

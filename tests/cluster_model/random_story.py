@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from meshrt.node.state.settings import Settings
-from meshrt.node.wire.messages import PidTriple
+from meshrt.terms.primitives import PidTriple
 from tests.cluster_model.simulated_calls import Behaviour
 from tests.cluster_model.simulated_cluster import TICKTIME, SimulatedCluster
 from tests.cluster_model.simulated_node import CRASH, NORMAL, SimulatedNode

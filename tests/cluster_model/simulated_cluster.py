@@ -12,7 +12,7 @@ from functools import partial
 from itertools import permutations
 
 from meshrt.node.state.settings import Settings
-from meshrt.node.wire.messages import PidTriple
+from meshrt.terms.primitives import PidTriple
 from tests.cluster_model.simulated_network import Network
 from tests.cluster_model.simulated_node import SimulatedNode
 from tests.cluster_model.simulated_process import Violation

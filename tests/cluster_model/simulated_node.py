@@ -23,8 +23,9 @@ from meshrt.node.state.settings import Settings
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import EXTENDED
 from meshrt.node.wire.handshake import Established, Identity
-from meshrt.node.wire.messages import Call, Message, PidTriple, Request, Send, Spawn, WireReason
-from meshrt.node.wire.terms import TermCodec
+from meshrt.node.wire.messages import Call, Message, Request, Send, Spawn, WireReason
+from meshrt.terms.codec import TermCodec
+from meshrt.terms.primitives import PidTriple
 from tests.cluster_model.simulated_calls import SimulatedCalls
 from tests.cluster_model.simulated_connection import SimulatedConnection
 from tests.cluster_model.simulated_handshake import Accepting, Dialling, Discovering

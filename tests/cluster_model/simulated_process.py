@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from meshrt.node.wire.messages import PidTriple, WireReason
+from meshrt.node.wire.messages import WireReason
+from meshrt.terms.primitives import PidTriple
 
 
 class Violation(AssertionError):

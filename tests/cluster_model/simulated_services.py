@@ -9,7 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from meshrt.node.state.session import Session
-from meshrt.node.wire.messages import CallReply, PidTriple, Request
+from meshrt.node.wire.messages import CallReply, Request
+from meshrt.terms.primitives import PidTriple
 from tests.cluster_model.simulated_process import Violation
 
 if TYPE_CHECKING:

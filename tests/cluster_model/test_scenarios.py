@@ -9,7 +9,8 @@ from itertools import pairwise, permutations
 
 import pytest
 
-from meshrt.node.wire.messages import PidTriple, WireReason
+from meshrt.node.wire.messages import WireReason
+from meshrt.terms.primitives import PidTriple
 from tests.cluster_model.breakage import Breakage
 from tests.cluster_model.random_story import Story
 from tests.cluster_model.simulated_cluster import SETTINGS, TICKTIME, SimulatedCluster

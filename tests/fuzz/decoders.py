@@ -25,9 +25,10 @@ from meshrt.node.wire.handshake import (
     Refused,
     Rejection,
 )
-from meshrt.node.wire.messages import MESSAGES, CookieProofs, Message, ProtocolError
+from meshrt.node.wire.messages import MESSAGES, CookieProofs, Message
 from meshrt.node.wire.reauthentication import Reauthentication
-from meshrt.node.wire.terms import UnknownType
+from meshrt.terms.codec import UnknownType
+from meshrt.terms.primitives import ProtocolError
 from tests.fuzz import wellformed
 from tests.fuzz.mutations import chunks, mutated, noise
 

@@ -6,7 +6,7 @@ import contextlib
 import io
 import random
 
-from meshrt.program import run
+from meshrt.program.startup import run
 from tests.fuzz.generators.random_programs import random_program
 from tests.fuzz.generators.random_state import random_state
 from tests.support.emitted_code import emitted_module

@@ -21,13 +21,12 @@ from meshrt.node.wire.messages import (
     Call,
     HomeReply,
     Message,
-    PidTriple,
-    ProtocolError,
     RegistrySync,
     Request,
     SpawnReply,
     WireReason,
 )
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from tests.fuzz import wellformed
 from tests.fuzz.decoders import Broken, stream
 from tests.fuzz.mutations import mutated

@@ -16,7 +16,7 @@ import pytest
 
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.wire.handshake import Acceptor
-from meshrt.node.wire.terms import TermCodec
+from meshrt.terms.codec import TermCodec
 from tests.fuzz import decoders, programs, states
 from tests.support.tiers import examples
 

@@ -24,15 +24,14 @@ from meshrt.node.wire.messages import (
     Exit,
     Message,
     PeerList,
-    PidTriple,
     Ping,
-    ProtocolError,
     RegistrySync,
     Send,
     Spawn,
     WireReason,
 )
-from meshrt.node.wire.terms import TermCodec, UnknownType
+from meshrt.terms.codec import TermCodec, UnknownType
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import Atom, List, Map, Set, Some
 from tests.support.tiers import examples
 

@@ -10,8 +10,9 @@ from hypothesis import strategies as st
 
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import Message, PidTriple, Ping, Send, SendMany
-from meshrt.node.wire.terms import TermCodec
+from meshrt.node.wire.messages import Message, Ping, Send, SendMany
+from meshrt.terms.codec import TermCodec
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Range, Set, Some, Struct, Variant
 from meshrt.values.collections.queue import Queue
 from meshrt.values.decimal import decimal_of

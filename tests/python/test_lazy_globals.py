@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt import lazy_globals
 from meshrt.entities import runtime
-from meshrt.lazy_globals import LazyLet
+from meshrt.loading import lazy_globals
+from meshrt.loading.lazy_globals import LazyLet
 from meshrt.process import scheduler
 from meshrt.python import MeshPanic, stop
 from meshrt.python.inbound_calls import in_process

@@ -60,8 +60,8 @@ def main() -> int:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.loader import install
-    from meshrt.program import start
+    from meshrt.loading.loader import install
+    from meshrt.program.startup import start
 
     program, _warnings = compile_program(discover(str(PROGRAM)))
     install(program.codes)

@@ -13,9 +13,9 @@ from typing import Any
 
 import trio
 
-from meshrt.entities.store.interface import Member
-from meshrt.entities.store.opening import command_store
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import Member
+from meshrt.store.opening import command_store
+from meshrt.store.tables import SqlStore
 from tests.support import forking
 from tests.unit.entities_store.rows import Node
 

@@ -21,8 +21,8 @@ from meshc.cli.entities.terminal import Meter
 from meshrt.entities.bulk import export_format
 from meshrt.entities.bulk.contents import DERIVED, TABLES
 from meshrt.entities.bulk.transfer import snapshot_of
-from meshrt.entities.store import sqlite_database
-from meshrt.entities.store.interface import (
+from meshrt.store import sqlite_database
+from meshrt.store.interface import (
     NEVER,
     Claim,
     JournalRow,
@@ -33,8 +33,8 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
     encode_key,
 )
-from meshrt.entities.store.opening import command_store
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.opening import command_store
+from meshrt.store.tables import SqlStore
 from tests.store.stores import Store, joined, using
 from tests.support import forking
 from tests.support.full_disk import file_size_limit
@@ -312,8 +312,8 @@ def test_node_that_starts_during_an_import_waits_for_it(
             using(store, joined)
 
     monkeypatch.setattr(sqlite_database, "_LOCK_TIMEOUT", 0)
-    monkeypatch.setattr("meshrt.entities.store.opening._COMMAND_LOCK_TIMEOUT", 50)
-    monkeypatch.setattr("meshrt.entities.store.postgres._LONG_LOCK_TIMEOUT", 50)
+    monkeypatch.setattr("meshrt.store.opening._COMMAND_LOCK_TIMEOUT", 50)
+    monkeypatch.setattr("meshrt.store.postgres._LONG_LOCK_TIMEOUT", 50)
     if exists:
         using(store, lambda opened: opened.open())
     on_progress(monkeypatch, start_node)

@@ -16,8 +16,8 @@ from meshrt.entities.bulk.verification import Verifier
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.store.interface import JournalRow, Message, RequestRow, StateRow, encode_key
-from meshrt.entities.store.opening import existing_store
+from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow, encode_key
+from meshrt.store.opening import existing_store
 from meshrt.workflows.rules import limits
 from tests.store.stores import Store, joined, using
 

@@ -24,8 +24,8 @@ def _program(name: str, *arguments: str) -> None:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.loader import install
-    from meshrt.program import start
+    from meshrt.loading.loader import install
+    from meshrt.program.startup import start
 
     path = str(HERE / f"{name}.mpl")
     program, _warnings = compile_program(discover(path))
@@ -139,7 +139,7 @@ def signals(seconds: float, seed: int) -> int:
 
     Use consecutive seeds starting at `seed`, and return the number of trees checked.
     """
-    from meshrt.program import run
+    from meshrt.program.startup import run
     from tests.unit.process.model_driver import ACTORS, Driver
     from tests.unit.process.prelude import load
 

@@ -20,7 +20,7 @@ VIOLATIONS = {
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/node/state/cluster.py": "meshrt.node.wire.transport",
-    "meshrt/entities/rules/owner.py": "meshrt.entities.store.sqlite",
+    "meshrt/entities/rules/owner.py": "meshrt.store.sqlite",
 }
 """Forbidden imports by file. Together they break every contract."""
 

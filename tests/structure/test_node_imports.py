@@ -13,7 +13,7 @@ ROOT = Path(__file__).parents[2]
 # These functions run before a node starts, or only in the compiler. The exception is `lazy_open`:
 # the PostgreSQL driver is optional and slow to import, so a failed import becomes an `Err`.
 EXEMPT = {
-    "meshrt.program": {"start", "run", "_install_observers", "_open_admin_port"},
+    "meshrt.program.startup": {"start", "run", "_install_observers", "_open_admin_port"},
     "meshrt.sql.postgres.lazy_open": {"_load", "_open"},
     # A client is never a node.
     "meshrt.node.client.current": {"current_client"},
@@ -31,7 +31,7 @@ import sys
 from importlib import import_module
 from pkgutil import iter_modules
 from types import ModuleType
-import meshrt.node.api, meshrt.process.lifecycle, meshrt.program, meshrt.std
+import meshrt.node.api, meshrt.process.lifecycle, meshrt.program.startup, meshrt.std
 from meshrt.node.preload import preload
 for found in iter_modules(meshrt.std.__path__):
     if not found.name.startswith(("test", "sim", "debug")):

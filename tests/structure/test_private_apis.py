@@ -344,7 +344,7 @@ import pydevd
 from _pydevd_bundle.pydevd_constants import get_current_thread_id
 from pydev_ipython.inputhook import get_inputhook
 
-from meshrt import debugger
+from meshrt.program import debugger
 from meshrt.library.functions import PARKS
 
 instance = pydevd.PyDB()

@@ -80,7 +80,7 @@ def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
 
 def test_warm_start_without_actors_imports_no_heavy_modules(tmp_path: Path) -> None:
     loaded = loaded_by_warm_run(PLAIN, tmp_path)
-    assert "meshrt.loader" in loaded
+    assert "meshrt.loading.loader" in loaded
     assert loaded & HEAVY == set()
     assert not any(
         name.startswith(("meshc.syntax", "meshc.types", "meshc.lower")) for name in loaded

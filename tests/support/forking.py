@@ -44,15 +44,15 @@ _FORKABLE_OPTIONS = {
 }
 _PRELOADED = (
     *("meshc.cli.arguments", "meshc.cli.commands.run", "meshc.cli.compile", "meshc.cli.report"),
-    *("meshrt.program", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
+    *("meshrt.program.startup", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
     *("meshrt.node.wire.dialling", "meshrt.node.state.cluster", "glob", "resource"),
     *("meshc.cli.options.run", "meshc.cli.options.test", "meshc.cli.testing.command"),
     *("meshc.manifest.schema", "meshc.manifest.toml_spans", "meshrt.testing.assertions"),
-    *("meshrt.entities.store.tables", "meshrt.entities.rules.turn"),
+    *("meshrt.store.tables", "meshrt.entities.rules.turn"),
     *("packaging.requirements", "importlib.metadata", "sqlite3", "urllib.request"),
     *("meshrt.entities.rules.inbox", "meshrt.entities.rules.activation"),
     *("meshrt.workflows.rules.record", "meshrt.workflows.rules.lifecycle"),
-    *("meshrt.entities.store.opening", "meshrt.entities.schemas.check"),
+    *("meshrt.store.opening", "meshrt.entities.schemas.check"),
     *("meshrt.node.client.requests", "meshrt.web.http.request_parser"),
     *("cryptography.hazmat.backends.openssl.backend", "re2", "difflib", "encodings.idna", "shlex"),
 )

@@ -6,13 +6,13 @@ from typing import Any
 
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.node.remote_pid import RemotePid
-from meshrt.node.wire.terms import PidTriple
 from meshrt.observe.metrics import Metric
 from meshrt.regex.pattern import Regex
 from meshrt.sql.changeset import Changeset
 from meshrt.sql.expression import Expression
 from meshrt.sql.query import Query
 from meshrt.sql.sqlite.database import Database
+from meshrt.terms.codec import PidTriple
 from meshrt.values import (
     LESS,
     Atom,

@@ -12,7 +12,7 @@ import pytest
 
 from meshrt import values
 from meshrt.entities import runtime
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from meshrt.process import FUNCTIONS
 from meshrt.python import stop
 from meshrt.schema.registry import SCHEMA_TEXTS

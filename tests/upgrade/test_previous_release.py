@@ -107,7 +107,7 @@ def test_releases_never_use_a_store_together(old_depot: Path, store: str) -> Non
     assert old.ask("add ann a") == "Ok(1)"
 
     # A busy machine must not make the old node look stopped.
-    patient = {"meshrt.entities.store.tables._MIGRATION_SILENCE": 1000}
+    patient = {"meshrt.store.tables._MIGRATION_SILENCE": 1000}
     early = Depot(DEPOT, "early", store, constants=patient)
     early.error("needs a migration, which waits until no program of the older version")
     assert old.ask("add ann b") == "Ok(2)"

@@ -22,9 +22,9 @@ from meshc.cli.entities import terminal
 from meshc.cli.json_values import UnknownType, value_of
 from meshc.cli.term_text import term_text
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.store.opening import existing_store
-from meshrt.entities.store.tables import SqlStore
 from meshrt.json.decode import JsonMismatch
+from meshrt.store.opening import existing_store
+from meshrt.store.tables import SqlStore
 from meshrt.workflows.admin import replay, requests, runs
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from tests.support import forking

@@ -19,7 +19,7 @@ from meshc.cli.report import Reporter
 from meshc.cli.signal_types import signal_types_of
 from meshc.discovery import ProjectError, discover, project_root
 from meshc.types.terms.term import TCon, Type, prune
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from meshrt.node.client.target import InvalidTarget, parse_addresses
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.python import ClientError, connect, disconnect

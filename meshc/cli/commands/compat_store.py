@@ -17,14 +17,14 @@ from meshrt.entities.schemas.check import Check, describe, start_check, taken_vi
 from meshrt.entities.schemas.search import any_data
 from meshrt.entities.schemas.tasks import Task, complete
 from meshrt.entities.schemas.unhosted import unhosted_types
-from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.opening import existing_store
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import RUN, SIGNAL, STEP, WITHOUT_KEY, Evidence
 from meshrt.schema.history import differences_from
 from meshrt.schema.model import Schema
 from meshrt.schema.record import Record
+from meshrt.store.interface import StoreError
+from meshrt.store.opening import existing_store
+from meshrt.store.tables import SqlStore
 from meshrt.workflows.evidence import add_sources
 
 

@@ -20,7 +20,7 @@ from meshrt.system.settings import DATABASE_URL
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from meshrt.sql.migrations import Migration
+    from meshrt.program.migrations import Migration
 
 FOLDER = "migrations"
 _FILE = re.compile(r"([0-9]+)_(.+)\.mpl")
@@ -117,7 +117,7 @@ class _Run:
             report_status("No pending migrations")
             return
         report_status(f"Running {len(pending)} pending migration(s):")
-        from meshrt.sql.migrations import apply
+        from meshrt.program.migrations import apply
 
         count = 0
         for migration in pending:
@@ -139,7 +139,7 @@ class _Run:
         paths = [path for migration, path in self.files().items() if migration.version == last[0]]
         if not paths:
             raise _Failed(f"no file found for migration {last.version} in {FOLDER}/")
-        from meshrt.sql.migrations import undo
+        from meshrt.program.migrations import undo
 
         self.reporter.status(f"Rolling back: {last}")
         if self.step(undo, last, paths[0], 1):
@@ -159,7 +159,7 @@ class _Run:
 
     def files(self) -> dict[Migration, str]:
         """Return the path of each migration, ordered by version."""
-        from meshrt.sql.migrations import Migration
+        from meshrt.program.migrations import Migration
 
         folder = os.path.normpath(readable(self.directory, FOLDER))
         paths: dict[Migration, str] = {}
@@ -175,7 +175,7 @@ class _Run:
         return {migration: paths[migration] for migration in ordered}
 
     def applied_migrations(self) -> list[Migration]:
-        from meshrt.sql.migrations import MigrationFailed, applied_migrations
+        from meshrt.program.migrations import MigrationFailed, applied_migrations
 
         try:
             return applied_migrations(self.url)
@@ -189,7 +189,7 @@ class _Run:
 
         Return False if another process has already done so.
         """
-        from meshrt.sql.migrations import MigrationFailed
+        from meshrt.program.migrations import MigrationFailed
 
         function = self.functions(path)[at]
         try:
@@ -213,7 +213,7 @@ class _Run:
             store(key, program)
         from importlib import import_module
 
-        from meshrt.loader import install
+        from meshrt.loading.loader import install
 
         install(program.codes)
         return import_module(ENTRY_MODULE).main()

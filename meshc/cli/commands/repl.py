@@ -30,12 +30,12 @@ from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
 from meshc.tools.repl.shell import BANNER, Backend, Shell
-from meshrt.loader import PACKAGE, PYTHON_ATTRIBUTE, declare_client, install
+from meshrt.loading.loader import PACKAGE, PYTHON_ATTRIBUTE, declare_client, install
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.process import Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
 from meshrt.repl.process_queries import run_command
 from meshrt.repl.tracing import Tracer

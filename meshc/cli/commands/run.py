@@ -57,13 +57,13 @@ def run(
 
 def start_program(program: Program, path: str, program_arguments: list[str], halt: bool) -> int:
     """Start a compiled program in this process."""
-    from meshrt.loader import install
-    from meshrt.program import finish, start
+    from meshrt.loading.loader import install
+    from meshrt.program.startup import finish, start
     from meshrt.system.crash_mode import show_values_by_default
 
     if "debugpy" in sys.modules:
         # Either `--debug` imported debugpy, or an editor started meshc under it.
-        from meshrt.debugger import install_debugpy_hook
+        from meshrt.program.debugger import install_debugpy_hook
 
         install_debugpy_hook()
     sys.argv = [path, *program_arguments]

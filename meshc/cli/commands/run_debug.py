@@ -20,7 +20,7 @@ def instrument(options: argparse.Namespace) -> bool:
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.pdb:
         from meshrt.crash.report import EXAMINE
-        from meshrt.debugger import examine
+        from meshrt.program.debugger import examine
 
         EXAMINE.append(examine)
     elif options.debug:

@@ -18,8 +18,8 @@ from meshc.cli.entities.reports import (
 from meshc.cli.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states, views
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
-from meshrt.entities.store.interface import INTERNAL_PREFIX, Key, encode_key
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import INTERNAL_PREFIX, Key, encode_key
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.rules.record import TYPE_PREFIX
 

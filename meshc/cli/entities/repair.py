@@ -25,8 +25,8 @@ from meshc.cli.entities.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages, package
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.store.interface import encode_key
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import encode_key
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 
 _INTERNAL_WARNING: Final = (

@@ -14,9 +14,9 @@ from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.entities.terminal import Interrupted
 from meshc.cli.node_client import failure, try_write
 from meshc.cli.report import Reporter
-from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.opening import existing_store
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import StoreError
+from meshrt.store.opening import existing_store
+from meshrt.store.tables import SqlStore
 from meshrt.system import settings
 
 Action = Callable[[SqlStore, argparse.Namespace], Awaitable[Report]]

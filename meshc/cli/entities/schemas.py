@@ -7,8 +7,8 @@ import argparse
 from meshc.cli.entities.reports import Report
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import complete
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.model import Schema
+from meshrt.store.tables import SqlStore
 
 
 async def list_schemas(store: SqlStore, _options: argparse.Namespace) -> Report:

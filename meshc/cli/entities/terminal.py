@@ -13,8 +13,8 @@ from typing import Final
 from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.node_client import try_write
 from meshrt.entities.admin.statements import Progress
-from meshrt.entities.store.interface import StoreError
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import StoreError
+from meshrt.store.tables import SqlStore
 
 # The seconds between two lines of progress.
 _PROGRESS_INTERVAL: Final = 2.0

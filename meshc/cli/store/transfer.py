@@ -18,9 +18,9 @@ from meshc.cli.report import Reporter
 from meshrt.entities.bulk.contents import TABLES
 from meshrt.entities.bulk.export_format import InvalidExport, Reader, Writer
 from meshrt.entities.bulk.transfer import export_lines, import_rows, members, snapshot_of
-from meshrt.entities.store.opening import command_store, existing_store
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.opening import command_store, existing_store
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import SqlStore
 from meshrt.system import settings
 from meshrt.system.atomic_files import creating_private
 

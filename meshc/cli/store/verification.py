@@ -21,10 +21,10 @@ from meshrt.entities.bulk.verification import Finding, Verifier
 from meshrt.entities.runtime import TYPES
 from meshrt.entities.schemas.check import start_check
 from meshrt.entities.schemas.tasks import complete
-from meshrt.entities.store.interface import INTERNAL_PREFIX, StoreFailure
-from meshrt.entities.store.opening import existing_store
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.registry import current_schema
+from meshrt.store.interface import INTERNAL_PREFIX, StoreFailure
+from meshrt.store.opening import existing_store
+from meshrt.store.tables import SqlStore
 from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls

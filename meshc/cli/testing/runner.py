@@ -210,9 +210,9 @@ class Runner:
 
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """Run the tests in the child process, and return its exit status."""
-        from meshrt.loader import install
+        from meshrt.loading.loader import install
         from meshrt.process.core.entity_hooks import entity_hooks
-        from meshrt.program import start
+        from meshrt.program.startup import start
         from meshrt.std.test import SETTINGS
         from meshrt.system.crash_mode import show_values_by_default
         from meshrt.system.settings import DJANGO_DATABASES

@@ -8,7 +8,7 @@ import json
 from meshc.cli.entities.reports import Report, counted
 from meshc.cli.entities.terminal import Meter
 from meshc.cli.workflows.project import load_project
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.workflows.admin.replay import Checker, Problem

@@ -15,8 +15,8 @@ from meshc.cli.entities.terminal import Meter, changing
 from meshc.cli.workflows.inspection import run_row
 from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.entities.admin.statements import BATCH
-from meshrt.entities.store.interface import Address
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import Address
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs
 from meshrt.workflows.admin.runs import StoredRun

@@ -10,7 +10,7 @@ from typing import Final
 from meshc.cli.entities.reports import Rejected, Report, instant_text, limited_table, message_row
 from meshc.cli.term_text import term_text
 from meshc.cli.workflows.selection import missing, named_run, run_filter
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun

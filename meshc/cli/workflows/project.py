@@ -24,12 +24,12 @@ from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import read_retired_fields
 from meshrt.entities.schemas.tasks import complete
-from meshrt.entities.store.interface import StoreFailure
-from meshrt.entities.store.tables import SqlStore
-from meshrt.loader import install
-from meshrt.node.wire.terms import RETIRED_FIELDS
+from meshrt.loading.loader import install
 from meshrt.schema.registry import current_schema
+from meshrt.store.interface import StoreFailure
+from meshrt.store.tables import SqlStore
 from meshrt.system.recursion_limit import allow_recursion
+from meshrt.terms.codec import RETIRED_FIELDS
 
 # The recursion limit of a process, which a body may need.
 _DEPTH: Final = 150_000

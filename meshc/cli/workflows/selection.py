@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 
 from meshc.cli.entities.reports import Rejected
-from meshrt.entities.store.interface import Address
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import Address
+from meshrt.store.tables import SqlStore
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import StoredRun
 

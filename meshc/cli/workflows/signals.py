@@ -13,9 +13,9 @@ from meshc.cli.workflows.control import deliver
 from meshc.cli.workflows.selection import named_run
 from meshc.discovery import project_root
 from meshrt.entities.rules.turn import encode_name, serialize
-from meshrt.entities.store.tables import SqlStore
 from meshrt.json.decode import JsonMismatch
 from meshrt.json.strict_parser import JsonSyntaxError
+from meshrt.store.tables import SqlStore
 from meshrt.values.panic import Panic
 from meshrt.workflows.admin import runs
 from meshrt.workflows.rules import journal

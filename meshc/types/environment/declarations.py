@@ -268,7 +268,7 @@ class ViewInfo:
         result: The function's result type.
         row: The struct in `result`, or None after an error.
         columns: The name, the type name and the nullability of each field of `row`.
-        name, indexes, digest: See `meshrt.entities.store.interface.ViewDefinition`.
+        name, indexes, digest: See `meshrt.store.interface.ViewDefinition`.
     """
 
     clauses: tuple[tree.FunctionDef, ...]

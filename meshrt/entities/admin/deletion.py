@@ -38,9 +38,9 @@ from meshrt.entities.rules.placement import is_pinned, shard_of
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.store import view_catalogue, view_tables
-from meshrt.entities.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
-from meshrt.entities.store.tables import (
+from meshrt.store import view_catalogue, view_tables
+from meshrt.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
+from meshrt.store.tables import (
     CASTS_OF,
     CLEARED_TABLES,
     LIFE,

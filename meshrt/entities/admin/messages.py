@@ -21,8 +21,8 @@ from meshrt.entities.admin.statements import (
     yield_lock,
 )
 from meshrt.entities.rules.quarantine import MAX_CRASHES
-from meshrt.entities.store.interface import INTERNAL_PREFIX, NEVER, Address, StoreUnavailable
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import INTERNAL_PREFIX, NEVER, Address, StoreUnavailable
+from meshrt.store.tables import SqlStore
 
 NO_ARGUMENTS: Final = b"\x90"
 """The serialized empty tuple."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.tables import SqlStore
 
 
 async def recorded_package(store: SqlStore) -> str:

@@ -10,8 +10,8 @@ import trio
 from meshrt.entities.admin.messages import NO_ARGUMENTS, PENDING, Pending
 from meshrt.entities.admin.statements import POLL_INTERVAL
 from meshrt.entities.rules.placement import shards_of
-from meshrt.entities.store.interface import REWRITE, StoreUnavailable
-from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
+from meshrt.store.interface import REWRITE, StoreUnavailable
+from meshrt.store.tables import MESSAGE_COLUMNS, SqlStore
 
 # The number of rows that an upgrade queues at a time.
 _BATCH: Final = 500

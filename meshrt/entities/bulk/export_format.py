@@ -15,8 +15,8 @@ from operator import call
 from typing import Any, Final, NamedTuple
 
 from meshrt.entities.bulk.contents import MESSAGES, TABLES, Column, Kind, Table, is_text
-from meshrt.entities.store.interface import decode_key, encode_key
-from meshrt.entities.store.tables import Row
+from meshrt.store.interface import decode_key, encode_key
+from meshrt.store.tables import Row
 
 FORMAT: Final = "mesh-store-export"
 VERSION: Final = 1

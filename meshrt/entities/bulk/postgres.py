@@ -13,10 +13,10 @@ import trio
 from meshrt.entities.bulk.contents import TABLES, Table
 from meshrt.entities.bulk.transaction import Transaction
 from meshrt.entities.bulk.watchdog import Watchdog
-from meshrt.entities.store.interface import StoreUnavailable
-from meshrt.entities.store.postgres import FIND_SCHEMA, PostgresStore, creation
-from meshrt.entities.store.postgres_connection import Connection, statement_error
-from meshrt.entities.store.tables import MIGRATION_TIMEOUT, Row
+from meshrt.store.interface import StoreUnavailable
+from meshrt.store.postgres import FIND_SCHEMA, PostgresStore, creation
+from meshrt.store.postgres_connection import Connection, statement_error
+from meshrt.store.tables import MIGRATION_TIMEOUT, Row
 
 # A busy server may stop reading for longer than a node would wait.
 _OPTIONS: Final = {

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from meshrt.entities.bulk.contents import Table
-from meshrt.entities.store.tables import Row, SqlStore
+from meshrt.store.tables import Row, SqlStore
 
 
 class Transaction(ABC):

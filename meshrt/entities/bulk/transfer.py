@@ -13,13 +13,13 @@ from meshrt.entities.bulk.export_format import Header, InvalidExport, Line, Read
 from meshrt.entities.bulk.sqlite import SqliteTransaction
 from meshrt.entities.bulk.transaction import Transaction
 from meshrt.entities.bulk.views import withdraw_views
-from meshrt.entities.store.interface import StoreFailure
-from meshrt.entities.store.opening import migration_needed
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.schema import SCHEMA_VERSION
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import HEADER, Row, SqlStore
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
+from meshrt.store.interface import StoreFailure
+from meshrt.store.opening import migration_needed
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import HEADER, Row, SqlStore
 
 # The bytes of lines whose rows one statement inserts.
 _BATCH_BYTES: Final = 2 << 20

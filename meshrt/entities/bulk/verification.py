@@ -32,7 +32,8 @@ from meshrt.entities.rules.protocol import OK, Request
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import ABSENT, RUNNING, Behaviour, State, Turn
 from meshrt.entities.schemas.records import parse_schema
-from meshrt.entities.store.interface import (
+from meshrt.schema.model import InvalidSchema
+from meshrt.store.interface import (
     DELETE,
     REWRITE,
     Address,
@@ -44,8 +45,7 @@ from meshrt.entities.store.interface import (
     StoreFailure,
     decode_key,
 )
-from meshrt.entities.store.tables import Row
-from meshrt.schema.model import InvalidSchema
+from meshrt.store.tables import Row
 from meshrt.values.panic import Panic
 
 STATES: Final = contents.STORED_STATES

@@ -8,10 +8,10 @@ from typing import Final, NamedTuple
 from meshrt.entities.bulk.contents import Column, Kind, Table
 from meshrt.entities.bulk.transaction import Transaction
 from meshrt.entities.rules.turn import Behaviour
-from meshrt.entities.store.interface import ViewDefinition, encode_key
-from meshrt.entities.store.tables import Row
-from meshrt.entities.store.view_catalogue import version_of
-from meshrt.entities.store.view_tables import Dialect, column_names, dialect_of, row_key
+from meshrt.store.interface import ViewDefinition, encode_key
+from meshrt.store.tables import Row
+from meshrt.store.view_catalogue import version_of
+from meshrt.store.view_tables import Dialect, column_names, dialect_of, row_key
 
 # The statuses of a view. Only the first allows a comparison with the states.
 COMPARED: Final = "compared"

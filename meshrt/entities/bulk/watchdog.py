@@ -16,7 +16,7 @@ from typing import Any, Final
 
 import psycopg
 
-from meshrt.entities.store.tables import MIGRATION_TIMEOUT
+from meshrt.store.tables import MIGRATION_TIMEOUT
 
 # The seconds between two tests during a statement, and the seconds for which a test waits.
 _INTERVAL: Final = 10.0

@@ -1,7 +1,7 @@
 """The rules of entities, without I/O. The caller passes in the time and the store's results.
 
 host            combines the client, the owner and the inbox of one member
-client          routing, retries and timeouts of calls
+caller          routing, retries and timeouts of calls
 owner           the shards of a member, and the order of the turns of their entities
 activation      the record of an entity in memory
 cache           passivation, and the queue of the rows to load

@@ -21,7 +21,7 @@ from meshrt.entities.rules.replies import DROPPED, MAX_CALLERS, MAX_RETAINED_BYT
 from meshrt.entities.rules.request_digest import mismatch, request_digest
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     DELETE,
     REWRITE,
     Address,

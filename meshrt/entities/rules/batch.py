@@ -11,7 +11,7 @@ from meshrt.entities.rules.protocol import OK
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.row_changes import RowChanges
 from meshrt.entities.rules.turn import Cast, Turn
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     NEVER,
     Address,
     Commit,

@@ -12,7 +12,7 @@ from zlib import crc32
 
 import msgpack
 
-from meshrt.entities.store.interface import JournalRow, Message, RequestRow, StateRow
+from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow
 
 Row = TypeVar("Row", StateRow, RequestRow, Message, JournalRow)
 

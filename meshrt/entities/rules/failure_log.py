@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Final
 
 from meshrt.entities.rules.source_names import type_title
-from meshrt.entities.store.interface import Address, decode_key
+from meshrt.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 
 LINES: Final = 10

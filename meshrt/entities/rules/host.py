@@ -12,7 +12,7 @@ from typing import Final
 
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.batch import Batch
-from meshrt.entities.rules.client import Call, Client
+from meshrt.entities.rules.caller import Call, Caller
 from meshrt.entities.rules.failure_log import FailureLog
 from meshrt.entities.rules.inbox import FETCH_LIMIT, Inbox
 from meshrt.entities.rules.instrument import INSTRUMENTS
@@ -23,15 +23,15 @@ from meshrt.entities.rules.protocol import Acknowledgement, Item, Notice, Reply,
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.source_names import handler_name
 from meshrt.entities.rules.turn import Behaviour, Turn
-from meshrt.entities.store.interface import (
+from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
+from meshrt.store.interface import (
     NEVER,
     READ_BYTES,
+    MembershipSnapshot,
     Message,
     StoreError,
-    View,
     ViewChanges,
 )
-from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 
 # A rebalancing member closes at most this many shards in each interval of this many seconds.
 _HANDOVER_SHARDS: Final = 32
@@ -46,10 +46,10 @@ class Host:
         outbox: The items to send, by node. An empty list still tells the node the `store_id`.
         to_claim, to_release: The names that the next commit claims and releases.
         held: The shards whose claims this member owns.
-        wants_view: Whether the members and claims should be read again soon.
+        wants_snapshot: Whether the members and claims should be read again soon.
         is_closed: Whether the member is giving up all shards, even if no other can take them.
         awaits_node: Whether the program is configured as a node, and has not started it yet.
-        on_view: Functions that are called after each view.
+        on_snapshot: Functions that are called after each snapshot.
         on_fenced: Functions that are called when the member has lost its row.
         on_failure: Functions that are called with the reason whenever all open calls fail.
         views: For each admitted type that has a view, its changes without any rows.
@@ -64,11 +64,11 @@ class Host:
         self.log = log
         self.failures = FailureLog(log)
         self.membership = Membership(settings)
-        self.client = Client(self.membership, self._send)
+        self.caller = Caller(self.membership, self._send)
         self.store_id = ""
         self.outbox: dict[str, list[Item]] = {}
-        self.wants_view = self.is_closed = self.awaits_node = False
-        self.on_view: list[Callable[[], None]] = []
+        self.wants_snapshot = self.is_closed = self.awaits_node = False
+        self.on_snapshot: list[Callable[[], None]] = []
         self.on_fenced: list[Callable[[], None]] = []
         self.on_failure: list[Callable[[str], None]] = []
         self.views: dict[str, ViewChanges] = {}
@@ -108,14 +108,14 @@ class Host:
     def call(self, call: Call, now: float) -> None:
         """Start a call of a local process."""
         if self.store_conflict:
-            self.client.fail(call, protocol.REFUSED, self.store_conflict)
+            self.caller.fail(call, protocol.REFUSED, self.store_conflict)
         else:
-            self.client.start(call, now)
+            self.caller.start(call, now)
 
     def fail_calls(self, status: int, text: str) -> None:
         """Fail all open calls."""
-        for call in list(self.client.calls.values()):
-            self.client.fail(call, status, text)
+        for call in list(self.caller.calls.values()):
+            self.caller.fail(call, status, text)
         for listener in self.on_failure:
             listener(text)
 
@@ -144,11 +144,11 @@ class Host:
             self.on_rewritten(turn)
         else:
             sent = None if turn.has_value and not request.client else data
-            self.client.on_reply(request.number, request.attempt, turn.status, sent, turn.value)
+            self.caller.on_reply(request.number, request.attempt, turn.status, sent, turn.value)
 
     def _reply(self, node: str, request: Request, status: int, data: bytes) -> None:
-        # The caller may have seen a newer view than this member.
-        self.wants_view |= status == protocol.REDIRECTED
+        # The caller may have seen a newer snapshot than this member.
+        self.wants_snapshot |= status == protocol.REDIRECTED
         self._post(node, Reply(request.member, request.number, request.attempt, status, data))
 
     def _post(self, node: str, item: Item) -> None:
@@ -165,9 +165,9 @@ class Host:
         for node, opened in connections.items():
             if before.get(node) != opened:
                 self.outbox.setdefault(node, [])
-                self.wants_view = True
+                self.wants_snapshot = True
         self._compare_stores()
-        self.client.reroute(now)
+        self.caller.reroute(now)
 
     def on_store_opened(self, store_id: str) -> None:
         """Record the identifier of the store, and tell it to the connected nodes."""
@@ -191,7 +191,7 @@ class Host:
             self.outbox.setdefault(node, [])
             self._peer_stores[node] = store_id
             self._compare_stores()
-            self.wants_view = True
+            self.wants_snapshot = True
         for item in items:
             if isinstance(item, Request):
                 behaviour = self.types.get(item.type)
@@ -203,18 +203,18 @@ class Host:
                     self.owner.admit(Turn(behaviour, item, now + item.timeout, node), now)
             elif isinstance(item, Reply):
                 if item.member == self.membership.me.id:
-                    self.client.on_reply(item.number, item.attempt, item.status, item.data)
+                    self.caller.on_reply(item.number, item.attempt, item.status, item.data)
             elif isinstance(item, Notice):
                 self.inbox.expect((item.type, item.key), item.is_cast)
             elif isinstance(item, Acknowledgement):
                 self.membership.client_floors.raise_to(*item, now)
             elif item == protocol.CLAIMS_CHANGED:
-                self.wants_view, self._announced_at = True, now
+                self.wants_snapshot, self._announced_at = True, now
             elif item == protocol.MESSAGES_STORED:
                 self.inbox.scanner.poll_at = 0.0
             elif item == protocol.PAUSING:
                 self.membership.excuse(node, now)
-        self.client.resend_suspects(now)
+        self.caller.resend_suspects(now)
 
     def _compare_stores(self) -> None:
         """Refuse calls unless most connected nodes use this store.
@@ -263,14 +263,14 @@ class Host:
 
     # The store.
 
-    def apply_view(self, view: View, now: float, wall: int) -> None:
-        """Take over a view: open the shards that this member has won, and rebalance."""
+    def apply_snapshot(self, snapshot: MembershipSnapshot, now: float, wall: int) -> None:
+        """Take over a snapshot: open the shards that this member has won, and rebalance."""
         membership, owner = self.membership, self.owner
         claims_before, pins_before = membership.claims, membership.pins
-        membership.update(view, now)
+        membership.update(snapshot, now)
         if not membership.me.id:
             return
-        for claim in view.claims or ():
+        for claim in snapshot.claims or ():
             is_new = claim.owner == membership.me.id and claim.name not in self.held
             if is_new and claim.name.startswith("shard:"):
                 owner.open(claim.name, claim.epoch)
@@ -287,18 +287,18 @@ class Host:
         self.failures.flush(now)
         self.rebalance(now)
         owner.drop_expired(now)
-        self.client.reroute(now)
-        for listener in self.on_view:
+        self.caller.reroute(now)
+        for listener in self.on_snapshot:
             listener()
 
     def on_admitted(self, types: tuple[str, ...], now: float) -> None:
         """Begin to host `types`, and send the calls that have waited for the admission."""
         membership = self.membership
         membership.me = membership.me._replace(types=types)
-        # A view from before the join may lack members. The next view follows at once.
+        # A snapshot from before the join may lack members. The next one follows at once.
         if membership.me.id in membership.members:
             self.rebalance(now)
-            self.client.reroute(now)
+            self.caller.reroute(now)
 
     def _report_isolation(self, now: float) -> None:
         membership = self.membership
@@ -337,7 +337,7 @@ class Host:
         if membership.me.leaving or membership.is_isolated:
             owner.close(shards)
         elif shards and not owner.closing:
-            self.wants_view = True
+            self.wants_snapshot = True
             if now >= self._handover_at:
                 self._handover_at = now + _HANDOVER_INTERVAL
                 owner.close(shards[:_HANDOVER_SHARDS])
@@ -386,11 +386,11 @@ class Host:
         group = min(self._claim_groups.get(name, 0) for name in names)
         later = {name for name in names if self._claim_groups.get(name, 0) != group}
         batch.release += (n for n in (*self.owner.closing, *self.to_release) if n not in later)
-        # A shard can be in `to_claim` because of a view from before this member won it.
+        # A shard can be in `to_claim` because of a snapshot from before this member won it.
         claimable_shards = [
             name for name in self.to_claim if name not in self.held and name not in later
         ]
-        # A claim must directly follow the epoch in the view. The member would otherwise not know
+        # A claim must directly follow the known epoch. The member would otherwise not know
         # whether the owner in between has released it or has failed.
         claims = self.membership.claims
         for name in claimable_shards:
@@ -418,7 +418,7 @@ class Host:
             text = f"{_describe(message)} {'failed' if retry.due == NEVER else text}"
             self.failures.write(message[:2], f"{text}: {retry.error}", now)
         self.owner.cache.passivate(now)
-        self.client.resend_suspects(now)
+        self.caller.resend_suspects(now)
         for name in batch.release:
             if name in self.held:
                 del self.held[name]
@@ -470,8 +470,8 @@ class Host:
             self._claims_failed_at = min(self._claims_failed_at, now)
             self._claims_at = now + min(now - self._claims_failed_at, self.settings.heartbeat)
             self.to_release.update((name, None) for name in batch.release if name not in self.held)
-            # The next view shows again what must be claimed.
-            self.wants_view = True
+            # The next snapshot shows again what must be claimed.
+            self.wants_snapshot = True
             if now - self._claims_failed_at >= self.settings.lease:
                 self.log(f"cannot claim or release shards and leases: {error}")
 
@@ -482,7 +482,7 @@ class Host:
         self._reset()
         self.owner.abandoned = abandoned
         self.membership.reset()
-        self.client.on_membership_lost(text)
+        self.caller.on_membership_lost(text)
         for listener in self.on_fenced:
             listener()
 

@@ -21,7 +21,7 @@ from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import REDIRECTED, Request
 from meshrt.entities.rules.scanner import Scanner
 from meshrt.entities.rules.turn import Behaviour, Turn
-from meshrt.entities.store.interface import Address, Fetched, Message, Queue
+from meshrt.store.interface import Address, Fetched, Message, Queue
 
 FETCH_LIMIT: Final = 256
 """The maximum number of entities in a fetch, and of the casts and the timers of each."""

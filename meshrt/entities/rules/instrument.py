@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any, Final
 
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import Item, Request
 from meshrt.entities.rules.turn import Turn
 from meshrt.process.core.pid import Pid

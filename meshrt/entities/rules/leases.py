@@ -54,7 +54,7 @@ class LeaseStatus(NamedTuple, Generic[Contender]):
     Attributes:
         holder: The local contender that may still be running, or None.
         waiters: The local contenders, in the order of their arrival.
-        owner: The node that has the claim in the last view, "" for a member that is not a node, or
+        owner: The node that has the claim in the snapshot, "" for a member that is not a node, or
             None if the name is free.
         token: The token of the local holder. Without one, it is the claim's epoch, or 0.
     """
@@ -67,7 +67,7 @@ class LeaseStatus(NamedTuple, Generic[Contender]):
 
 
 class Leases(Generic[Contender]):
-    """The leases of the member `host`. The driver calls `advance` after each view."""
+    """The leases of the member `host`. The driver calls `advance` after each snapshot."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -104,7 +104,7 @@ class Leases(Generic[Contender]):
     def request(self, name: str, contender: Contender) -> None:
         """Add a contender for `name`. It must eventually be passed to `withdraw`."""
         self._leases.setdefault(_PREFIX + name, _Lease()).waiters.append(contender)
-        self._host.wants_view = True
+        self._host.wants_snapshot = True
 
     def withdraw(self, name: str, contender: Contender) -> None:
         """Remove a waiter, or a holder that has stopped running."""
@@ -120,7 +120,7 @@ class Leases(Generic[Contender]):
     def advance(self, now: float, may_grant: bool) -> list[tuple[Contender, int]]:
         """Claim and release names, and return the new holders with their tokens.
 
-        The view must be fresh, so that it shows the result of every earlier claim and release.
+        The snapshot must be fresh, and show the result of every earlier claim and release.
         `may_grant` is false while holders would have to stop.
         """
         host, granted = self._host, []

@@ -13,7 +13,7 @@ from typing import Final
 
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.turn import State, Turn
-from meshrt.entities.store.interface import Address
+from meshrt.store.interface import Address
 
 MAX_PARKED_TIME: Final = 300.0
 """The seconds after which a parked request is redirected, so that its caller must send it again.

@@ -1,4 +1,4 @@
-"""Membership: this member's view of the store, and failure detection.
+"""Membership: this member's snapshot of the store, and failure detection.
 
 A member proves that it is alive by committing. The others evict it when its commit number has
 stood still for too long on their own clocks. A premature eviction costs a reload but is safe,
@@ -18,7 +18,7 @@ from typing import Final
 
 from meshrt.entities.rules.client_floors import ClientFloors
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.store.interface import Claim, Member, View
+from meshrt.store.interface import Claim, Member, MembershipSnapshot
 
 # The seconds after its announcement of a pause in which a connected member is not evicted.
 _LONGEST_PAUSE: Final = 60.0
@@ -29,8 +29,8 @@ class Membership:
 
     Attributes:
         me: This member's row, with the number of its last commit. The id is 0 until it has joined.
-        members: The rows of the last view, by id.
-        claims: The claims of the last view, by name.
+        members: The rows of the last snapshot, by id.
+        claims: The claims of the last snapshot, by name.
         connections: For each connected node, the time at which the connection was opened.
         client_floors: The floors that clients have acknowledged.
         isolated: The ids of the members outside of the largest connected group.
@@ -49,7 +49,7 @@ class Membership:
         self.reset()
 
     def reset(self) -> None:
-        """Forget the member's id and its view."""
+        """Forget the member's id and its snapshot."""
         self.me = self.me._replace(id=0, types=(), seq=0, age=0, unreachable=(), pins=())
         self.members: dict[int, Member] = {}
         self.claims: dict[str, Claim] = {}
@@ -62,21 +62,23 @@ class Membership:
         self._silence: dict[int, float] = {}
         # The members that have committed while this one waited to join.
         self._seen_alive: set[int] = set()
-        # The time of the last view at which each other member was connected.
+        # The time of the last snapshot at which each other member was connected.
         self._connected_at: dict[int, float] = {}
         # The time until which each member that has announced a pause may be silent.
         self._excused: dict[int, float] = {}
 
-    def update(self, view: View, now: float) -> None:
-        """Take over a view that the store has just returned."""
+    def update(self, snapshot: MembershipSnapshot, now: float) -> None:
+        """Take over a snapshot that the store has just returned."""
         # A long gap means that the store or this member stalled, so others may not have been able
         # to commit either.
         elapsed = min(now - self._viewed_at, 2 * self.settings.heartbeat)
         # Before the join, the rows may belong to an earlier life.
         if self.me.id:
-            self.age = max([self.age + elapsed, *(member.age / 1000 for member in view.members)])
+            self.age = max(
+                [self.age + elapsed, *(member.age / 1000 for member in snapshot.members)]
+            )
         silence = {}
-        for member in view.members:
+        for member in snapshot.members:
             if member.id == self.me.id:
                 continue
             before = self.members.get(member.id)
@@ -89,11 +91,11 @@ class Membership:
                     self._seen_alive.add(member.id)
         # A program that is refused has no connections, so their absence does not indicate a crash.
         self._seen_alive = set() if self.me.id else self._seen_alive & silence.keys()
-        self._silence, self._viewed_at, self.version = silence, now, view.version
+        self._silence, self._viewed_at, self.version = silence, now, snapshot.version
         self._excused = {id_: until for id_, until in self._excused.items() if until > now}
-        self.members = {member.id: member for member in view.members}
-        if view.claims is not None:
-            self.claims = {claim.name: claim for claim in view.claims}
+        self.members = {member.id: member for member in snapshot.members}
+        if snapshot.claims is not None:
+            self.claims = {claim.name: claim for claim in snapshot.claims}
         others = self.others()
         self.pins = frozenset(pin for member in others for pin in member.pins)
         self._update_reachability(others, now)

@@ -21,7 +21,7 @@ from meshrt.entities.rules.placement import is_pinned, pin_of, shard_of
 from meshrt.entities.rules.protocol import NODE_IS_FULL, OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import Quarantine
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import Address, Loaded, Message
+from meshrt.store.interface import Address, Loaded, Message
 from meshrt.values.panic import Panic
 
 MAX_QUEUE: Final = 1000

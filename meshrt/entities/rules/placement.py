@@ -12,8 +12,8 @@ from typing import Final
 from zlib import crc32
 
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.store.interface import Address
 from meshrt.node.placement import rank_nodes
+from meshrt.store.interface import Address
 
 SHARDS: Final = 256
 """The number of shards of each entity type. Stored rows depend on it."""

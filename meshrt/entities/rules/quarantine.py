@@ -13,14 +13,14 @@ further crash narrows the group of suspects that run together:
 | 3 | is set aside, until an operator retries or discards it |
 
 A message is thus set aside after four crashes, and its neighbours have had an outcome before that.
-Calls are limited by their sender (`client.Client`).
+Calls are limited by their sender (`caller.Caller`).
 """
 
 from __future__ import annotations
 
 from typing import Final
 
-from meshrt.entities.store.interface import Message
+from meshrt.store.interface import Message
 
 MAX_CRASHES: Final = 3
 """The value of `Message.crashes` at which a message is set aside."""

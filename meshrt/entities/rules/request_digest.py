@@ -24,8 +24,8 @@ from typing import Any, Final
 import msgpack
 
 from meshrt.entities.rules.protocol import Request
-from meshrt.node.wire import terms
 from meshrt.node.wire.statuses import REUSED_REQUEST_ID
+from meshrt.terms import codec as terms
 
 _Entries = list[tuple[Any, Any]]
 

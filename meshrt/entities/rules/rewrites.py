@@ -14,7 +14,7 @@ from typing import Final
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.protocol import OK, REDIRECTED, Request
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import REWRITE, Address
+from meshrt.store.interface import REWRITE, Address
 
 # The number of turns in a batch, while the member has no other requests and while it has some.
 _IDLE_BATCH: Final = 256
@@ -64,7 +64,7 @@ class Rewrites:
 
     def _has_requests(self) -> bool:
         host = self._host
-        return bool(host.owner.uncommitted or host.client.calls or host.inbox.busy)
+        return bool(host.owner.uncommitted or host.caller.calls or host.inbox.busy)
 
     def _on_rewritten(self, turn: Turn) -> None:
         address = turn.request.type, turn.request.key

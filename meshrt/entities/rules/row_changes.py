@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.entities.store.interface import JournalRow, RunRow
+from meshrt.store.interface import JournalRow, RunRow
 from meshrt.values.panic import Panic
 
 MAX_INDEXED_TEXT: Final = 1536

@@ -15,7 +15,7 @@ from collections.abc import Callable, Sequence
 from math import ceil
 from typing import Final
 
-from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
+from meshrt.store.interface import NEVER, Cursor, Queue, Scan
 
 # The seconds of rest for each message that a complete pass has read. They keep the passes over a
 # queue at about one percent of the store's time.

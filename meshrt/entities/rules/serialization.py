@@ -1,6 +1,6 @@
 """Serialization of the states, arguments and replies that entities store.
 
-The format is the term encoding of the cluster protocol (`meshrt.node.wire.terms`), without pids.
+The format is the term encoding of the cluster protocol (`meshrt.terms.codec`), without pids.
 """
 
 from __future__ import annotations
@@ -9,8 +9,7 @@ from typing import Any
 
 import msgpack
 
-from meshrt.node.wire.messages import PidTriple, ProtocolError
-from meshrt.node.wire.terms import (
+from meshrt.terms.codec import (
     PID,
     STRUCT,
     CodecPool,
@@ -19,6 +18,7 @@ from meshrt.node.wire.terms import (
     Unsendable,
     unknown_fields_in,
 )
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import TYPES, Struct
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.values.unknown_fields import EXTENDED_CLASSES

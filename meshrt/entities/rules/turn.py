@@ -31,14 +31,14 @@ from meshrt.entities.rules.serialization import (
     encode_term,
 )
 from meshrt.entities.rules.source_names import handler_title, type_title
-from meshrt.entities.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
 from meshrt.node.wire.statuses import MATCH_BUILDS
-from meshrt.node.wire.terms import Unsendable, without_unknown_fields
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
 from meshrt.system.redaction import abbreviate
+from meshrt.terms.codec import Unsendable, without_unknown_fields
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 

@@ -11,7 +11,7 @@ from typing import Any, Final
 from meshrt.calendar.civil import DAY, days_from_civil, to_microseconds
 from meshrt.entities.rules.protocol import MAX_STATE
 from meshrt.entities.rules.row_changes import MAX_INDEXED_TEXT, text_size
-from meshrt.entities.store.interface import Column, Key, ViewDefinition
+from meshrt.store.interface import Column, Key, ViewDefinition
 from meshrt.values import NONE, Some
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback

@@ -15,14 +15,14 @@ from meshrt.entities.schemas.records import Entry, History
 from meshrt.entities.schemas.search import MESSAGE_TABLES, SOURCES, Search, limited_to, types_of
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import check_owner, check_unrecorded, hosted_types
-from meshrt.entities.store import view_catalogue
-from meshrt.entities.store.interface import Address
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import MESSAGE, WITHOUT_KEY, Evidence
 from meshrt.schema.history import Conflict, conflicts_with, retired_fields
 from meshrt.schema.model import Schema
 from meshrt.schema.record import FORCED, FORCED_DEFAULT
+from meshrt.store import view_catalogue
+from meshrt.store.interface import Address
+from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import abbreviate
 
 # The kind of the mark in `absent` of a damaged record. Its name is the digest of a build that has

@@ -10,9 +10,9 @@ from typing import Any, Final
 
 import msgpack
 
-from meshrt.node.wire import terms
 from meshrt.schema.evidence import STRUCT, VARIANT, WITH_KEY, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Schema
+from meshrt.terms import codec as terms
 
 Fact = tuple[str, Any, Any]
 """The kind, the name and the detail of an `Evidence`. The detail of a `STRUCT` is its keys."""

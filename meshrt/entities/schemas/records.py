@@ -13,10 +13,10 @@ from typing import Final, NamedTuple
 
 from meshrt.entities.rules.checksums import MISMATCH, schema_checksum
 from meshrt.entities.schemas.tasks import Task
-from meshrt.entities.store.tables import SqlStore, Statement
 from meshrt.schema.evidence import Evidence, evidence_from_json, evidence_to_json
 from meshrt.schema.model import InvalidSchema, Schema
 from meshrt.schema.record import UNRELATED, Record
+from meshrt.store.tables import SqlStore, Statement
 
 # The first version of the store's own schema that has the table.
 _FIRST_VERSION: Final = 4

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from meshrt.entities.admission import Candidate
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.check import Finding, Location
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE
 
 

@@ -16,7 +16,9 @@ from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader, is_instance
 from meshrt.entities.schemas.tasks import Task
-from meshrt.entities.store.interface import (
+from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
+from meshrt.schema.model import Schema
+from meshrt.store.interface import (
     DELETE,
     REWRITE,
     Address,
@@ -24,9 +26,7 @@ from meshrt.entities.store.interface import (
     StateRow,
     StoreFailure,
 )
-from meshrt.entities.store.tables import STATE_COLUMNS, SqlStore
-from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
-from meshrt.schema.model import Schema
+from meshrt.store.tables import STATE_COLUMNS, SqlStore
 
 # The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.
 _PAGE_ROWS: Final = 2000

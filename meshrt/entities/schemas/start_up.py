@@ -9,9 +9,9 @@ from typing import Final
 from meshrt.entities.admission import BuildRefused, Candidate
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import Task, complete
-from meshrt.entities.store.tables import SqlStore
-from meshrt.node.wire.terms import RETIRED_FIELDS
 from meshrt.schema.model import Schema
+from meshrt.store.tables import SqlStore
+from meshrt.terms.codec import RETIRED_FIELDS
 
 # The seconds between two log lines about a search.
 _PROGRESS_INTERVAL: Final = 5.0

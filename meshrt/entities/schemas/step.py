@@ -9,8 +9,8 @@ from typing import Final
 from meshrt.entities.admission import Candidate, Round
 from meshrt.entities.rules.host import Host
 from meshrt.entities.schemas.tasks import Rounds, Task
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.registry import SCHEMA_TEXTS, current_schema
+from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
 
 BEFORE_SEARCH: Final[list[Callable[[], None]]] = []
@@ -52,7 +52,7 @@ async def check_migration(store: SqlStore, host: Host) -> None:
 
     def progress(type_: str, rows: int) -> None:
         # A script whose first call timed out during each search could never start.
-        host.client.restart_default_timeouts(time.monotonic())
+        host.caller.restart_default_timeouts(time.monotonic())
         log_progress(type_, rows)
 
     for add_sources in BEFORE_SEARCH:

@@ -9,8 +9,8 @@ from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import hosted_types, stored_types
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.model import Schema
+from meshrt.store.tables import SqlStore
 
 # The limit bounds the time if there are many tombstones.
 _HAS_STATE: Final = """

@@ -14,12 +14,12 @@ from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader
 from meshrt.entities.schemas.search import Search, any_data, limited_to
 from meshrt.entities.schemas.tasks import Task
-from meshrt.entities.store.interface import INTERNAL_PREFIX, NEVER, Address
-from meshrt.entities.store.tables import SqlStore
 from meshrt.schema.difference import Difference
 from meshrt.schema.evidence import MESSAGE, RUN, STATE, STRUCT, VARIANT, Evidence
 from meshrt.schema.model import Definition, Endpoint, Entity, Schema
 from meshrt.schema.renames import rename_advice, short_name
+from meshrt.store.interface import INTERNAL_PREFIX, NEVER, Address
+from meshrt.store.tables import SqlStore
 
 # A loose index scan, as in `store.tables`.
 _STATE_TYPES: Final = """

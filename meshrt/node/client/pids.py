@@ -19,9 +19,7 @@ from meshrt.node.client.requests import Delivery, Outcome, Request
 from meshrt.node.sending import unsendable_message
 from meshrt.node.service_requests import HandlerName
 from meshrt.node.wire import statuses
-from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.node.wire.peer_log import printable
-from meshrt.node.wire.terms import CodecPool, TermCodec, UnknownType
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_reason
 from meshrt.process.core.pid import Pid
@@ -30,6 +28,8 @@ from meshrt.process.core.reason import NOPROC, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
+from meshrt.terms.codec import CodecPool, TermCodec, UnknownType
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values.panic import NoStorePanic, Panic
 
 Steps = Generator[Any, Any, Any]

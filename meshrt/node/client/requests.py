@@ -24,7 +24,7 @@ from meshrt.node.wire.messages import (
     TooLarge,
 )
 from meshrt.node.wire.statuses import OK, REDIRECTED, REFUSED, TIMED_OUT, UNAVAILABLE, UNKNOWN
-from meshrt.node.wire.terms import Unsendable
+from meshrt.terms.codec import Unsendable
 
 # The seconds for which a request outlasts its timeout once it is sent. The node's reply says
 # whether the request can have taken effect, which the client cannot know.

@@ -30,7 +30,6 @@ from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Rejection
 from meshrt.node.wire.peer_log import Reporter, printable
 from meshrt.node.wire.statuses import INCOMPATIBLE, UNAUTHENTICATED, UNAVAILABLE
-from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.transport import TlsConnection
 from meshrt.system.settings import (
     CLUSTER_COOKIE,
@@ -42,6 +41,7 @@ from meshrt.system.settings import (
     TLS_CERT,
     TLS_KEY,
 )
+from meshrt.terms.codec import TermCodec
 
 # The seconds for one connection attempt. A load balancer may pick a node that hangs, and a call's
 # default timeout must leave time for the next one.

@@ -58,7 +58,6 @@ from meshrt.node.wire.messages import (
     MonitorExit,
     NodeInfo,
     PeerList,
-    PidTriple,
     Ping,
     Pong,
     Spawn,
@@ -67,6 +66,7 @@ from meshrt.node.wire.messages import (
     Unlinked,
     WireReason,
 )
+from meshrt.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection

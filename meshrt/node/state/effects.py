@@ -11,7 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
-from meshrt.node.wire.messages import Message, PidTriple, Spawn, WireReason
+from meshrt.node.wire.messages import Message, Spawn, WireReason
+from meshrt.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection

@@ -29,11 +29,11 @@ from meshrt.node.wire.messages import (
     Link,
     Monitor,
     MonitorExit,
-    PidTriple,
     Unlink,
     Unlinked,
     WireReason,
 )
+from meshrt.terms.primitives import PidTriple
 
 
 class Home(Protocol):

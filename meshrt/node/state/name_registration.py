@@ -41,7 +41,6 @@ from meshrt.node.wire.messages import (
     Entry,
     HomeReply,
     Message,
-    PidTriple,
     RegisterAbort,
     RegisterAtHome,
     RegisterCommit,
@@ -52,6 +51,7 @@ from meshrt.node.wire.messages import (
     Unregister,
     UnregisterAtHome,
 )
+from meshrt.terms.primitives import PidTriple
 
 DONE, DENIED, UNDECIDED = 0, 1, 2
 """The return codes of `Global.register` and `Global.unregister`."""

@@ -19,7 +19,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import islice
 
-from meshrt.node.wire.messages import Entry, PidTriple
+from meshrt.node.wire.messages import Entry
+from meshrt.terms.primitives import PidTriple
 
 MAX_NAME_LENGTH = 4096
 """The maximum length of a global name in bytes, so that snapshots fit into messages."""

@@ -28,7 +28,8 @@ from typing import TYPE_CHECKING, Protocol
 
 from meshrt.node.state.effects import Close, Dial, Emit, Report, Resolve, Transmit
 from meshrt.node.state.session_links import SessionLinks
-from meshrt.node.wire.messages import Message, PidTriple
+from meshrt.node.wire.messages import Message
+from meshrt.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection

@@ -21,7 +21,8 @@ from meshrt.node.state.effects import (
 )
 from meshrt.node.state.session import Session
 from meshrt.node.state.timeouts import Timeouts
-from meshrt.node.wire.messages import Exit, PidTriple, Spawn, SpawnReply, WireReason
+from meshrt.node.wire.messages import Exit, Spawn, SpawnReply, WireReason
+from meshrt.terms.primitives import PidTriple
 
 
 @dataclass(slots=True)

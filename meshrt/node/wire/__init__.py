@@ -3,7 +3,7 @@
 names               node names
 messages            the message types
 statuses            the statuses of replies to entity requests and to clients
-terms, codec        serialization of Mesh values and of messages
+codec               serialization of messages
 type_versions       the comparison of a type between a client and a node
 framing, outbox     frames, and the queue of outgoing messages
 handshake, cookies  authentication

@@ -23,16 +23,12 @@ from meshrt.node.wire.messages import (
     I64,
     MAX_MESSAGE,
     MESSAGES,
-    U32,
-    U64,
     Call,
     CallReply,
     Entry,
     Incarnation,
     Message,
     NameStatus,
-    PidTriple,
-    ProtocolError,
     Request,
     Send,
     SendMany,
@@ -41,7 +37,8 @@ from meshrt.node.wire.messages import (
     TooLarge,
     WireReason,
 )
-from meshrt.node.wire.terms import TermCodec, array_of, triple_of
+from meshrt.terms.codec import TermCodec, array_of, triple_of
+from meshrt.terms.primitives import U32, U64, PidTriple, ProtocolError
 
 Check = Callable[[Any], Any]
 

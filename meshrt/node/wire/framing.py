@@ -46,7 +46,6 @@ from meshrt.node.wire.messages import (
     MonitorExit,
     Ping,
     Pong,
-    ProtocolError,
     Request,
     Send,
     SendMany,
@@ -58,7 +57,8 @@ from meshrt.node.wire.messages import (
     Unlinked,
 )
 from meshrt.node.wire.outbox import SMALL_TERM, Batch, Outbox
-from meshrt.node.wire.terms import MAX_ARRAY
+from meshrt.terms.codec import MAX_ARRAY
+from meshrt.terms.primitives import ProtocolError
 
 ONE, MANY, PIECE, LAST = 0, 1, 2, 3
 

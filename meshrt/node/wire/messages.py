@@ -11,7 +11,7 @@ The supported field annotations are:
 ``U32``, ``U64``       a non-negative integer below 2**32 or 2**63, respectively
 ``I64``                a signed 64-bit integer
 ``bool``, ``str``      a Boolean or a string
-``Term``               any sendable Mesh value (see `terms`)
+``Term``               any sendable Mesh value (see `meshrt.terms`)
 a record class         a nested dataclass declared with ``@record``
 ``X | None``           an optional X
 ``tuple[X, ...]``      up to 2048 values of type X
@@ -28,6 +28,8 @@ from dataclasses import dataclass
 from itertools import chain, repeat
 from typing import Annotated, Any, ClassVar, TypeVar, dataclass_transform
 
+from meshrt.terms.primitives import U32, U64, PidTriple, record
+
 PROTOCOL_VERSION = 3
 """The version in the handshake's HELLO. Increase it when a message changes its meaning or
 format.
@@ -40,18 +42,10 @@ Fragmentation would allow larger messages, but encoding and decoding block the w
 string takes a third of a second on each side, and collections take longer.
 """
 
-U32 = Annotated[int, "u32"]
-U64 = Annotated[int, "u64"]
 I64 = Annotated[int, "i64"]
 Term = Annotated[Any, "term"]
 
 T = TypeVar("T")
-
-
-class ProtocolError(Exception):
-    """The peer violated the protocol. Decoding raises only this exception, even for hostile
-    input.
-    """
 
 
 class TooLarge(Exception):
@@ -93,28 +87,7 @@ def message(tag: int) -> Callable[[type[T]], type[T]]:
     return declare
 
 
-@dataclass_transform(frozen_default=True)
-def record(cls: type[T]) -> type[T]:
-    """Declare a record that is nested in messages. Like them, it is frozen only for type
-    checking.
-    """
-    return dataclass(slots=True, unsafe_hash=True)(cls)
-
-
 # ---------------------------------------------------------------------------- records
-
-
-@record
-class PidTriple:
-    """A process identifier that is valid on every node.
-
-    `node` is the exact node name, `creation` identifies the node's incarnation, and `number` is the
-    process number on that node.
-    """
-
-    node: str
-    creation: U32
-    number: U64
 
 
 @record

@@ -21,7 +21,8 @@ from collections.abc import Sequence
 from typing import Final
 
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.messages import CookieProofs, ProtocolError
+from meshrt.node.wire.messages import CookieProofs
+from meshrt.terms.primitives import ProtocolError
 
 GRACE_CHECKS: Final = 5
 """The number of successive checks that a connection survives without a shared cookie.

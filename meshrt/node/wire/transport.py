@@ -31,13 +31,14 @@ from trio.lowlevel import ParkingLot
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import CookieProofs, Message, ProtocolError, Send
+from meshrt.node.wire.messages import CookieProofs, Message, Send
 from meshrt.node.wire.outbox import Outbox
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.reauthentication import Reauthentication
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.busy_polling import Polling
+from meshrt.terms.primitives import ProtocolError
 
 HIGH_WATER: Final = 1024 * 1024
 LOW_WATER: Final = 256 * 1024

@@ -1,4 +1,4 @@
-"""The start of tracing, which `meshrt.program` calls."""
+"""The start of tracing, which `meshrt.program.startup` calls."""
 
 from __future__ import annotations
 

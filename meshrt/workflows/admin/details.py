@@ -8,8 +8,8 @@ from typing import Any, Final, NamedTuple
 from meshrt.entities.admin import messages
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.entities.store.interface import Address, JournalRow, Message, StoreUnavailable
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import Address, JournalRow, Message, StoreUnavailable
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin.runs import StoredRun, find_run
 from meshrt.workflows.rules.journal import FAILED, Entry

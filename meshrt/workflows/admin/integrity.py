@@ -10,7 +10,7 @@ from operator import attrgetter
 from meshrt.entities.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
 from meshrt.entities.bulk.verification import Finding, StoredEntity, Verifier, term_problem
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.entities.store.interface import Address, JournalRow, Message
+from meshrt.store.interface import Address, JournalRow, Message
 from meshrt.workflows.admin.details import arguments_of
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import Entry

@@ -14,7 +14,7 @@ from meshrt.entities.admin import messages
 from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.entities.admin.statements import BATCH
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import StoredRun

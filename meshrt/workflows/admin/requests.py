@@ -20,8 +20,8 @@ from meshrt.entities.admin.statements import (
     yield_lock,
 )
 from meshrt.entities.rules.checksums import with_checksum
-from meshrt.entities.store.interface import Address
-from meshrt.entities.store.tables import MESSAGE_COLUMNS, SqlStore
+from meshrt.store.interface import Address
+from meshrt.store.tables import MESSAGE_COLUMNS, SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.runs import StoredRun, find_runs, id_of
 from meshrt.workflows.rules.record import LANES, OFFERED, RUNNING

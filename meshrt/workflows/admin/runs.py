@@ -16,8 +16,8 @@ from typing import Final, NamedTuple
 from meshrt.entities.admin.statements import BATCH, PAGE, Parameters
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.entities.store.interface import Address, StateRow, encode_key
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.interface import Address, StateRow, encode_key
+from meshrt.store.tables import SqlStore
 from meshrt.workflows.rules.record import FINISHED, PUBLIC_STATES, TYPE_PREFIX, Record
 
 STATUSES: Final = ("queued", "running", "waiting", "blocked", "completed", "cancelled")

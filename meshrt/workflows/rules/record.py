@@ -13,7 +13,7 @@ from typing import Any, Final
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.serialization import UnreadableState
 from meshrt.entities.rules.source_names import type_title
-from meshrt.entities.store.interface import INTERNAL_PREFIX
+from meshrt.store.interface import INTERNAL_PREFIX
 from meshrt.workflows.rules.journal import Operation
 
 TYPE_PREFIX: Final = WORKFLOW_PREFIX

@@ -22,8 +22,8 @@ from statistics import median
 import psycopg
 
 from meshrt.entities.rules.placement import SHARDS, shard_of, shards_of
-from meshrt.entities.store.interface import encode_key
 from meshrt.node.placement import rank_nodes
+from meshrt.store.interface import encode_key
 from scripts.benchmarks.entities.__main__ import DURABLE
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting

@@ -26,10 +26,10 @@ import trio
 
 from meshrt.entities import runtime
 from meshrt.entities.rules.activation import Activation
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import Commit, Member, Receipt, StoreUnavailable, View
-from meshrt.entities.store.opening import configured_store
+from meshrt.store.interface import Commit, Member, MembershipSnapshot, Receipt, StoreUnavailable
+from meshrt.store.opening import configured_store
 
 _CLIENT = os.environ["CLIENT"]
 _HISTORY = os.open(os.environ["HISTORY"], os.O_WRONLY | os.O_APPEND | os.O_CREAT)
@@ -110,9 +110,9 @@ class FaultyStore:
             record(f"joined {member.id}")
         return life
 
-    async def view(self, *arguments: Any) -> View:
+    async def view(self, *arguments: Any) -> MembershipSnapshot:
         await self._reachable()
-        view: View = await self.store.view(*arguments)
+        view: MembershipSnapshot = await self.store.view(*arguments)
         return view
 
     async def evict(self, member: int, seq: int) -> None:

@@ -88,7 +88,7 @@ class FaultyStore:
         return perform
 
     def _check_rejection(self, commit: Any) -> None:
-        from meshrt.entities.store.interface import StoreFailure
+        from meshrt.store.interface import StoreFailure
 
         is_rejecting = time.monotonic() < self._rejects_until and not is_calm()
         if is_rejecting and any(row.key == self._rejected_key for row in commit.states):
@@ -96,8 +96,8 @@ class FaultyStore:
             raise StoreFailure("planted rejection")
 
     async def _fail(self, operation: Callable[[], Awaitable[Any]]) -> Any:
-        from meshrt.entities.store.interface import StoreError, StoreUnavailable
         from meshrt.process.core.scheduler import scheduler
+        from meshrt.store.interface import StoreError, StoreUnavailable
 
         async def arrive_late() -> None:
             await trio.sleep(delay)
@@ -144,7 +144,7 @@ def install(removed: str) -> None:
     from meshrt.entities.rules.owner import Owner
     from meshrt.entities.rules.replies import Replies
     from meshrt.entities.rules.settings import Settings
-    from meshrt.entities.store import tables, view_tables
+    from meshrt.store import tables, view_tables
 
     economize()
     store, lease = runtime.configured_store, Settings.from_environment().lease

@@ -18,8 +18,8 @@ import trio
 from trio.testing import MockClock
 
 from meshc.build.program import ENTRY_MODULE, Program
-from meshrt import loader
-from meshrt.program import finish, start
+from meshrt.loading import loader
+from meshrt.program.startup import finish, start
 from tests.support.cpu_time import scaled
 
 _MAX_OUTPUT_BYTES = 1 << 20

@@ -17,21 +17,23 @@ from meshc.cli.commands import compat_store
 from meshc.diagnostics import render
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.tools.compat import contract_of
-from meshrt import loader, program, values
+from meshrt import values
 from meshrt.entities import runtime
 from meshrt.entities.admin.states import rewrite_states
 from meshrt.entities.rules.source_names import SOURCE_NAMES
 from meshrt.entities.schemas import start_up
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.tasks import Task
-from meshrt.entities.store.interface import Member
-from meshrt.entities.store.opening import MemoryStore
-from meshrt.node.wire.terms import RETIRED_FIELDS
+from meshrt.loading import loader
 from meshrt.process import Process
+from meshrt.program import startup as program
 from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference
 from meshrt.schema.registry import SCHEMA_TEXTS
+from meshrt.store.interface import Member
+from meshrt.store.opening import MemoryStore
 from meshrt.system.wall_clock import wall_clock
+from meshrt.terms.codec import RETIRED_FIELDS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
 from meshrt.workflows.registry import WORKFLOWS

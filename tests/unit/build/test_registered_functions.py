@@ -21,8 +21,8 @@ end
 """
 SCRIPT = """from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.loader import install
-from meshrt.program import start
+from meshrt.loading.loader import install
+from meshrt.program.startup import start
 install(compile_program(discover("."))[0].codes)
 start("mesh.main", uses_processes=True)
 from meshrt.process import FUNCTIONS

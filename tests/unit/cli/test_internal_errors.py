@@ -13,7 +13,7 @@ from meshc.optimize import pipeline
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.types.untyped_values import has_untyped_values
 from meshrt.crash.report import message_of
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from tests.support.planted_pass import run_with_pass
 
 REPORT = "this is a bug in Mesh, please report it"

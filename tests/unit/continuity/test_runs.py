@@ -16,14 +16,14 @@ from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules.turn import current_turn
-from meshrt.entities.store.tables import SqlStore
 from meshrt.entities.testing import advance, restart
 from meshrt.process import Process, spawn
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import FUNCTIONS
-from meshrt.program import run
+from meshrt.program.startup import run
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.replay import Checker, Verdict
 from meshrt.workflows.registry import WORKFLOWS

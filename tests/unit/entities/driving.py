@@ -9,7 +9,7 @@ import pytest
 
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.process import Process
-from meshrt.program import run
+from meshrt.program.startup import run
 
 Steps = Generator[Any, Any, Any]
 

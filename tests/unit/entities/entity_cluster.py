@@ -15,16 +15,16 @@ from typing import Any
 
 from meshrt.entities.admission import Admission, Step
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.client import Call, ClientOrigin
+from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import decode_state, decode_term, encode_term
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, Handler, Turn
-from meshrt.entities.store.interface import Message, StoreError, StoreUnavailable, encode_key
-from meshrt.entities.store.opening import memory_store
 from meshrt.entities.views.hosting import ViewHosting
 from meshrt.entities.writer import Writer
+from meshrt.store.interface import Message, StoreError, StoreUnavailable, encode_key
+from meshrt.store.opening import memory_store
 from meshrt.values.panic import Panic
 
 TICK = 0.01
@@ -221,7 +221,7 @@ class Node:
                     self._step.send(None)
                 except StopIteration:
                     self._step = None
-        host.client.expire(now, self.writer.error)
+        host.caller.expire(now, self.writer.error)
         outbox, host.outbox = host.outbox, {}
         for name, items in outbox.items():
             if name in self.links and host.store_id:
@@ -257,7 +257,7 @@ class Node:
         owner, inbox = host.owner, host.inbox
         records = {
             host: "to_claim to_release",
-            host.client: "calls suspects _by_address _resent",
+            host.caller: "calls suspects _by_address _resent",
             owner: "closing running uncommitted changed departing _quarantined _attempts",
             owner.long_polls: "_parked _count _deadlines",
             owner.bisection: "_groups _failures",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.entities.admission import BuildRefused, Candidate, Round
 from meshrt.entities.rules.protocol import OK, UNAVAILABLE
-from meshrt.entities.store.interface import StoreUnavailable
+from meshrt.store.interface import StoreUnavailable
 from tests.unit.entities.entity_cluster import Cluster, behaviour
 
 BOX = ("Box", "a")

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.store.interface import Claim, Member, View
+from meshrt.store.interface import Claim, Member, MembershipSnapshot
 
 
 def test_commit_never_claims_a_shard_that_it_releases() -> None:
     """PostgreSQL rejects such a commit, and the writer would repeat it forever."""
     host = Host({}, Settings(), print)
     me = host.membership.me = Member(1, "a@host", ("Main.Cart",))
-    host.apply_view(View([me], 1, []), 0.0, 0)
+    host.apply_snapshot(MembershipSnapshot([me], 1, []), 0.0, 0)
     shards = host.collect(0.0, 0).claim
     assert shards
     # A shutdown begins before a view has shown the result of that commit.
     host.rebalance(0.0)
     host.is_closed = True
-    host.apply_view(View([me], 2, [Claim(shard, me.id, 1, False) for shard in shards]), 0.0, 0)
+    host.apply_snapshot(
+        MembershipSnapshot([me], 2, [Claim(shard, me.id, 1, False) for shard in shards]), 0.0, 0
+    )
     batch = host.collect(0.0, 0)
     assert (batch.claim, batch.release) == ({}, [*shards])

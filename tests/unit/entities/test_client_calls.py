@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from meshrt.entities.rules import replies
-from meshrt.entities.rules.client import ClientOrigin
+from meshrt.entities.rules.caller import ClientOrigin
 from meshrt.entities.rules.client_floors import ClientFloors
 from meshrt.entities.rules.protocol import (
     INCOMPATIBLE,
@@ -18,8 +18,8 @@ from meshrt.entities.rules.protocol import (
     RETRY_WINDOW,
     UNKNOWN,
 )
-from meshrt.entities.store.interface import StoreUnavailable
 from meshrt.node.wire.messages import FINAL_FLOOR
+from meshrt.store.interface import StoreUnavailable
 from tests.unit.entities.entity_box import BOX, HANDLERS, ask, rows
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 
@@ -191,7 +191,7 @@ def test_only_a_client_learns_that_the_owner_is_incompatible(pair: tuple[Node, N
 def test_some_calls_of_each_client_wait_while_their_owner_is_full(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("meshrt.entities.rules.client.MAX_WAITING_FOR_ROOM", 2)
+    monkeypatch.setattr("meshrt.entities.rules.caller.MAX_WAITING_FOR_ROOM", 2)
     with monkeypatch.context() as patch:
         patch.setattr("meshrt.entities.rules.owner.MAX_UNCOMMITTED", 0)
         assert ask(node, "add", "x", origin=first(client=CLIENT + 2), timeout=1.2)[0] == OVERLOADED

@@ -11,10 +11,10 @@ import pytest
 import trio
 
 from meshrt.entities import client_check
-from meshrt.entities.store.interface import Member
 from meshrt.node.client_operations import RequestFailed
 from meshrt.schema.call_schema import call_schema
 from meshrt.schema.model import Schema
+from meshrt.store.interface import Member
 from tests.unit.schema.programs import contract, edited, field
 
 TYPE = "Main.CheckedTill"

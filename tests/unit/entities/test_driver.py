@@ -12,19 +12,19 @@ import trio
 from meshrt.entities import definition, runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import protocol
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.checksums import MISMATCH
-from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import Turn, defer_effect
-from meshrt.entities.store.interface import StoreUnavailable, encode_key
 from meshrt.process import Process, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.process import NULL_PID
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.std import entity
+from meshrt.store.interface import StoreUnavailable, encode_key
 from meshrt.values import Ok, Panic, entity_error
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of
 
@@ -42,7 +42,7 @@ def test_killed_caller_leaves_no_open_call(counter: EntityType) -> None:
         handler = yield from me.receive()
         caller.interrupt(KILLED)
         handler.send(None)
-        return (yield from add(me, 1)), runtime.current_driver().host.client.calls
+        return (yield from add(me, 1)), runtime.current_driver().host.caller.calls
 
     main: Any = None
     slow, add = counter.call("wait", wait, suspends=True), counter.call("add", increment)

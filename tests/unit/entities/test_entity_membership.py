@@ -14,11 +14,11 @@ from meshrt.entities.metrics import host_samples
 from meshrt.entities.rules import host
 from meshrt.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store import tables
-from meshrt.entities.store.interface import (
+from meshrt.observe import runtime_metrics as metrics
+from meshrt.store import tables
+from meshrt.store.interface import (
     NEVER,
 )
-from meshrt.observe import runtime_metrics as metrics
 from tests.unit.entities.entity_box import (
     BOX,
     ask,

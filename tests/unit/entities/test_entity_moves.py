@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from meshrt.entities.rules import host
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import OK, PANICKED
 from tests.unit.entities.entity_box import (
     BOX,

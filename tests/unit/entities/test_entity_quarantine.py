@@ -13,7 +13,7 @@ from meshrt.entities.rules import (
 )
 from meshrt.entities.rules.protocol import OK, RETRY_WINDOW, UNKNOWN
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     NEVER,
     Commit,
 )
@@ -215,7 +215,7 @@ def test_calls_of_a_failed_owner_are_resent_gradually(cluster: Cluster) -> None:
         counts.append(len(node.started))
     assert counts == [1, 2, 4]
     # Neither a new call nor a closed one takes part.
-    caller.host.client.close(calls.pop())
+    caller.host.caller.close(calls.pop())
     caller.call(BOX, "get")
     cluster.until(lambda: any(turn.key == "a" for turn in node.started), 0.1)
     node.release_turns()

@@ -8,11 +8,11 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import OK, REFUSED, UNKNOWN
 from meshrt.entities.rules.serialization import decode_term
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     StoreUnavailable,
 )
 from tests.support.tiers import sampled

@@ -13,8 +13,8 @@ from meshrt.entities.rules.protocol import OK, OVERLOADED, PANICKED, REFUSED, UN
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store import sqlite
-from meshrt.entities.store.interface import (
+from meshrt.store import sqlite
+from meshrt.store.interface import (
     REWRITE,
     Commit,
     Member,
@@ -22,8 +22,8 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
     encode_key,
 )
-from meshrt.entities.store.opening import memory_store
-from meshrt.entities.store.tables import PURGE_LIMIT
+from meshrt.store.opening import memory_store
+from meshrt.store.tables import PURGE_LIMIT
 from tests.support.environment import only_variables
 from tests.unit.entities.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour, complete

@@ -14,8 +14,8 @@ from meshrt.entities.rules import (
 )
 from meshrt.entities.rules.protocol import OK, REFUSED
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store import tables
-from meshrt.entities.store.interface import (
+from meshrt.store import tables
+from meshrt.store.interface import (
     DELETE,
     READ_BYTES,
 )

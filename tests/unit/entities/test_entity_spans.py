@@ -10,10 +10,10 @@ import pytest
 from meshrt.entities import spans
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.instrument import INSTRUMENTS
-from meshrt.entities.store.interface import Message
 from meshrt.observe.tracing.spans import CLIENT, CONSUMER, CURRENT, FINISHED, SERVER, parse_context
 from meshrt.process import Process
 from meshrt.std import entity
+from meshrt.store.interface import Message
 from meshrt.values import Panic
 from tests.unit.entities.driving import Steps, increment, result_of
 from tests.unit.entities.entity_box import BOX

@@ -18,7 +18,7 @@ from meshrt.entities.rules.protocol import (
     Reply,
 )
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.store.interface import encode_key
+from meshrt.store.interface import encode_key
 from tests.unit.entities.entity_box import BOX, OTHER, ask, cast_all, shard
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 

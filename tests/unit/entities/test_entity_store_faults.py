@@ -10,7 +10,7 @@ import pytest
 
 from meshrt.entities.rules import owner
 from meshrt.entities.rules.protocol import OK, REFUSED, UNKNOWN
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     Commit,
     StoreFailure,
     StoreUnavailable,

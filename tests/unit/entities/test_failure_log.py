@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshrt.entities.rules.failure_log import FailureLog, entity_name
-from meshrt.entities.store.interface import encode_key
+from meshrt.store.interface import encode_key
 
 
 def test_each_type_logs_ten_failures_a_minute_and_counts_the_others() -> None:

@@ -8,12 +8,12 @@ import pytest
 
 from meshrt.entities.rules import owner, protocol
 from meshrt.entities.rules import turn as turns
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.checksums import is_intact
-from meshrt.entities.rules.client import Call
 from meshrt.entities.rules.row_changes import MAX_INDEXED_TEXT, check_indexed_text
 from meshrt.entities.rules.turn import Handler, Turn
-from meshrt.entities.store.interface import ID_LIFETIME, NEVER, Commit, Member, encode_key
-from meshrt.entities.store.tables import allowance
+from meshrt.store.interface import ID_LIFETIME, NEVER, Commit, Member, encode_key
+from meshrt.store.tables import allowance
 from meshrt.values.panic import Panic
 from tests.unit.entities.entity_box import BOX, OTHER, ask, shard
 from tests.unit.entities.entity_cluster import Cluster, Node, complete
@@ -194,7 +194,7 @@ def test_repetition_retains_an_existing_row(
 
 
 def test_retained_call_is_not_sent_after_an_eviction(node: Node) -> None:
-    node.host.client.is_paused = True
+    node.host.caller.is_paused = True
     retained, plain = retain(node), node.call(BOX, "add", 1)
     node.writer.discard("evicted")
     assert (retained.status, plain.status) == (protocol.UNAVAILABLE, None)

@@ -13,14 +13,14 @@ import trio
 from meshrt.entities import driver as drivers
 from meshrt.entities import lease_driver, runtime
 from meshrt.entities.lease_driver import hold, start_while_member
-from meshrt.entities.store.opening import configured_store
-from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.node import observe_queries
 from meshrt.node.client_server import ClientServer
 from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job
 from meshrt.process.core.reason import KILLED
-from meshrt.program import run
+from meshrt.program.startup import run
+from meshrt.store.opening import configured_store
+from meshrt.store.sqlite import SqliteStore
 from meshrt.values import Err, Ok
 from tests.support.blocked_call import BlockedCall
 
@@ -132,9 +132,9 @@ def test_fenced_member_kills_its_bodies() -> None:
 def views(me: Process, count: int = 3) -> Steps:
     """Wait for enough views of the store that a free lease would be released and granted."""
     driver, seen = runtime.current_driver(), []
-    driver.host.on_view.append(lambda: seen.append(None))
+    driver.host.on_snapshot.append(lambda: seen.append(None))
     for done in range(count):
-        driver.host.wants_view = True
+        driver.host.wants_snapshot = True
         yield from me.trio(driver.until, lambda done=done: len(seen) > done)
 
 

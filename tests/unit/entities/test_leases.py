@@ -12,8 +12,8 @@ import pytest
 from meshrt.entities.rules.host import Host
 from meshrt.entities.rules.leases import Leases
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.store.opening import memory_store
 from meshrt.entities.writer import Writer
+from meshrt.store.opening import memory_store
 from tests.support.tiers import sampled
 
 TICK = 0.05
@@ -33,7 +33,7 @@ class Node:
         self.holder: str | None = None
         self.reaches_store = True
         self.is_in_thread = False
-        host.on_view.append(self._grant)
+        host.on_snapshot.append(self._grant)
 
     def _may_run(self) -> bool:
         return self.cluster.time < self.leases.expiry(self.writer.confirmed_at)
@@ -193,7 +193,7 @@ def test_claim_of_a_contender_that_has_given_up_is_released() -> None:
     a, b, _ = cluster.nodes
     a.leases.request("export", "a")
     a.leases.advance(cluster.time, True)
-    a.host.wants_view = False
+    a.host.wants_snapshot = False
     a.leases.withdraw("export", "a")
     b.leases.request("export", "b")
     assert cluster.run(0.5) == [("b", 2)]
@@ -270,7 +270,7 @@ def test_holder_that_cannot_stop_is_not_forgotten_while_another_node_has_the_cla
 def test_lease_is_not_granted_while_holders_would_have_to_stop() -> None:
     cluster = Cluster()
     a = cluster.nodes[0]
-    a.host.on_view.clear()
+    a.host.on_snapshot.clear()
     a.leases.request("export", "a")
     a.leases.advance(cluster.time, True)
     cluster.run(0.5)

@@ -10,13 +10,13 @@ import pytest
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import long_polls, owner
-from meshrt.entities.rules.client import Call
+from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
 from meshrt.entities.rules.turn import Handler, Refusal, Turn
-from meshrt.entities.store.interface import encode_key
 from meshrt.process import Process, spawn
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.std import entity
+from meshrt.store.interface import encode_key
 from meshrt.values import entity_error
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of
 from tests.unit.entities.entity_box import BOX, OTHER, ask, writes_box
@@ -127,7 +127,7 @@ def test_poll_without_a_timeout_is_kept_only_while_its_caller_waits(
     host, caller = pair
     poll = park(host, caller, 1)
     host.cluster.until(lambda: poll.attempt == 3)
-    caller.host.client.close(poll)
+    caller.host.caller.close(poll)
     host.cluster.settle()
 
 
@@ -204,7 +204,7 @@ def test_driver_serves_polls_and_refusals(
         assert (yield from failure_of(refused(me, 1))).error == entity_error.Refused("not now")
         yield from add(me, 1)
         assert (yield from me.receive()) == 2
-        assert runtime.current_driver().host.client.has_only_long_polls
+        assert runtime.current_driver().host.caller.has_only_long_polls
         yield from entity.restart(me)
         return (yield from me.receive())
 

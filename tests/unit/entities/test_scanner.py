@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshrt.entities.rules.scanner import MAX_TIMER_POLLS, Scanner
-from meshrt.entities.store.interface import NEVER, Cursor, Queue, Scan
+from meshrt.store.interface import NEVER, Cursor, Queue, Scan
 
 CASTS, TIMERS = Queue("Box", False), Queue("Box", True)
 

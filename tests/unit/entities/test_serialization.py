@@ -17,7 +17,7 @@ from meshrt.entities.rules.serialization import (
     encode_state,
     encode_term,
 )
-from meshrt.node.wire.terms import TermCodec, UnknownType, Unsendable
+from meshrt.terms.codec import TermCodec, UnknownType, Unsendable
 from tests.unit.entities.two_builds import (
     INNER_FIELD,
     NEW_VARIANT,

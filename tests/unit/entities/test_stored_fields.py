@@ -8,7 +8,7 @@ import msgpack
 import pytest
 
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.node.wire.terms import STRUCT
+from meshrt.terms.codec import STRUCT
 from meshrt.values import NONE, Struct
 
 

@@ -15,8 +15,6 @@ from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.turn import RUNNING
-from meshrt.entities.store.interface import NEVER
-from meshrt.entities.store.sqlite import SqliteStore
 from meshrt.observe import health
 from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job
@@ -24,6 +22,8 @@ from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.scheduler import PREEMPTED, scheduler
 from meshrt.process.scheduling import preemption
 from meshrt.std import entity
+from meshrt.store.interface import NEVER
+from meshrt.store.sqlite import SqliteStore
 from meshrt.values import Ok, Panic, Some, entity_error
 from tests.support.blocked_call import BlockedCall
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of
@@ -90,7 +90,7 @@ def test_job_outside_of_a_handler_needs_no_id(counter: EntityType) -> None:
 
 def test_cast_whose_call_crashes_nodes_is_set_aside(counter: EntityType) -> None:
     def ask(me: Process, count: int) -> Steps:
-        client = runtime.current_driver().host.client
+        client = runtime.current_driver().host.caller
 
         def crash_owners(call: Any, _now: float) -> None:
             call.has_crashed_owners = True

@@ -22,11 +22,11 @@ from meshrt.entities.rules.serialization import (
 )
 from meshrt.entities.rules.turn import Behaviour, Handler, State, Turn
 from meshrt.multicore import serialization as multicore
-from meshrt.node.wire import terms
-from meshrt.node.wire.messages import ProtocolError
-from meshrt.node.wire.terms import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
 from meshrt.python.classes import MeshType
 from meshrt.python.thread_copy import copy_for_thread
+from meshrt.terms import codec as terms
+from meshrt.terms.codec import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
+from meshrt.terms.primitives import ProtocolError
 from meshrt.values import Atom, equal, hash_value, inspect, order, update
 from meshrt.workflows import execution
 from tests.unit.entities.two_builds import INNER_FIELD, OLD, OUTER_FIELDS, RETYPED, Build

@@ -13,9 +13,9 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.protocol import MAX_STATE
 from meshrt.entities.rules.view import View
-from meshrt.entities.store.interface import REWRITE
 from meshrt.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.store.interface import REWRITE
 from meshrt.values import NONE, Panic, Some, Struct
 from meshrt.values.decimal import decimal_of
 from meshrt.values.sql_strings import NULL

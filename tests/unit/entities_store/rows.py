@@ -7,8 +7,8 @@ from typing import Any
 
 import trio
 
-from meshrt.entities.store import view_catalogue
-from meshrt.entities.store.interface import (
+from meshrt.store import view_catalogue
+from meshrt.store.interface import (
     Claim,
     Column,
     Commit,
@@ -22,7 +22,7 @@ from meshrt.entities.store.interface import (
     ViewChanges,
     ViewDefinition,
 )
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.tables import SqlStore
 
 SHARD = "shard:Cart:1"
 OTHER_SHARD = "shard:Cart:2"

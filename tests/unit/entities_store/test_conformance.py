@@ -1,4 +1,4 @@
-"""The behaviour that `meshrt.entities.store.interface` requires, checked on every store."""
+"""The behaviour that `meshrt.store.interface` requires, checked on every store."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities.store import view_catalogue, view_hosts
-from meshrt.entities.store.interface import (
+from meshrt.store import view_catalogue, view_hosts
+from meshrt.store.interface import (
     ID_LIFETIME,
     NEVER,
     READ_BYTES,
@@ -34,10 +34,10 @@ from meshrt.entities.store.interface import (
     ViewDefinition,
     encode_key,
 )
-from meshrt.entities.store.opening import memory_store
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.opening import memory_store
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.store.tables import SqlStore
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.entities.store import view_catalogue
-from meshrt.entities.store.interface import (
+from meshrt.store import view_catalogue
+from meshrt.store.interface import (
     NEVER,
     Column,
     Member,
@@ -20,11 +20,11 @@ from meshrt.entities.store.interface import (
     ViewDefinition,
     encode_key,
 )
-from meshrt.entities.store.opening import memory_store
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import CLEARED_TABLES, SqlStore
-from meshrt.entities.store.view_catalogue import Cursor
+from meshrt.store.opening import memory_store
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import CLEARED_TABLES, SqlStore
+from meshrt.store.view_catalogue import Cursor
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.entities_store.rows import (
     OTHER_SHARD,

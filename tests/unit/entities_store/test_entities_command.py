@@ -16,7 +16,7 @@ from meshc.cli import main
 from meshc.cli.term_text import term_text
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     Commit,
     Key,
     Member,
@@ -25,9 +25,9 @@ from meshrt.entities.store.interface import (
     StateRow,
     encode_key,
 )
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import SqlStore
 from meshrt.values import NONE, Atom, Some
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map

@@ -24,8 +24,8 @@ from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.store import view_catalogue, view_hosts
-from meshrt.entities.store.interface import (
+from meshrt.store import view_catalogue, view_hosts
+from meshrt.store.interface import (
     DELETE,
     NEVER,
     Commit,
@@ -41,9 +41,9 @@ from meshrt.entities.store.interface import (
     decode_key,
     encode_key,
 )
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import SqlStore
 from tests.unit.entities_store.rows import CENTS, published_view
 
 CART = "Main.Cart"

@@ -27,8 +27,8 @@ import trio
 from meshrt.entities.admission import BuildRefused
 from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.schemas.start_up import permit_migration
-from meshrt.entities.store import schema, tables
-from meshrt.entities.store.interface import (
+from meshrt.store import schema, tables
+from meshrt.store.interface import (
     Member,
     Queue,
     StoreError,
@@ -36,11 +36,11 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
     encode_key,
 )
-from meshrt.entities.store.opening import existing_store
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.schema import SCHEMA_VERSION
-from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.opening import existing_store
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.store.tables import SqlStore
 from tests.support import forking
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
@@ -79,8 +79,8 @@ WHERE conname ~ '^_mesh_store' ORDER BY 1"""
 # An OS process that kills itself before statement number `argv[2]` of the migration's transaction.
 KILLED_MIGRATION = """
 import os, sys
-from meshrt.entities.store import schema
-from meshrt.entities.store.sqlite_database import Database
+from meshrt.store import schema
+from meshrt.store.sqlite_database import Database
 
 database, started = Database(sys.argv[1], read_only=False), []
 

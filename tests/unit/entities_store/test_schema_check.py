@@ -22,7 +22,8 @@ from meshrt.entities.schemas import search, step
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.schemas.tasks import Rounds, Task, complete
-from meshrt.entities.store.interface import (
+from meshrt.schema.model import Schema
+from meshrt.store.interface import (
     REWRITE,
     Commit,
     JournalRow,
@@ -35,11 +36,10 @@ from meshrt.entities.store.interface import (
     StoreUnavailable,
     encode_key,
 )
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.sqlite import SqliteStore
-from meshrt.entities.store.tables import SqlStore
-from meshrt.node.wire.terms import LIST, RETIRED_FIELDS, STRUCT, VARIANT
-from meshrt.schema.model import Schema
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.sqlite import SqliteStore
+from meshrt.store.tables import SqlStore
+from meshrt.terms.codec import LIST, RETIRED_FIELDS, STRUCT, VARIANT
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation

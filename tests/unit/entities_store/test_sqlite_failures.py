@@ -18,18 +18,18 @@ import trio
 import trio.testing
 
 from meshrt import log
-from meshrt.entities.store import sqlite, sqlite_database
-from meshrt.entities.store.interface import (
+from meshrt.store import sqlite, sqlite_database
+from meshrt.store.interface import (
     Commit,
     Member,
     StateRow,
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.entities.store.opening import configured_store
-from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
-from meshrt.entities.store.sqlite_database import frame
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.opening import configured_store
+from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.store.sqlite_database import frame
+from meshrt.store.tables import SqlStore
 
 MEMBER = Member(1, "a@host:1", ("Cart",))
 NOBODY = 65534

@@ -13,10 +13,10 @@ from unittest.mock import Mock, mock_open, patch
 
 import pytest
 
-from meshrt import program
 from meshrt.launcher.node import FORBIDS_RESTART, IS_UNWATCHED
 from meshrt.launcher.run import DUMP_SIGNAL, Run
 from meshrt.launcher.watchdog import Activity, AwakeClock, Watchdog
+from meshrt.program import startup as program
 from meshrt.std.debug import break_
 from meshrt.system.run_mode import RUN_MODE
 from tests.unit.launcher.fake_nodes import FakeNodes, fake_nodes

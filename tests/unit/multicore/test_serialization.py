@@ -12,7 +12,7 @@ import pytest
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import Inputs, discover
-from meshrt.loader import install
+from meshrt.loading.loader import install
 from meshrt.multicore import serialization
 from meshrt.multicore.serialization import NotPortable, decode, encode, is_portable
 from meshrt.process import NULL_PID, Process, Suspending, scheduler

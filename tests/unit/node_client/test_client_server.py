@@ -30,7 +30,7 @@ from meshrt.node.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, 
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.program import run
+from meshrt.program.startup import run
 from tests.unit.node_client.fake_connection import FakeConnection
 
 

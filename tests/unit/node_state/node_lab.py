@@ -11,7 +11,8 @@ from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.session import Rejection
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.connection import Connection, PeerInfo
-from meshrt.node.wire.messages import Call, Entry, Message, PidTriple, RegistrySync, Request
+from meshrt.node.wire.messages import Call, Entry, Message, RegistrySync, Request
+from meshrt.terms.primitives import PidTriple
 
 E = TypeVar("E", bound=do.Effect)
 M = TypeVar("M", bound=Message)

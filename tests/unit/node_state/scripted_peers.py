@@ -11,12 +11,13 @@ import trio
 from meshrt.node import api
 from meshrt.node.driver import Node
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.messages import Message, PidTriple, RegistrySync, Send
+from meshrt.node.wire.messages import Message, RegistrySync, Send
 from meshrt.node.wire.outbox import NO_OUTBOX
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
-from meshrt.program import run
+from meshrt.program.startup import run
+from meshrt.terms.primitives import PidTriple
 
 Steps = Generator[Any, Any, None]
 

@@ -9,7 +9,6 @@ from threading import Thread
 import pytest
 
 from meshrt.node.driver import Node
-from meshrt.node.wire.messages import PidTriple
 from meshrt.observe import mailbox_watch
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core import dead_letters
@@ -18,6 +17,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, dead
 from meshrt.python.pid_handle import PidHandle
 from meshrt.std import timer
+from meshrt.terms.primitives import PidTriple
 from tests.unit.node_state.scripted_peers import Line, Steps, with_peers
 
 clear = Service("Main.Till").cast("clear", lambda _me, state: state)

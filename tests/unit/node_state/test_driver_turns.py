@@ -12,9 +12,10 @@ import trio.testing
 from meshrt.node.driver import Node
 from meshrt.node.remote_pid import RemotePid
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.messages import CallReply, Message, PidTriple, Ping, Pong, Send
+from meshrt.node.wire.messages import CallReply, Message, Ping, Pong, Send
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import Panic
 from tests.unit.node_wire.frames import make_codec
 

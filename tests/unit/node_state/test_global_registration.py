@@ -13,7 +13,6 @@ from meshrt.node.state.name_ballots import Ballot, Ballots
 from meshrt.node.wire.messages import (
     HomeReply,
     Message,
-    PidTriple,
     RegisterAbort,
     RegisterAtHome,
     RegisterCommit,
@@ -25,6 +24,7 @@ from meshrt.node.wire.messages import (
     UnregisterAtHome,
     WireReason,
 )
+from meshrt.terms.primitives import PidTriple
 from tests.unit.node_state.node_lab import CREATION, NAME, SETTINGS, FakeConnection, Lab, entry
 
 LOW, HIGH = "a@h", "z@h"

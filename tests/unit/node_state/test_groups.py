@@ -10,8 +10,7 @@ from meshrt.node import responsiveness
 from meshrt.node.driver import Node
 from meshrt.node.receiving import receive
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.messages import CallReply, PidTriple, Request, Send, SendMany
-from meshrt.node.wire.terms import TermCodec
+from meshrt.node.wire.messages import CallReply, Request, Send, SendMany
 from meshrt.process import groups
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.core.commit_hook import defer_until_commit
@@ -19,6 +18,8 @@ from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import spawn
 from meshrt.std import group
+from meshrt.terms.codec import TermCodec
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import List, Panic
 from meshrt.web.websocket import backpressure, connection_ids, rooms
 from tests.unit.node_state.scripted_peers import Line, Steps, with_peers

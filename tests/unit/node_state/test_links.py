@@ -15,7 +15,6 @@ from meshrt.node.wire.messages import (
     Message,
     Monitor,
     MonitorExit,
-    PidTriple,
     RegistrySync,
     Send,
     SendMany,
@@ -23,6 +22,7 @@ from meshrt.node.wire.messages import (
     Unlinked,
     WireReason,
 )
+from meshrt.terms.primitives import PidTriple
 from tests.unit.node_state.node_lab import CREATION, NAME, FakeConnection, Lab, entry
 
 PEER = "p@h"

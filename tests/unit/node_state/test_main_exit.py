@@ -11,7 +11,7 @@ from meshrt.node import api
 from meshrt.process import groups
 from meshrt.process.behaviours.subscriptions import FEEDS, NODES, Feed, subscribe
 from meshrt.process.core.process import Process
-from meshrt.program import run
+from meshrt.program.startup import run
 from tests.unit.node_state.scripted_peers import Steps
 
 Action = Callable[[Process], object]

@@ -7,7 +7,8 @@ from hypothesis import strategies as st
 
 from meshrt.node.state.name_locks import NameLocks
 from meshrt.node.state.name_table import NameTable, conflict_order
-from meshrt.node.wire.messages import Entry, PidTriple
+from meshrt.node.wire.messages import Entry
+from meshrt.terms.primitives import PidTriple
 from tests.unit.node_state.node_lab import entry
 
 ONE, TWO, THREE = ("a@h", 1), ("b@h", 1), ("a@h", 2)

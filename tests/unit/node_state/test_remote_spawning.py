@@ -7,7 +7,8 @@ import pytest
 from meshrt.node.state import effects as do
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.spawns import find_function
-from meshrt.node.wire.messages import Exit, PidTriple, Spawn, SpawnReply, WireReason
+from meshrt.node.wire.messages import Exit, Spawn, SpawnReply, WireReason
+from meshrt.terms.primitives import PidTriple
 from tests.unit.node_state.node_lab import SETTINGS, FakeConnection, Lab
 
 PEER = "p@h"

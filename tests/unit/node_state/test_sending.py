@@ -11,11 +11,12 @@ from meshrt.node.sending import Sender
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
-from meshrt.node.wire.messages import MAX_MESSAGE, Message, PidTriple, Send
+from meshrt.node.wire.messages import MAX_MESSAGE, Message, Send
 from meshrt.node.wire.outbox import MAX_MESSAGES, SMALL_TERM
-from meshrt.node.wire.terms import TermCodec
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.terms.codec import TermCodec
+from meshrt.terms.primitives import PidTriple
 from meshrt.values import Panic
 
 NAME, CREATION = "p@h", 9

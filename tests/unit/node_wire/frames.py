@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, SendMany
-from meshrt.node.wire.terms import TermCodec
+from meshrt.terms.codec import TermCodec
 
 
 def make_codec() -> MessageCodec:

@@ -30,10 +30,10 @@ from meshrt.node.wire import (
     messages,
     names,
     outbox,
-    terms,
     transport,
 )
 from meshrt.system.settings import CLUSTER_ANSWER_MS, CLUSTER_PORT, CLUSTER_RETENTION_MS
+from meshrt.terms import codec as terms
 from tests.docs.code_blocks import EXPECTED_STDERR
 from tests.support.environment import only_variables
 

@@ -15,7 +15,7 @@ from meshrt.node.wire.cookies import NoCookie, configured_cookie, privacy_violat
 from meshrt.node.wire.dialling import TransportConfig
 from meshrt.node.wire.handshake import Acceptor, HandshakeFailed, Identity, Initiator
 from meshrt.node.wire.peer_log import Reporter
-from meshrt.node.wire.terms import TermCodec
+from meshrt.terms.codec import TermCodec
 from tests.support.environment import only_variables
 
 

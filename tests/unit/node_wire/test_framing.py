@@ -26,10 +26,8 @@ from meshrt.node.wire.messages import (
     Message,
     NameStatus,
     PeerList,
-    PidTriple,
     Ping,
     Pong,
-    ProtocolError,
     RegisterVote,
     RegistrySync,
     Request,
@@ -41,7 +39,8 @@ from meshrt.node.wire.messages import (
     Unregister,
     WireReason,
 )
-from meshrt.node.wire.terms import MAX_ARRAY, Unsendable
+from meshrt.terms.codec import MAX_ARRAY, Unsendable
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import Some
 from tests.support.tiers import examples
 from tests.unit.node_wire.frames import drain, each, make_codec, never

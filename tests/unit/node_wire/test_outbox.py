@@ -11,18 +11,10 @@ from hypothesis import strategies as st
 
 from meshrt.node.wire.codec import message_of
 from meshrt.node.wire.framing import MANY, ONE, FrameReader, FrameWriter
-from meshrt.node.wire.messages import (
-    Demonitor,
-    Link,
-    Message,
-    PidTriple,
-    Ping,
-    ProtocolError,
-    Send,
-    SendMany,
-)
+from meshrt.node.wire.messages import Demonitor, Link, Message, Ping, Send, SendMany
 from meshrt.node.wire.outbox import MAX_MESSAGES, NO_OUTBOX, SMALL_TERM
-from meshrt.node.wire.terms import MAX_ARRAY, Unsendable
+from meshrt.terms.codec import MAX_ARRAY, Unsendable
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from tests.support.tiers import examples
 from tests.unit.node_wire.frames import drain, each, make_codec, never
 

@@ -8,8 +8,9 @@ import pytest
 
 from meshrt.node.wire.connection import EXTENDED
 from meshrt.node.wire.handshake import Acceptor, Identity, Initiator
-from meshrt.node.wire.messages import CookieProofs, ProtocolError
+from meshrt.node.wire.messages import CookieProofs
 from meshrt.node.wire.reauthentication import GRACE_CHECKS, Reauthentication
+from meshrt.terms.primitives import ProtocolError
 
 Pair = tuple[Reauthentication, Reauthentication]
 

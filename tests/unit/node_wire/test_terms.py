@@ -10,9 +10,9 @@ from typing import Any
 import msgpack
 import pytest
 
-from meshrt.node.wire import terms
-from meshrt.node.wire.messages import PidTriple, ProtocolError
-from meshrt.node.wire.terms import MAX_ARRAY, MAX_ATOMS, TermCodec, UnknownType, Unsendable
+from meshrt.terms import codec as terms
+from meshrt.terms.codec import MAX_ARRAY, MAX_ATOMS, TermCodec, UnknownType, Unsendable
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import EQUAL, NONE, Atom, Err, List, Map, Ok, Range, Set, Some, Struct, Variant
 from meshrt.values.collections.queue import Queue
 from meshrt.values.decimal import decimal_of

@@ -14,12 +14,12 @@ from meshc.cli.commands.observe import overview_lines, with_backlogs
 from meshrt.entities.memory import measure_entities
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.turn import Behaviour, State
-from meshrt.entities.store.interface import Key, encode_key
 from meshrt.node.client_server import ClientServer
 from meshrt.node.observe_queries import handle_query
 from meshrt.observe import overview
 from meshrt.observe.memory import Meter
 from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.store.interface import Key, encode_key
 
 
 def entity(name: str, key: Key, size: int) -> Activation:

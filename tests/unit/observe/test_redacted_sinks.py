@@ -15,17 +15,18 @@ from meshrt.entities.rules.failure_log import entity_name
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Turn
-from meshrt.entities.store.interface import encode_key
 from meshrt.node import admin_client
 from meshrt.node.remote_pid import MAX_REASON_LENGTH, text_to_wire
-from meshrt.node.wire.messages import CallReply, NameStatus, PidTriple, StatusReply
+from meshrt.node.wire.messages import CallReply, NameStatus, StatusReply
 from meshrt.observe.health import CHECKS, Check
 from meshrt.observe.metrics import Metric
 from meshrt.observe.tracing.spans import Span, clip, parse_context, take_finished
 from meshrt.process.core.run_state import clear_run_state
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.python.convert import Mismatch, wrong
+from meshrt.store.interface import encode_key
 from meshrt.system.redaction import abbreviate, redact
+from meshrt.terms.primitives import PidTriple
 from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic
 from meshrt.web.http import admin

@@ -27,7 +27,7 @@ from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.sockets.reactor import current_reactor
 from meshrt.sql import pool
 from meshrt.web.http.connection import HttpConnection, Server
@@ -515,7 +515,7 @@ def test_entity_metrics_count_timeouts_and_released_shards(monkeypatch: pytest.M
             yield from wait_call(me, 1, timeout=1)
         waiting[0].send(None)
         driver = runtime.current_driver()
-        yield from until(me, lambda: not driver.host.client.calls)
+        yield from until(me, lambda: not driver.host.caller.calls)
         driver.host.is_closed = True
         driver.host.rebalance(monotonic())
         yield from me.trio(driver.until, lambda: not driver.host.held)

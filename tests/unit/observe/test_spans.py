@@ -21,7 +21,7 @@ from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.service import Service, call_within, requester
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.suspending import Suspending
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.sql import spans as sql_spans
 from meshrt.sql.sqlite.session import connect
 from meshrt.web.client import spans as client_spans
@@ -208,8 +208,8 @@ def test_nothing_is_imported_if_tracing_is_off() -> None:
     script = """
 import sys, meshrt.std.trace, meshrt.continuity.api, meshrt.python.thread, meshrt.sql.sqlite.session
 import meshrt.web.http.server, meshrt.web.websocket.server, meshrt.web.client.streams
-import meshrt.program
-meshrt.program.run(lambda me: None)
+import meshrt.program.startup
+meshrt.program.startup.run(lambda me: None)
 print([name for name in sys.modules if "observe.tracing" in name or "opentelemetry" in name])
 """
     assert subprocess.check_output([sys.executable, "-c", script], text=True) == "[]\n"

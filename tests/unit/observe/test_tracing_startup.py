@@ -12,7 +12,7 @@ import pytest
 from meshrt.observe.tracing import collector, startup
 from meshrt.process.behaviours.service import Service
 from meshrt.process.core.run_state import clear_run_state
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.system import tracing_switch
 from meshrt.values.panic import StartupFailure
 

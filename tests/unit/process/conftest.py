@@ -50,7 +50,7 @@ def program(
     """
 
     def start(source: str, *, halt: bool = False, **given: Any) -> RunResult:
-        from meshrt.program import run
+        from meshrt.program.startup import run
 
         names = load(source)
         names.update(given)
@@ -68,7 +68,7 @@ def in_own_process() -> Callable[..., subprocess.Popen[str]]:
     """Return a function that starts a program in a subprocess, which exits with `run`'s status."""
 
     def start(source: str, call: str = "run(main)", **options: Any) -> subprocess.Popen[str]:
-        imports = "import sys\nfrom meshrt.program import run"
+        imports = "import sys\nfrom meshrt.program.startup import run"
         text = f"{PRELUDE}\n{imports}\n{source}\nsys.exit({call})\n"
         options.setdefault("stdout", subprocess.PIPE)
         options.setdefault("stderr", subprocess.PIPE)

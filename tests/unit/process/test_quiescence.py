@@ -17,7 +17,7 @@ from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import thread_offload
-from meshrt.program import run
+from meshrt.program.startup import run
 from meshrt.python import asyncio as asyncio_calls
 from meshrt.python.threaded_context_managers import run_with_manager
 from meshrt.sql.sqlite.session import connect

@@ -90,7 +90,7 @@ def test_server_exits_normally_with_closed_stdout_and_unread_stderr(
 # The program could become a server, but never does.
 COMMAND = """
 import os
-from meshrt.loader import declare_server, start_logging
+from meshrt.loading.loader import declare_server, start_logging
 from meshrt.process import lifecycle
 from meshrt.std.prelude import println
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.loader import ProgramFinder
+from meshrt.loading.loader import ProgramFinder
 from meshrt.python.name_lookup import package
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Panic

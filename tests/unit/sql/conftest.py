@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.program import run
+from meshrt.program.startup import run
 from tests.support.postgres.databases import connect
 
 

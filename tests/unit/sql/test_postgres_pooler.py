@@ -10,7 +10,7 @@ import pytest
 pytest.importorskip("psycopg")
 
 from meshrt.process import Suspending
-from meshrt.sql import migrations
+from meshrt.program import migrations
 from meshrt.std import pg
 from meshrt.values import Err, List, Ok, display
 from tests.support.postgres.databases import run

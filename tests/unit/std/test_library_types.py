@@ -12,7 +12,7 @@ import pytest
 
 from meshrt.json.encode import json_value
 from meshrt.library.types import LIBRARY_TYPES
-from meshrt.node.wire.terms import TermCodec, Unsendable
+from meshrt.terms.codec import TermCodec, Unsendable
 from meshrt.values import (
     display,
     equal,

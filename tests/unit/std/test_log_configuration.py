@@ -37,7 +37,7 @@ def test_invalid_entry_is_rejected(entry: str, monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_invalid_format_stops_the_program_before_it_is_imported() -> None:
-    code = "from meshrt.program import start; raise SystemExit(start('this', uses_processes=False))"
+    code = "from meshrt.program.startup import start; exit(start('this', uses_processes=False))"
     done = python(code, MESH_LOG_FORMAT="xml")
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == "MESH_LOG_FORMAT must be `text` or `json`, not `xml`\n"
@@ -59,7 +59,7 @@ log.report("error", "mesh.app", "enabled again")
 def test_uncaught_python_exceptions_and_fatal_errors_are_json() -> None:
     code = """
 import sys, threading
-from meshrt.loader import start_logging
+from meshrt.loading.loader import start_logging
 from meshrt.system.stdio import exit_on_write_error
 start_logging()
 class Leaky:
@@ -106,7 +106,8 @@ log.write("error", "", '{"price":1.5}')
 def test_json_lines_escape_a_newline_once_and_hide_passwords() -> None:
     code = r"""
 import logging
-from meshrt import loader, log
+from meshrt import log
+from meshrt.loading import loader
 loader.start_logging()
 text = "one\ntwo\x9b postgres://ann:secret@db"
 log.report("error", "mesh.crash", text, fields={"state": text, "stack": [text]})
@@ -122,7 +123,8 @@ logging.warning(text)
 def test_early_warning_of_a_library_does_not_change_the_format_of_a_program() -> None:
     code = """
 import logging
-from meshrt import loader, log
+from meshrt import log
+from meshrt.loading import loader
 loader.start_logging()
 logging.warning("early")
 log.report("error", "mesh.crash", "no tea", details=["  in main"])

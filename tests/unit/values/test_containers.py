@@ -11,10 +11,10 @@ import pytest
 from meshc.cli.term_text import term_text
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.serialization import NotPortable, decode, encode
-from meshrt.node.wire.terms import TermCodec
 from meshrt.observe.value_preview import preview
 from meshrt.process.core.sendable import sendable
 from meshrt.python.thread_copy import copy_for_thread
+from meshrt.terms.codec import TermCodec
 from meshrt.testing.diff import difference
 from meshrt.testing.exact_printer import format_exactly
 from meshrt.testing.snapshots import take_snapshot

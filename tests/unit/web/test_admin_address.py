@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from meshrt.program import run
+from meshrt.program.startup import run
 
 
 def test_missing_package_stops_the_start_with_one_line(

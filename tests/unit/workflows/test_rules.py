@@ -10,7 +10,7 @@ import pytest
 
 from meshrt.entities.bulk.verification import StoredEntity
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.store.interface import JournalRow
+from meshrt.store.interface import JournalRow
 from meshrt.workflows.admin import integrity
 from meshrt.workflows.rules import lifecycle, limits
 from meshrt.workflows.rules import record as states

@@ -9,10 +9,10 @@ import pytest
 
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
-from meshrt.entities.store.interface import NEVER
 from meshrt.process import Process
 from meshrt.std import entity
 from meshrt.std.prelude import println
+from meshrt.store.interface import NEVER
 from meshrt.values import Err, Ok, Panic, workflow_error
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client

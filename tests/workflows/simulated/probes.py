@@ -138,7 +138,7 @@ def _select(sql: str) -> list[Any]:
 
 def _records() -> Iterator[tuple[tuple[str, str], Any]]:
     from meshrt.entities.rules.serialization import decode_term
-    from meshrt.entities.store.interface import decode_key
+    from meshrt.store.interface import decode_key
     from meshrt.workflows.rules.record import Record
 
     tables = "_mesh_store_runs JOIN _mesh_store_states AS entity USING (type, key)"
@@ -226,7 +226,7 @@ def _leftovers() -> Iterator[str]:
 
 def _observe(commit: Any) -> None:
     from meshrt.entities.rules.serialization import decode_term
-    from meshrt.entities.store.interface import decode_key
+    from meshrt.store.interface import decode_key
 
     for message in commit.messages:
         if (message.type, message.handler) == ("@step", "start"):
@@ -240,7 +240,7 @@ def _observe(commit: Any) -> None:
 async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: Any) -> Any:
     import trio
 
-    from meshrt.entities.store.interface import decode_key
+    from meshrt.store.interface import decode_key
 
     _observe(commit)
     if not any(commit[1 : commit._fields.index("claim")]):
@@ -266,8 +266,8 @@ async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: An
 
 def install(removed: str, has_faults: bool) -> None:
     """Instrument the calling machine, and remove "fence", "deduplication" or "retention"."""
-    from meshrt.entities.rules.client import Client
-    from meshrt.entities.store.sqlite import SqliteStore
+    from meshrt.entities.rules.caller import Caller
+    from meshrt.store.sqlite import SqliteStore
     from meshrt.workflows import attempt
     from meshrt.workflows.rules import limits
     from meshrt.workflows.rules.lifecycle import Lifecycle
@@ -277,10 +277,10 @@ def install(removed: str, has_faults: bool) -> None:
     else:
         entity_probes.economize()
     attempt._FIRST_BACKOFF, limits._WINDOW = 50, _RATE_WINDOW
-    perform, start = SqliteStore.commit, Client.start
+    perform, start = SqliteStore.commit, Caller.start
     advance, block = Lifecycle.advance, Lifecycle._block
 
-    def start_call(self: Client, call: Any, now: float) -> None:
+    def start_call(self: Caller, call: Any, now: float) -> None:
         if call.is_retained:
             if call.fields[5] in _requests:
                 _seen.add("repeated call")
@@ -303,4 +303,4 @@ def install(removed: str, has_faults: bool) -> None:
         block(self, error)
 
     SqliteStore.commit = lambda self, commit: _commit(perform, self, commit)
-    Client.start, Lifecycle.advance, Lifecycle._block = start_call, advance_run, block_run
+    Caller.start, Lifecycle.advance, Lifecycle._block = start_call, advance_run, block_run

@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple, TypeVar, get_type_hints
 
 import trio
 
-from meshrt.entities.store.interface import (
+from meshrt.store.interface import (
     ID_LIFETIME,
     NEVER,
     READ_BYTES,
@@ -23,6 +23,7 @@ from meshrt.entities.store.interface import (
     JournalRow,
     Loaded,
     Member,
+    MembershipSnapshot,
     Message,
     MessageCount,
     Queue,
@@ -35,9 +36,8 @@ from meshrt.entities.store.interface import (
     StoreError,
     StoreFailure,
     StoreUnavailable,
-    View,
 )
-from meshrt.entities.store.schema import SCHEMA_VERSION
+from meshrt.store.schema import SCHEMA_VERSION
 
 Row = tuple[Any, ...]
 Statement = tuple[str, Sequence[Any]]
@@ -514,7 +514,9 @@ class SqlStore(Store, ABC):
 
     # Members.
 
-    async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
+    async def view(
+        self, version: object, member: int = 0, is_durable: bool = False
+    ) -> MembershipSnapshot:
         sql = MEMBERS.format(now=self.NOW)
         rows = await self.select_durably(member if is_durable else 0, sql)
         if not rows or rows[0][0] is None:
@@ -526,7 +528,9 @@ class SqlStore(Store, ABC):
             claims = [Claim(*row[:3], bool(row.released)) for row in self.records(_ClaimRow, rows)]
             rows = await self.select_durably(member, sql)
         members = self.records(_MemberRow, [row[2:] for row in rows if row[2] is not None])
-        return View([self._member(row) for row in members], current, claims, rows[0][1])
+        return MembershipSnapshot(
+            [self._member(row) for row in members], current, claims, rows[0][1]
+        )
 
     def _member(self, row: _MemberRow) -> Member:
         types, unreachable = _decode_list(row.types, str), _decode_list(row.unreachable, int)

@@ -108,7 +108,7 @@ class Claim(NamedTuple):
     released: bool
 
 
-class View(NamedTuple):
+class MembershipSnapshot(NamedTuple):
     """The members and the claims. The members are at least as recent as the claims.
 
     Attributes:
@@ -451,7 +451,9 @@ class Store(Protocol):
         and the result is None. Concurrent joins are serialized.
         """
 
-    async def view(self, version: object, member: int = 0, is_durable: bool = False) -> View:
+    async def view(
+        self, version: object, member: int = 0, is_durable: bool = False
+    ) -> MembershipSnapshot:
         """Return the members, and the claims unless `version` is current. None is never current.
 
         If `member` is the id of a present or former member, a view with claims shows only durable

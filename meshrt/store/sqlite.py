@@ -19,8 +19,8 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 import meshrt
-from meshrt.entities.store import schema, tables
-from meshrt.entities.store.interface import (
+from meshrt.store import schema, tables
+from meshrt.store.interface import (
     NEVER,
     READ_BYTES,
     Address,
@@ -35,24 +35,24 @@ from meshrt.entities.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.entities.store.sqlite_database import HEADER, MEMORY, Database, frame
-from meshrt.entities.store.tables import Record, Row, SqlStore, Statement
+from meshrt.store.sqlite_database import HEADER, MEMORY, Database, frame
+from meshrt.store.tables import Record, Row, SqlStore, Statement
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.forking import close_on_fork
 
 if TYPE_CHECKING:
-    from meshrt.entities.store.sqlite_database import Reply, Step
+    from meshrt.store.sqlite_database import Reply, Step
 
     Request = tuple[bool, Sequence[Step], int]
     """The arguments of `Database.run`."""
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.entities.store.view_tables",)
+__mesh_preload__ = ("meshrt.store.view_tables",)
 
 _CHILD: Final = """\
 import sys
 sys.path.append(sys.argv[1])
-from meshrt.entities.store.sqlite_database import serve
+from meshrt.store.sqlite_database import serve
 serve(sys.argv[2])
 """
 
@@ -411,7 +411,7 @@ def creation() -> list[str]:
 
 
 def _states_with_views(commit: Commit) -> list[Step]:
-    from meshrt.entities.store.view_tables import SQLITE
+    from meshrt.store.view_tables import SQLITE
 
     age, marks = commit.member.age, {view.type: view.id for view in commit.views}
     rows = [(*row, age, marks.get(row.type, 0)) for row in commit.states]

@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from meshrt.process import Suspending
-from meshrt.program import run as run_process
+from meshrt.program.startup import run as run_process
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import parameter
 from meshrt.sql.handle import Handle, Nested, message, release

@@ -28,8 +28,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.entities.store import schema, tables
-from meshrt.entities.store.interface import (
+from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
+from meshrt.store import schema, tables
+from meshrt.store.interface import (
     NEVER,
     READ_BYTES,
     Address,
@@ -41,14 +42,13 @@ from meshrt.entities.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.entities.store.tables import Row, SqlStore, Statement
-from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
+from meshrt.store.tables import Row, SqlStore, Statement
 
 if TYPE_CHECKING:
-    from meshrt.entities.store.postgres_connection import Connection
+    from meshrt.store.postgres_connection import Connection
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.entities.store.view_tables",)
+__mesh_preload__ = ("meshrt.store.view_tables",)
 
 # The hosts and the database of a URL. The pattern is strict, so that it never takes a part of a
 # password with unescaped characters for them.
@@ -57,7 +57,7 @@ _LOCATION: Final = re.compile(
     r"((?:(?:[\w.-]++|\[[0-9a-fA-F:]+\])(?::[0-9]+)?,?)+/[\w.%-]+)(?:\?[^@]*)?"
 )
 
-_DRIVER: Final = "meshrt.entities.store.postgres_connection"
+_DRIVER: Final = "meshrt.store.postgres_connection"
 
 # The time for which a statement waits for a lock, in milliseconds. The first applies while other
 # work of the node waits for the connection.
@@ -435,7 +435,7 @@ def _write_states(states: str, mark: str = "0") -> str:
 
 
 def _states_with_views(commit: Commit, parameters: _Parameters) -> dict[str, str]:
-    from meshrt.entities.store.view_tables import POSTGRES
+    from meshrt.store.view_tables import POSTGRES
 
     parts, marks = {}, ""
     # Each order of the views would be a statement to prepare.

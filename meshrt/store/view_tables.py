@@ -15,9 +15,9 @@ from typing import Any, Final
 
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
-from meshrt.entities.store.interface import ViewChanges, ViewDefinition, decode_key
-from meshrt.entities.store.schema import POSTGRES_NAMESPACE
-from meshrt.entities.store.tables import Row, SqlStore, Statement
+from meshrt.store.interface import ViewChanges, ViewDefinition, decode_key
+from meshrt.store.schema import POSTGRES_NAMESPACE
+from meshrt.store.tables import Row, SqlStore, Statement
 
 PREFIX: Final = "_mesh_store_view_"
 """The start of the name of a view's table. Its id follows."""

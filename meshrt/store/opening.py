@@ -14,15 +14,15 @@ from typing import Final
 import trio
 
 from meshrt import log
-from meshrt.entities.store.interface import Commit, Receipt, StoreError, StoreFailure
-from meshrt.entities.store.postgres import PostgresStore
-from meshrt.entities.store.schema import SCHEMA_VERSION
-from meshrt.entities.store.sqlite import SqliteProcessStore, SqliteStore
-from meshrt.entities.store.sqlite_database import MEMORY
-from meshrt.entities.store.tables import SqlStore
-from meshrt.loader import package_name
+from meshrt.loading.loader import package_name
 from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire.names import InvalidName
+from meshrt.store.interface import Commit, Receipt, StoreError, StoreFailure
+from meshrt.store.postgres import PostgresStore
+from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.store.sqlite_database import MEMORY
+from meshrt.store.tables import SqlStore
 from meshrt.system.ownership import is_planted
 from meshrt.system.settings import CONNECT, DISCOVERY_SEED, PEERS, STORE, Setting
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Final
 
-from meshrt.entities.store.tables import SqlStore
+from meshrt.store.tables import SqlStore
 
 _REGISTER: Final = """
 INSERT INTO _mesh_store_view_hosts SELECT id, column1, column2, column3

@@ -61,8 +61,8 @@ import msgpack
 
 from meshrt.calendar.civil import from_microseconds, in_range, to_microseconds
 from meshrt.calendar.precise_instant import PreciseInstant
-from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.process.core.run_state import per_run
+from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import NONE, TYPES, Atom, Struct, Variant
 from meshrt.values import call_error as call_error  # Registers the type for decoding.
 from meshrt.values import entity_error as entity_error  # Registers the type for decoding.

@@ -30,8 +30,8 @@ from meshrt.entities.rules.protocol import (
     UNKNOWN,
     Request,
 )
-from meshrt.entities.store.interface import Address
 from meshrt.process.behaviours.call_failure import with_crash_site
+from meshrt.store.interface import Address
 
 MAX_LOST_OWNERS: Final = 2
 """The number of members that may fail while they have a call, before the call fails."""
@@ -121,7 +121,7 @@ class Call:
         self.doubt_since, self.silent_owners = origin.doubt_since, origin.silent_members
 
 
-class Client:
+class Caller:
     """The open calls of one member. `send(node, request, call, now)` transmits an attempt.
 
     Attributes:

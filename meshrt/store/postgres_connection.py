@@ -15,9 +15,9 @@ from psycopg import OperationalError, pq
 from psycopg.adapt import Transformer
 from trio.lowlevel import wait_readable, wait_writable
 
-from meshrt.entities.store.interface import StoreError, StoreFailure, StoreUnavailable
 from meshrt.sql.postgres.connecting import ConnectionFailed, connect
 from meshrt.sql.postgres.failover import FAST_FAILURE, REJECT_STANDBY, is_misconfigured
+from meshrt.store.interface import StoreError, StoreFailure, StoreUnavailable
 from meshrt.system.forking import close_on_fork
 
 _CONNECT_TIMEOUT: Final = 10.0

@@ -12,7 +12,7 @@ import os
 import time
 from _thread import get_ident
 
-from meshrt.loader import EVALUATING_LETS, LAZY_GLOBALS
+from meshrt.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 

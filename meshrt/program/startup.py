@@ -14,7 +14,7 @@ from __future__ import annotations
 import os
 import sys
 
-from meshrt.loader import start_logging
+from meshrt.loading.loader import start_logging
 from meshrt.system import settings
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion

@@ -32,7 +32,7 @@ def aliases(names: Collection[str]) -> dict[str, str]:
 
 def alias_code(target: str) -> CodeType:
     """Return the code of a module that replaces itself with the module `target`."""
-    text = f"from meshrt.module_aliases import forward\nforward(__name__, {target!r})"
+    text = f"from meshrt.loading.module_aliases import forward\nforward(__name__, {target!r})"
     return compile(text, "<alias>", "exec", dont_inherit=True)
 
 

@@ -12,10 +12,10 @@ import secrets
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.store.interface import ViewDefinition
-from meshrt.entities.store.schema import SCHEMA_VERSION
-from meshrt.entities.store.tables import SqlStore, storable
-from meshrt.entities.store.view_tables import PREFIX, dialect_of, quote, table_name
+from meshrt.store.interface import ViewDefinition
+from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.tables import SqlStore, storable
+from meshrt.store.view_tables import PREFIX, dialect_of, quote, table_name
 
 PAGE: Final = 2000
 """The number of rows that one statement reads or deletes."""

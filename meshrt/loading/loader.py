@@ -41,7 +41,7 @@ EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
 
 LAZY_GLOBALS: list[Any] = []
-"""The program's instances of `meshrt.lazy_globals.LazyGlobal`, in the order of their definition."""
+"""The program's instances of `lazy_globals.LazyGlobal`, in the order of their definition."""
 
 
 def declare_client() -> None:
@@ -59,7 +59,7 @@ class ProgramFinder:
     """A finder and loader for the code objects of one program.
 
     It serves the modules in `mesh`, and any wrapper modules through which Python code calls them.
-    It also serves their aliases (`meshrt.module_aliases`). Every module is a package, because
+    It also serves their aliases (`module_aliases`). Every module is a package, because
     `types.mpl` may exist alongside `types/user.mpl`. A directory without a corresponding file is an
     empty package.
     """
@@ -105,7 +105,7 @@ class ProgramFinder:
         """Return the code of an alias, or of a directory of aliases. Otherwise return None."""
         if not name.startswith(f"{PACKAGE}."):
             return None
-        from meshrt.module_aliases import SEPARATOR, alias_code, aliases
+        from meshrt.loading.module_aliases import SEPARATOR, alias_code, aliases
 
         # `from mesh.a.b import c` asks for `mesh.a__b.c`.
         name = name.replace(SEPARATOR, ".")

@@ -1,0 +1,5 @@
+"""Terms: the format of Mesh values between nodes and in the store.
+
+primitives  the types that terms share with the messages of the wire protocol
+codec       the encoder and the decoder
+"""
