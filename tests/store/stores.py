@@ -17,7 +17,7 @@ from meshrt.store.interface import Member
 from meshrt.store.opening import command_store
 from meshrt.store.tables import SqlStore
 from tests.support import forking
-from tests.unit.entities_store.rows import Node
+from tests.unit.store.rows import Node
 
 
 class Store:

@@ -40,7 +40,7 @@ from tests.support import forking
 from tests.support.full_disk import file_size_limit
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
-from tests.unit.entities_store.rows import message
+from tests.unit.store.rows import message
 
 Command = Callable[..., tuple[int, str]]
 

@@ -1,6 +1,6 @@
 """The upgrade from release 0.2.0, with the real compiler and runtime of that release.
 
-These tests need the git history. `tests/unit/entities_store/test_migration.py` does not. It
+These tests need the git history. `tests/unit/store/test_migration.py` does not. It
 migrates a dump that 0.2.0 wrote, and kills the migration at each statement.
 """
 

@@ -17,7 +17,7 @@ from meshrt.store.tables import allowance
 from meshrt.values.panic import Panic
 from tests.unit.entities.entity_box import BOX, OTHER, ask, shard
 from tests.unit.entities.entity_cluster import Cluster, Node, complete
-from tests.unit.entities_store.rows import entry
+from tests.unit.store.rows import entry
 
 KEY = encode_key(BOX[1])
 CRASH = ("crash",)

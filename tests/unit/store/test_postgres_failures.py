@@ -27,7 +27,7 @@ from tests.support.postgres.databases import run
 from tests.support.postgres.gate import Gate
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
-from tests.unit.entities_store.rows import Node, message, references, request, state
+from tests.unit.store.rows import Node, message, references, request, state
 
 pytestmark = pytest.mark.external
 

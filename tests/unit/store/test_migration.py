@@ -45,8 +45,8 @@ from tests.support import forking
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
-from tests.unit.entities_store.rows import Node, together
 from tests.unit.schema.programs import contract
+from tests.unit.store.rows import Node, together
 
 FIXTURES = Path(__file__).parent
 LEDGER = "Main.Ledger"

@@ -40,7 +40,7 @@ from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
-from tests.unit.entities_store.rows import (
+from tests.unit.store.rows import (
     CENTS,
     OTHER_SHARD,
     SHARD,

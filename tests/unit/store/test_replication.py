@@ -17,7 +17,7 @@ from tests.support.conda_forge import Missing
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import ReplicatedPair, replicated_pair, wait_for
-from tests.unit.entities_store.rows import SHARD, Node, state
+from tests.unit.store.rows import SHARD, Node, state
 
 pytestmark = pytest.mark.external
 

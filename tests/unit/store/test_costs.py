@@ -26,7 +26,7 @@ from meshrt.store.sqlite import SqliteStore
 from meshrt.store.tables import CLEARED_TABLES, SqlStore
 from meshrt.store.view_catalogue import Cursor
 from tests.support.postgres.pooler import pgbouncer
-from tests.unit.entities_store.rows import (
+from tests.unit.store.rows import (
     OTHER_SHARD,
     SHARD,
     Node,

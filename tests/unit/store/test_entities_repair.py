@@ -44,7 +44,7 @@ from meshrt.store.interface import (
 from meshrt.store.postgres import PostgresStore
 from meshrt.store.sqlite import SqliteStore
 from meshrt.store.tables import SqlStore
-from tests.unit.entities_store.rows import CENTS, published_view
+from tests.unit.store.rows import CENTS, published_view
 
 CART = "Main.Cart"
 
