@@ -12,12 +12,12 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.sim import failures, outages, patches
-from meshrt.sim.build_entry import BuildEntry
-from meshrt.sim.builds import BUILDS, TEST_BUILD, Build, build_at
+from meshrt.sim.code.build_entry import BuildEntry
+from meshrt.sim.code.builds import BUILDS, TEST_BUILD, Build, build_at
+from meshrt.sim.code.isolates import IMPORTER, Isolate
+from meshrt.sim.code.linking import ENTRY_MODULE, Copy, copy_of
 from meshrt.sim.coverage import ACTION_SECONDS
-from meshrt.sim.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import Incarnation, Machine, Waiter, mesh_position, sim
-from meshrt.sim.linking import ENTRY_MODULE, Copy, copy_of
 from meshrt.sim.results import TEST
 from meshrt.values import Err, Ok, Panic, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback

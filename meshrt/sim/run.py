@@ -13,42 +13,44 @@ from typing import Final
 from greenlet import greenlet
 
 from meshrt import values
-from meshrt.sim import clocks, failures, files, machines, patches, stubs
-from meshrt.sim.builds import BUILDS, TEST_BUILD, Build
-from meshrt.sim.isolates import IMPORTER
+from meshrt.sim import failures, machines, patches
+from meshrt.sim.code.builds import BUILDS, TEST_BUILD, Build
+from meshrt.sim.code.isolates import IMPORTER
+from meshrt.sim.code.linking import Copy
+from meshrt.sim.harness import stubs
 from meshrt.sim.kernel import sim
-from meshrt.sim.linking import Copy
 from meshrt.sim.results import CompiledBuild, Failure, Options, Result, settings_text
+from meshrt.sim.world import clocks, files
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.values import Panic
 
 # The modules of this package that register patches, in the order in which they are applied.
 _SUBJECTS: Final = (
-    "trio_loop",
-    "clocks",
+    "world.trio_loop",
+    "world.clocks",
     # A send must be recorded before a fault or a preemption can follow it.
-    "loss_events",
-    "entity_events",
-    "boundary_hooks",
+    "events.loss_events",
+    "events.entity_events",
+    "events.boundary_hooks",
     "scheduling",
-    "environment",
-    "network",
-    "message_events",
-    "fast_paths",
-    "step_events",
-    "guard",
-    "seccomp",
-    "files",
-    "threads",
-    "stdio",
-    "servers",
-    "http_clients",
-    "http_dispatch",
-    "external",
-    "sqlite",
-    "entity_costs",
-    "advancing",
-    "stubs",
+    "world.environment",
+    "world.network",
+    "events.message_events",
+    "events.fast_paths",
+    "events.step_events",
+    "world.guard",
+    "world.seccomp",
+    "world.files",
+    "world.threads",
+    "world.stdio",
+    "world.servers",
+    "world.http_clients",
+    "harness.http_dispatch",
+    "world.external",
+    "world.sqlite",
+    "harness.entity_costs",
+    "harness.advancing",
+    "harness.stubs",
 )
 
 # The recursion limit of processes in production, and a thread's stack that is large enough for it.
@@ -65,7 +67,7 @@ def prepare(test_build: CompiledBuild) -> None:
     for module in walk_packages(values.__path__, f"{values.__name__}."):
         import_module(module.name)
     # Each run would otherwise import `chaos` and `invariants` again.
-    for subject in (*_SUBJECTS, "chaos", "invariants"):
+    for subject in (*_SUBJECTS, "faults.chaos", "harness.invariants"):
         import_module(f"meshrt.sim.{subject}")
     BUILDS[TEST_BUILD] = Build(TEST_BUILD, test_build)
     IMPORTER.install(BUILDS[TEST_BUILD])

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Process
-    from meshrt.sim.build_entry import BuildEntry
+    from meshrt.sim.code.build_entry import BuildEntry
     from meshrt.sim.kernel import Machine, Simulation
     from meshrt.values import Variant
 
@@ -52,9 +52,9 @@ def _machine(function: str, name: str) -> Machine:
 
 
 def _inject(function: str, *arguments: object) -> None:
-    """Call the function of `meshrt.sim.faults` with this name, and check the invariants."""
+    """Call the function of `meshrt.sim.faults.actions` with this name, and check the invariants."""
     _simulation(function)
-    from meshrt.sim import scripted_faults
+    from meshrt.sim.faults import scripted_faults
 
     scripted_faults.inject(function, *arguments)
 
@@ -108,7 +108,7 @@ def external(me: Process, host: str, function: Callable[[], Any]) -> Generator[A
         == ()
     """
     _simulation("external")
-    from meshrt.sim.external import start
+    from meshrt.sim.world.external import start
 
     yield from start(me, host, function)
 
@@ -128,7 +128,8 @@ def on(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any, An
         Test.assert(Sim.on("a", fn -> 1 + 1 end) == Ok(2))] end) == ()
     """
     machine = _machine("on", name)
-    from meshrt.sim import machines, message_events
+    from meshrt.sim import machines
+    from meshrt.sim.events import message_events
 
     call = machines.call_on(me, machine, function)
     return (yield from message_events.trace_call_on(machine, call))
@@ -157,7 +158,7 @@ def stop(me: Process, name: str) -> Generator[Any, Any, None]:
     Example: Sim.run(1, fn -> [Sim.start("a", Node.start_from_env), Sim.stop("a")] end) == ()
     """
     _machine("stop", name)
-    from meshrt.sim import scripted_faults
+    from meshrt.sim.faults import scripted_faults
 
     yield from scripted_faults.stop(me, name)
 
@@ -234,14 +235,14 @@ def build_with(path: str, function: Callable[[], Any] | None) -> BuildEntry:
 
     Example: Sim.run(1, fn -> [Sim.build(".", Node.start_from_env)] end) == ()
     """
-    from meshrt.sim.build_entry import BuildEntry
+    from meshrt.sim.code.build_entry import BuildEntry
 
     if not path or "\0" in path:
         raise Panic(f'Sim.build: {path!r} is not a path. The current build is "."')
     if isinstance(function, BuildEntry):
         raise Panic("Sim.build: the function is already the result of `Sim.build`")
     if active_simulation() is not None:
-        from meshrt.sim.builds import build_at
+        from meshrt.sim.code.builds import build_at
 
         build_at(path)
     return BuildEntry(path, function)
@@ -259,7 +260,7 @@ def deploy(me: Process, name: str, function: Callable[[], Any]) -> Generator[Any
         Sim.deploy("a", Node.start_from_env)] end) == ()
     """
     machine = _machine("deploy", name)
-    from meshrt.sim import deployment
+    from meshrt.sim.faults import deployment
 
     yield from deployment.deploy(me, machine, function)
 
@@ -439,7 +440,7 @@ def at_within(event: str, count: int, ms: int, action: Callable[[str], Any]) -> 
 
 def _at(event: str, count: int, seconds: float, action: Callable[[str], Any]) -> None:
     _simulation("at")
-    from meshrt.sim import scripted_faults
+    from meshrt.sim.faults import scripted_faults
 
     scripted_faults.at(event, count, seconds, action)
 
@@ -474,8 +475,8 @@ def chaos_of(me: Process, ms: int, kinds: List) -> Generator[Any, Any, None]:
 def _chaos(me: Process, ms: int, kinds: list[str] | None) -> Generator[Any, Any, None]:
     coverage = _simulation("chaos").coverage
     _check_duration("chaos", ms)
-    from meshrt.sim.chaos import run
-    from meshrt.sim.fault_plan import KINDS
+    from meshrt.sim.faults.chaos import run
+    from meshrt.sim.faults.fault_plan import KINDS
     from meshrt.sim.kernel import mesh_position
 
     position = mesh_position(sys._getframe())
@@ -496,7 +497,7 @@ def shared(file: str) -> str:
     _simulation("shared")
     if file in ("", ".", "..") or "/" in file:
         raise Panic(f'Sim.shared: "{file}" is not a file name. Use `Path.join` for a longer path')
-    from meshrt.sim.files import shared_path
+    from meshrt.sim.world.files import shared_path
 
     return shared_path(file)
 
@@ -513,7 +514,7 @@ def note(key: str, text: str) -> None:
     Example: Sim.note("role", "leader") == ()
     """
     if active_simulation() is not None and not (MUTED and MUTED[0]()):
-        from meshrt.sim import invariants
+        from meshrt.sim.harness import invariants
 
         invariants.note(key, text)
 
@@ -540,7 +541,7 @@ def history(key: str) -> List:
     """
     sim = _simulation("history")
     sim.record_read(key)
-    from meshrt.sim import invariants
+    from meshrt.sim.harness import invariants
 
     return List.adopt([*invariants.HISTORY.get(key, ())])
 
@@ -555,7 +556,7 @@ def always(name: str, condition: Callable[[], bool]) -> None:
         end) == ()
     """
     _simulation("always")
-    from meshrt.sim import invariants
+    from meshrt.sim.harness import invariants
 
     invariants.always(name, condition)
 
@@ -574,7 +575,7 @@ def eventually(
     """
     _simulation("eventually")
     _check_duration("eventually", ms)
-    from meshrt.sim import invariants
+    from meshrt.sim.harness import invariants
 
     yield from invariants.eventually(me, name, ms, condition)
 
@@ -589,7 +590,7 @@ def sometimes(name: str, condition: bool) -> None:
     Example: Sim.run(20, fn -> Sim.sometimes("heads", Random.int(0..2) == 0) end) == ()
     """
     if active_simulation() is not None:
-        from meshrt.sim import invariants
+        from meshrt.sim.harness import invariants
 
         invariants.sometimes(name, condition)
 

@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from meshrt.sim.fault_plan import KINDS, PlannedFault, draw_plan, short_timeouts
+from meshrt.sim.faults.fault_plan import KINDS, PlannedFault, draw_plan, short_timeouts
 from meshrt.sim.results import with_machine
 
 

@@ -1,4 +1,4 @@
-"""The shortcuts of `meshrt.sim.entity_costs`."""
+"""The shortcuts of `meshrt.sim.harness.entity_costs`."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.sim.regression import as_mesh, trials
+from meshrt.sim.report.regression import as_mesh, trials
 from meshrt.sim.results import MACHINE, Fault, Result
 
 

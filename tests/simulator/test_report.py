@@ -10,12 +10,12 @@ import pytest
 
 from meshc.cli.options.test import add_options
 from meshc.cli.parser import Parser
-from meshrt.sim import diagram, report
 from meshrt.sim.coverage import Coverage
-from meshrt.sim.explanation import explain
-from meshrt.sim.regression import trials
+from meshrt.sim.report import diagram, rendering
+from meshrt.sim.report.explanation import explain
+from meshrt.sim.report.regression import trials
+from meshrt.sim.report.selection import Row
 from meshrt.sim.results import Event, Failure, Fault, Result
-from meshrt.sim.selection import Row
 from meshrt.system.terminal import cell_width
 from tests.support.hostile_text import HOSTILE, assert_harmless
 
@@ -35,11 +35,11 @@ def failed(trace: list[Event], text: str, faults: list[Fault] | None = None) -> 
 
 
 def described(result: Result, width: int = 80, ascii_only: bool = False) -> str:
-    replay = report.replay_command("a.test.mpl", "one leader", "--sim-seed", "9:4")
+    replay = rendering.replay_command("a.test.mpl", "one leader", "--sim-seed", "9:4")
     files = ["target/sim/a-9.txt", "target/sim/a-9.mmd"]
     options = {"width": width, "ascii_only": ascii_only}
     options["regression"] = trials(result, 100)[0] if result.faults else None
-    return report.describe(result, seed=9, passed=9, replay=replay, files=files, **options)
+    return rendering.describe(result, seed=9, passed=9, replay=replay, files=files, **options)
 
 
 def rows(result: Result) -> list[Row]:
@@ -109,7 +109,7 @@ SNAPSHOTS = {
     "two_leaders.txt": lambda: described(two_leaders()) + "\n",
     "two_leaders.mmd": lambda: diagram.mermaid(rows(two_leaders())),
     "lost_update.txt": lambda: described(lost_update(), ascii_only=True) + "\n",
-    "lost_update.trace.txt": lambda: report.trace_text(lost_update().trace),
+    "lost_update.trace.txt": lambda: rendering.trace_text(lost_update().trace),
     "many_machines.txt": lambda: described(ring(8)) + "\n",
     "long_run.txt": lambda: described(long_run()) + "\n",
     "markup.txt": lambda: described(ring(3, MARKUP)) + "\n",
@@ -140,13 +140,17 @@ def test_text_of_the_program_cannot_control_the_terminal() -> None:
     result = ring(2, HOSTILE)
     assert_harmless(described(result, 200))
     assert_harmless(diagram.mermaid(rows(result)))
-    assert_harmless(report.trace_text(result.trace))
+    assert_harmless(rendering.trace_text(result.trace))
     assert "\x1b" not in described(failed([], HOSTILE))
 
 
 def test_passwords_in_urls_are_hidden() -> None:
     result = ring(2, "postgres://ann:secret@db")
-    texts = [described(result, 200), diagram.mermaid(rows(result)), report.trace_text(result.trace)]
+    texts = [
+        described(result, 200),
+        diagram.mermaid(rows(result)),
+        rendering.trace_text(result.trace),
+    ]
     assert "postgres" in texts[0] and "secret" not in "".join(texts)
 
 
@@ -269,7 +273,7 @@ def test_long_text_keeps_its_end() -> None:
 
 @pytest.mark.parametrize("name", ['it\'s $HOME `id` "x" *!', "-1 is odd", "-k", "a\nlong\x1b", ""])
 def test_replay_command_survives_the_shell_and_selects_the_test(name: str) -> None:
-    command = report.replay_command("-my tests/a.test.mpl", name)
+    command = rendering.replay_command("-my tests/a.test.mpl", name)
     assert command.isprintable()
     script = f"meshc() {{ shift; printf '%s\\n' \"$@\"; }}; {command}"
     words = subprocess.check_output(["sh", "-c", script], text=True).splitlines()

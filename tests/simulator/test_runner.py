@@ -18,8 +18,8 @@ import pytest
 from meshc.cli import main
 from meshc.cli.testing import sim_client
 from meshc.sim_options import SimOptions
-from meshrt.sim.protocol import Verdict
 from meshrt.sim.results import Event, Result, Truncation
+from meshrt.sim.search.protocol import Verdict
 from meshrt.std import test
 from tests.simulator.running import Outcome, meshc_test, outcomes, project
 from tests.support import forking

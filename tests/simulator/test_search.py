@@ -7,18 +7,18 @@ from typing import Any
 
 import pytest
 
-from meshrt.sim import search
-from meshrt.sim.protocol import Request, Verdict
-from meshrt.sim.report import describe
+from meshrt.sim.report.rendering import describe
 from meshrt.sim.results import Event, Failure, Fault, Options, Result, Truncation, event_digest
-from meshrt.sim.workers import Task
+from meshrt.sim.search import seed_search
+from meshrt.sim.search.protocol import Request, Verdict
+from meshrt.sim.search.workers import Task
 
 REQUEST = Request(b"", {}, range(100), 0, None, True, 1, 10, False, False, "", 100)
 
 
 @pytest.fixture(autouse=True)
 def no_module_copies(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(search, "reserve", lambda _count: None)
+    monkeypatch.setattr(seed_search, "reserve", lambda _count: None)
 
 
 class Scripted:
@@ -38,7 +38,9 @@ class Scripted:
 
 def searched(script: Callable[[Options], Result], **changes: Any) -> tuple[Verdict, list[Options]]:
     workers: Any = Scripted(script)
-    return search.search(REQUEST._replace(**changes), workers, lambda _text: None), workers.runs
+    return seed_search.search(
+        REQUEST._replace(**changes), workers, lambda _text: None
+    ), workers.runs
 
 
 def result(

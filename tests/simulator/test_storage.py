@@ -8,7 +8,7 @@ import re
 import pytest
 
 import meshrt.std
-from meshrt.sim import seccomp
+from meshrt.sim.world import seccomp
 from tests.simulator.running import PROGRAMS, Outcome, outcomes, project
 
 SQLITE, MACHINE = "storage/sqlite.test.mpl", "storage/machine.test.mpl"

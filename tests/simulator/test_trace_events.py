@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from meshrt.sim.entity_events import _change_text
+from meshrt.sim.events.entity_events import _change_text
 from tests.simulator.running import outcomes
 
 

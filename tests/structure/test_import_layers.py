@@ -19,6 +19,7 @@ VIOLATIONS = {
     "meshc/effects/__init__.py": "meshrt.node.driver",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
+    "meshrt/sim/events/recording.py": "meshrt.sim.world.network",
     "meshrt/node/state/cluster.py": "meshrt.node.wire.transport",
     "meshrt/entities/rules/owner.py": "meshrt.store.sqlite",
 }

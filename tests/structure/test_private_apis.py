@@ -37,7 +37,7 @@ from websockets.trio.client import connect
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import ALPHABET
 from meshrt.regex import re2_binding
-from meshrt.sim import trio_loop
+from meshrt.sim.world import trio_loop
 from meshrt.web.client import h11_limits, trailing_bytes
 
 
@@ -133,7 +133,8 @@ def test_trio_cancels_a_stepped_task_through_its_original_abort_function(
 SIMULATED_LOOPS = """
 import trio
 from greenlet import greenlet
-from meshrt.sim import patches, trio_loop
+from meshrt.sim import patches
+from meshrt.sim.world import trio_loop
 from meshrt.sim.kernel import Incarnation, Machine, sim
 
 async def main():

@@ -16,8 +16,8 @@ USERS_OF_THE_ENVIRONMENT = {
     "meshc/tools/packages/git.py": "passes it to git",
     "meshc/tools/packages/pip.py": "passes it to pip",
     "meshrt/python/django_support.py": "names the settings module of Django",
-    "meshrt/sim/clocks.py": "sets the time zone",
-    "meshrt/sim/environment.py": "replaces it for each machine",
+    "meshrt/sim/world/clocks.py": "sets the time zone",
+    "meshrt/sim/world/environment.py": "replaces it for each machine",
     "meshrt/std/env.py": "reads the program's own variables",
 }
 

@@ -12,14 +12,13 @@ from pathlib import Path
 import pytest
 
 from meshrt.sim import patches
-from meshrt.sim.isolates import SHARED, is_private
+from meshrt.sim.code.isolates import SHARED, is_private
 from meshrt.sim.run import _SUBJECTS
 
 ROOT = Path(__file__).parents[2]
 
 # These run in the simulator itself, and not on a machine.
-SIMULATOR = {"diagram", "protocol", "report", "run", "search", "simulator", "workers"}
-SIMULATOR |= {"explanation", "selection"}
+SIMULATOR = ("meshrt.sim.report.", "meshrt.sim.run", "meshrt.sim.search.")
 
 STATE = {
     "meshrt.calendar.format_codes._token_cache": "a cache of parsed formats",
@@ -97,7 +96,7 @@ def test_no_shared_module_binds_a_private_module(shared: dict[str, ast.Module]) 
     found = [
         f"{name} imports {imported}"
         for name, tree in shared.items()
-        if name.removeprefix("meshrt.sim.") not in SIMULATOR
+        if not name.startswith(SIMULATOR)
         for imported in imports(tree.body)
         if is_private(imported)
     ]

@@ -1,6 +1,6 @@
 """The implementation of `Sim.run` in a test process.
 
-It starts the simulator process (`meshrt.sim.simulator`), sends it each function, and turns the
+It starts the simulator process (`meshrt.sim.search`), sends it each function, and turns the
 verdict into the test's failures, its summary and the files in `target/sim`.
 """
 
@@ -34,10 +34,10 @@ from meshc.sim_options import DEFAULT_LIMIT, SimOptions
 from meshrt.multicore.driver import available
 from meshrt.process import Process
 from meshrt.process.core.entity_hooks import entity_hooks
-from meshrt.sim import diagram, report
-from meshrt.sim.copying import pack, pack_stub
-from meshrt.sim.protocol import Request, Verdict
+from meshrt.sim.code.copying import pack, pack_stub
+from meshrt.sim.report import diagram, rendering
 from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Options, Position, Result
+from meshrt.sim.search.protocol import Request, Verdict
 from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.system import settings
@@ -47,7 +47,7 @@ _COMMAND: Final = """\
 import sys
 sys.path[:] = {path!r}
 sys.argv = [{file!r}]
-from meshrt.sim.simulator import main
+from meshrt.sim.search.simulator import main
 main(*{arguments!r})
 """
 
@@ -145,7 +145,7 @@ class SimClient:
             add_lines(self.coverage_directory, {line for line in verdict.lines if line[0] in files})
         self._shorten_paths(verdict)
         if verdict.result is not None and request.replay is not None:
-            print_text(report.trace_text(verdict.result.trace))
+            print_text(rendering.trace_text(verdict.result.trace))
         self._record(verdict, record, call_site)
 
     def _simulate(
@@ -239,7 +239,7 @@ class SimClient:
         # A replay or a truncated seed does not show how far the other seeds get.
         is_search = verdict.result is None and verdict.passed
         warnings = [*verdict.coverage.warnings(is_in_source)] if is_search else []
-        if blocked := report.blocked_text(verdict.coverage):
+        if blocked := rendering.blocked_text(verdict.coverage):
             warnings.append((blocked, None))
         for message, position in warnings:
             record.warnings.append(_place(self._relative(position or call_site)) + message)
@@ -269,7 +269,7 @@ class SimClient:
         )
         if (result := verdict.first_truncated) is not None:
             options = verdict.options._replace(seed=seed)
-            lines += report.last_events(result.trace, _width() - 2, _is_ascii_only())
+            lines += rendering.last_events(result.trace, _width() - 2, _is_ascii_only())
             lines.append(f"Replay: {escape_controls(self._replay(options, record.name))}")
             try:
                 (path,) = self._save(result, record.name, seed)
@@ -375,13 +375,13 @@ class SimClient:
 
     def _replay(self, options: Options, name: str) -> str:
         """Return the command that repeats a run of the test `name`."""
-        words = ["--sim-seed", report.seed_argument(options)]
+        words = ["--sim-seed", rendering.seed_argument(options)]
         if self.options.limit != DEFAULT_LIMIT:
             words += ["--sim-limit", str(self.options.limit)]
         words += arguments_for(self.disabled_passes)
         # Outside a project, `meshc test` accepts no path.
         in_project = project_root(os.path.join(self.directory, self.root)) is not None
-        return report.replay_command(self.file if in_project else "", name, *words)
+        return rendering.replay_command(self.file if in_project else "", name, *words)
 
     def _describe(self, verdict: Verdict, result: Result, name: str) -> str:
         """Save the trace and the diagram of a failed run, and return its report."""
@@ -390,7 +390,7 @@ class SimClient:
             files, problem = self._save(result, name, seed), ""
         except (OSError, ProjectError) as error:
             files, problem = [], f"\nThe trace could not be saved: {error}"
-        text = report.describe(
+        text = rendering.describe(
             result,
             seed=seed,
             passed=verdict.passed,
@@ -414,7 +414,7 @@ class SimClient:
             stem += "+"
         self._saved.add(stem)
         paths = []
-        texts = {".txt": report.trace_text(result.trace)}
+        texts = {".txt": rendering.trace_text(result.trace)}
         if result.failure is not None:
             texts[".mmd"] = diagram.mermaid(diagram.rows_of(result.trace, result.failure))
         for suffix, text in texts.items():

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from itertools import combinations, pairwise
 from typing import Any
 
-from meshrt.sim import invariants
+from meshrt.sim.harness import invariants
 from meshrt.sim.kernel import sim
 from tests.entities.simulated import probes as entity_probes
 from tests.entities.simulated.probes import calm_down as calm_down

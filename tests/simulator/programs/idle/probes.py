@@ -28,7 +28,7 @@ def polls() -> int:
 def waits_past_runnable_task() -> bool:
     """Return whether a wait in place would delay a task that can run."""
     from meshrt.sim.kernel import sim
-    from meshrt.sim.trio_loop import wait_in_place
+    from meshrt.sim.world.trio_loop import wait_in_place
 
     trio.lowlevel.spawn_system_task(trio.lowlevel.checkpoint)
     return wait_in_place(sim.now)

@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 
 if "WITHOUT_SECCOMP" in os.environ:
-    importlib.import_module("meshrt.sim.seccomp").SYSTEM_CALLS = ()
+    importlib.import_module("meshrt.sim.world.seccomp").SYSTEM_CALLS = ()
 
 SCRATCH = Path(tempfile.gettempdir(), "scratch")
 HANDLER = logging.StreamHandler(sys.stdout)

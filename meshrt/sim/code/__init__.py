@@ -1,0 +1,1 @@
+"""The code of the machines: builds, their module copies, and functions that move between them."""

@@ -1,0 +1,74 @@
+"""Trace events and boundaries for the commits of entities and workflows."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any, Final
+
+from meshrt.sim import patches
+from meshrt.sim.boundaries import reach
+from meshrt.sim.events import entity_events
+from meshrt.sim.kernel import Incarnation, sim
+
+# The batch that each incarnation has collected, until the store has applied it.
+_uncommitted: Final[dict[Incarnation, Any]] = {}
+
+
+def handler_label(type_: str, handler: str) -> str:
+    """Return the name of a handler in an event, such as `Order.pay` or `checkout.start`."""
+    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+    from meshrt.entities.rules.source_names import handler_title
+
+    label = handler_title(type_, handler).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
+    return label.removesuffix(".advance") if type_.startswith(WORKFLOW_PREFIX) else label
+
+
+def _reach_turns(position: str, batch: Any) -> None:
+    requests = (turn.request for _, turns in batch.turns for turn in turns)
+    for label in dict.fromkeys(handler_label(sent.type, sent.handler) for sent in requests):
+        reach(f"{position} commit {label}")
+
+
+def _committed(batch: Any) -> None:
+    for _, turns in batch.turns:
+        for turn in turns:
+            entity_events.record_commit(turn)
+    _reach_turns("after", batch)
+
+
+def take_commit() -> Callable[[], None] | None:
+    """Return a function to call once the store has applied the running machine's next write.
+
+    Returns None if that write commits no turn.
+    """
+    batch = _uncommitted.pop(sim.running, None)
+    return None if batch is None else partial(_committed, batch)
+
+
+@patches.each_copy("meshrt.entities.rules.host")
+def _trace_commits(module: Any) -> None:
+    def collect(host: object, *arguments: Any) -> Any:
+        batch = real_collect(host, *arguments)
+        if batch.turns:
+            _uncommitted[sim.running] = batch
+            _reach_turns("before", batch)
+        return batch
+
+    def on_committed(host: object, *arguments: Any) -> None:
+        # The turns have changed nothing, so the store was only read.
+        if (batch := _uncommitted.pop(sim.running, None)) is not None:
+            _committed(batch)
+        real_on_committed(host, *arguments)
+
+    real_collect = patches.replace(module.Host, "collect", collect)
+    real_on_committed = patches.replace(module.Host, "on_committed", on_committed)
+
+
+@patches.each_copy("meshrt.entities.writer")
+def _forget_failed_commits(module: Any) -> None:
+    async def resolve(writer: object) -> None:
+        _uncommitted.pop(sim.running, None)
+        await real(writer)
+
+    real = patches.replace(module.Writer, "_resolve", resolve)

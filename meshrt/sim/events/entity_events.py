@@ -1,0 +1,261 @@
+"""Trace events for the calls, turns and commits of entities and runs, and for leases.
+
+A report shows a call as one event, its commit. The request and the reply are details.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any, Final
+
+from meshrt.sim import patches
+from meshrt.sim.events import step_events, workflow_events
+from meshrt.sim.events.message_events import record_message
+from meshrt.sim.events.recording import call_text, entity_text, machine_of, record, show
+from meshrt.sim.kernel import Incarnation, on_kill, sim
+
+# The turns of each incarnation that have run and wait for their commit, with their `turn` events.
+_uncommitted: Final[dict[Incarnation, dict[Any, int]]] = {}
+
+# The length of two states from which an event shows only the part that differs.
+_LONG_STATES: Final = 100
+
+
+# These are generators, so that `show` handles data that cannot be decoded.
+def _arguments(data: bytes) -> Iterator[Any]:
+    from meshrt.entities.rules.serialization import decode_term
+
+    yield from decode_term(data)
+
+
+def _reply(outcome: Any) -> Iterator[Any]:
+    from meshrt.entities.rules.serialization import decode_term
+
+    yield outcome.value if outcome.data is None else decode_term(outcome.data)
+
+
+def _is_run(type_: str) -> bool:
+    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+
+    return type_.startswith(WORKFLOW_PREFIX)
+
+
+def _request_text(type_: str, key: bytes, handler: str, values: Iterable[Any]) -> str:
+    from meshrt.entities.rules.source_names import handler_name
+
+    entity = entity_text(type_, key)
+    if not _is_run(type_):
+        return call_text(entity, handler_name(type_, handler) or "send", values)
+    try:
+        (fields,) = values
+        return entity + workflow_events.request_text(handler, fields, show)
+    except Exception:
+        # An operator's request, or one from another build, may have other fields.
+        return f"{entity}.{handler}(…)"
+
+
+def _reply_text(type_: str, handler: str, outcome: Any) -> str:
+    if not _is_run(type_):
+        return show(_reply(outcome))
+    (value,) = _reply(outcome)
+    return workflow_events.reply_text(handler, value, show)
+
+
+def _turn_text(turn: Any) -> str:
+    """Describe the request of a turn, with its `id:` and its origin."""
+    request = turn.request
+    values = _arguments(request.data) if request.data else turn.arguments or ()
+    text = _request_text(request.type, request.key, request.handler, values)
+    if _is_run(request.type):
+        return text
+    if request.id is not None:
+        # The runtime's own ids start with a byte that is not valid UTF-8.
+        text += f" with id {show((request.id.decode(errors='ignore'),))}"
+    if turn.message is not None:
+        return text + (" from a timer" if turn.message.due else " from a cast")
+    return text + (f" from {machine_of(turn.origin)}" if turn.origin else "")
+
+
+def _change_text(before: str, after: str) -> str:
+    """Return `before -> after`, without most of what two long states have in common."""
+    if len(before) + len(after) <= _LONG_STATES:
+        return f"{before} -> {after}"
+    old, new = before.split(", "), after.split(", ")
+    start = end = 0
+    while start + 1 < min(len(old), len(new)) and old[start] == new[start]:
+        start += 1
+    while start + end + 1 < min(len(old), len(new)) and old[-end - 1] == new[-end - 1]:
+        end += 1
+    return " -> ".join(
+        "…" * bool(start) + ", ".join(parts[start : len(parts) - end]) + "…" * bool(end)
+        for parts in (old, new)
+    )
+
+
+def _effects(turn: Any) -> Iterator[str]:
+    """Describe the outcome of a turn that has succeeded."""
+    request, before, after = turn.request, turn.before, turn.after
+    if _is_run(request.type):
+        reply = _reply_text(request.type, request.handler, turn)
+        if reply not in ("()", "proceed", "stopped", "suspended"):
+            yield f"reply {reply}"
+        return
+    if turn.deletes:
+        yield "deleted"
+    elif not after.exists:
+        yield "no stored state"
+    elif not before.exists:
+        yield f"new state {show((after.value,))}"
+    else:
+        old, new = show((before.value,)), show((after.value,))
+        label = "state" if before.upgrade is None else "upgraded state"
+        yield f"state stays {new}" if old == new else f"{label} {_change_text(old, new)}"
+    for cast in [*turn.casts, *filter(None, (turn.timers or {}).values())]:
+        message = cast.message
+        text = _request_text(
+            message.type, message.key, message.handler, _arguments(message.arguments)
+        )
+        yield f"casts {text}" + ("" if cast.delay is None else f" after {cast.delay} ms")
+    for name, cast in (turn.timers or {}).items():
+        if cast is None:
+            yield f"cancels the timer {show((name.decode(errors='replace'),))}"
+    if turn.handler.replies:
+        yield f"reply {_reply_text(request.type, request.handler, turn)}"
+
+
+def _track_blocked_run(run: str, turn: Any) -> None:
+    from meshrt.workflows.rules.record import BLOCKED, Record
+
+    state = turn.after.value if turn.after.exists and not turn.deletes else None
+    if state and (stored := Record.from_stored(state)).state == BLOCKED:
+        sim.coverage.blocked_runs[sim.options.seed, run] = stored.error
+    else:
+        sim.coverage.blocked_runs.pop((sim.options.seed, run), None)
+
+
+def record_commit(turn: Any) -> None:
+    """Record the outcome of a turn, which the store has just confirmed."""
+    from meshrt.entities.rules.protocol import OK, SITE_SEPARATOR
+
+    request, name = turn.request, sim.running.name
+    subject = entity_text(request.type, request.key)
+    start = _uncommitted.get(sim.running, {}).pop(turn, -1)
+    kind, is_detail = "commit", False
+    if turn.status != OK:
+        error = turn.data.partition(SITE_SEPARATOR)[0].decode(errors="replace")
+        kind, text = "failure", f"{_turn_text(turn)} failed: {error}"
+    elif start < 0:
+        reply = _reply_text(request.type, request.handler, turn) if turn.data else "()"
+        text = f"{_turn_text(turn)} is a repetition, and gets the stored reply {reply}"
+    else:
+        is_write = turn.changes_row or turn.casts or turn.timers or turn.rows
+        text = ("commits " if is_write else "reads ") + sim.trace[start].text.removeprefix("runs ")
+        if _is_run(request.type):
+            _track_blocked_run(subject, turn)
+            is_detail = not is_write or workflow_events.is_routine(request.handler)
+            if request.handler == "advance":
+                step_events.outcomes_committed(subject)
+    sim.record(name, kind, text, subject=subject, start=start, is_detail=is_detail)
+
+
+@patches.each_copy("meshrt.entities.rules.owner")
+def _trace_turns(module: Any) -> None:
+    def finish(owner: Any, turn: Any, now: float) -> None:
+        if turn in owner.running and turn.status == module.OK:
+            request = turn.request
+            text = ", ".join(_effects(turn))
+            separator = "; " if _is_run(request.type) else ": "
+            _uncommitted.setdefault(sim.running, {})[turn] = sim.record_start(
+                sim.running.name,
+                "turn",
+                f"runs {_turn_text(turn)}{separator * bool(text)}{text}",
+                subject=entity_text(request.type, request.key),
+            )
+        plain(owner, turn, now)
+
+    plain = patches.replace(module.Owner, "finish", finish)
+
+
+@patches.each_copy("meshrt.entities.rules.host")
+def _trace_evictions(module: Any) -> None:
+    def reset(host: object) -> None:
+        _trace_uncommitted_turns(sim.running)
+        plain(host)
+
+    plain = patches.replace(module.Host, "_reset", reset)
+
+
+@on_kill
+def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
+    for start in _uncommitted.pop(incarnation, {}).values():
+        turn = sim.trace[start]
+        text = f"the handler has run, but is never committed: {turn.text.removeprefix('runs ')}"
+        sim.record(incarnation.name, "lost", text, subject=turn.subject, start=start)
+
+
+@patches.each_copy("meshrt.entities.rules.instrument")
+def _trace_calls(_module: object) -> None:
+    from meshrt.entities.rules.caller import Call
+    from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
+    from meshrt.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
+
+    def reply_text(call: Call, outcome: object) -> str:
+        return _reply_text(call.address[0], call.fields[2], outcome)
+
+    class Recorder(EntityInstrument):
+        def call_started(self, me: object, call: Call, steps: Steps) -> Steps:
+            entity, request = entity_text(*call.address), Request(*call.fields)
+            values = _arguments(request.data) if call.arguments is None else call.arguments
+            text = _request_text(*call.address, request.handler, values)
+            # A long poll is slow by design, and the runtime repeats its own requests to a run.
+            start = -1 if call.is_long_poll or _is_run(request.type) else len(sim.trace)
+            fields: dict[str, Any] = {"subject": entity, "start": start}
+            record_message(text, me, entity, is_detail=True, **fields)
+            yield from steps
+            if call.status == OK:
+                reply = f"reply {reply_text(call, call)}"
+                record_message(reply, entity, me, is_detail=True, **fields)
+            else:
+                id_ = "" if call.is_repeatable else " without an id"
+                verb = "may or may not have taken effect" if call.status == UNKNOWN else "failed"
+                text = f"the call {text}{id_} {verb}: {call.value}"
+                record("failure", text, is_detail=call.is_long_poll, **fields)
+
+        def batch_received(self, node: str, items: list[Item]) -> None:
+            from meshrt.entities.runtime import running_driver
+
+            driver = running_driver()
+            for item in items:
+                if isinstance(item, Request):
+                    text = _request_text(item.type, item.key, item.handler, _arguments(item.data))
+                    record_message(text, None, entity_text(item.type, item.key), is_detail=True)
+                elif isinstance(item, Reply) and item.status == OK:
+                    call = driver.host.caller.calls.get(item.number) if driver else None
+                    reply = reply_text(call, item) if call else "(too late)"
+                    record_message(f"entity reply {reply}", is_detail=True)
+                elif isinstance(item, Reply):
+                    outcome = "redirected" if item.status == REDIRECTED else "failed"
+                    record_message(f"entity call {outcome}", is_detail=True)
+
+    INSTRUMENTS.append(Recorder())
+
+
+@patches.each_copy("meshrt.entities.lease_driver")
+def _trace_leases(module: Any) -> None:
+    def start(
+        watchdog: object, me: object, member: int, name: Any, *work: Any, **options: Any
+    ) -> Any:
+        body = plain(watchdog, me, member, name, *work, **options)
+        if body is not None and name is not None:
+            subject = f"the lease {show((name,))}"
+            lease = f"{subject} with token {work[-1]}"
+
+            def on_exit(process: Any) -> None:
+                verb = "loses" if process.exit_reason is module.LOST else "releases"
+                sim.record(sim.running.name, "lease", f"{verb} {lease}", subject=subject)
+
+            sim.record(sim.running.name, "lease", f"gets {lease}", subject=subject)
+            body.at_exit(on_exit)
+        return body
+
+    plain = patches.replace(module._Watchdog, "start", start)

@@ -1,0 +1,89 @@
+"""Helpers for the modules that record trace events: values as text, and the context of an event."""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Iterable
+from functools import cache
+from typing import Any, Final
+
+from meshrt.sim import addresses
+from meshrt.sim.kernel import mesh_position, sim
+
+RUNS: Final[dict[str, str]] = {}
+"""The name of each run that has begun a step, by its `uid`, with which idempotency keys start."""
+
+# The host and the number of a remote pid. The rest would only make a report longer.
+_REMOTE_PID: Final = re.compile(r"<[\w-]+@([\w.-]+?)(?::\d+)?\.(\d+)\.\d+>")
+
+
+def show(values: Iterable[object]) -> str:
+    """Return the values as in source code, separated by commas. This never raises."""
+    from meshrt.observe.value_preview import preview
+
+    try:
+        return _REMOTE_PID.sub(r"<\1.\2>", preview(values))
+    except Exception:
+        # Tracing must not change the program, even if a type's own `Debug` panics.
+        return "(unprintable)"
+
+
+def call_text(owner: str, function: str, arguments: Iterable[object]) -> str:
+    """Return a call as in source code, such as `Till.add(1)`."""
+    return f"{owner}.{function}({show(arguments)})".removeprefix("Main.")
+
+
+def message_text(message: Any) -> str:
+    """Return a message of a mailbox, which may be a request to a service."""
+    from meshrt.process.behaviours.service import Request
+
+    if isinstance(message, Request):
+        return call_text(message.handler.service.name, message.handler.name, message.arguments)
+    return show((message,))
+
+
+def entity_text(type_: str, key: bytes) -> str:
+    """Return the name of an entity or a run, such as `Account("ann")`."""
+    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+    from meshrt.entities.rules.source_names import type_title
+    from meshrt.store.interface import decode_key
+
+    name = type_title(type_).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
+    return f"{name}({show((decode_key(key),)) if key else ''})"
+
+
+def group_text(key: str | tuple[str, str]) -> str:
+    """Return the name of a group or a room."""
+    return f"the group {show((key if isinstance(key, str) else key[0],))}"
+
+
+@cache
+def machine_of(node: str) -> str:
+    """Return the machine in a node name, or the name itself if it has another host."""
+    from meshrt.node.wire import names
+
+    try:
+        return addresses.locate(names.parse(node).host)[0]
+    except OSError:
+        return node
+
+
+def current_subject() -> str:
+    """Return the entity or the run whose handler or step the running process executes, or ""."""
+    # Importing these modules would change the machine.
+    turns = sys.modules.get("meshrt.entities.rules.turn")
+    if turns is not None and (turn := turns.enclosing_turn(turns.scheduler.running)):
+        return entity_text(turn.request.type, turn.request.key)
+    if (steps := sys.modules.get("meshrt.workflows.steps")) and (step := steps.current_context()):
+        return RUNS.get(step.idempotency_key.partition("-")[0], "")
+    return ""
+
+
+def record(kind: str, text: str, source: str = "", target: str = "", **fields: Any) -> int:
+    """Record an event of the running code, with its subject and its position in the program.
+
+    The arguments are fields of `Event`. Returns the index of the event.
+    """
+    context = {"subject": current_subject(), "position": mesh_position(sys._getframe())}
+    return sim.record(sim.running.name, kind, text, source, target, **context | fields)

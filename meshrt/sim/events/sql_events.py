@@ -1,0 +1,67 @@
+"""Trace events and boundaries for the SQL statements of the program."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import cache
+from typing import Final
+
+from meshrt.sim.boundaries import reach_operation
+from meshrt.sim.events.recording import show
+from meshrt.sim.kernel import sim
+from meshrt.values import Err, Ok
+
+_SHOWN_ROWS: Final = 3
+
+# These only name an event, so they need not understand every statement.
+_OPERATION: Final = re.compile(r"(?:\s|\(|--.*\n|/\*(?s:.*?)\*/)*([a-z]*)", re.IGNORECASE)
+_TABLE: Final = re.compile(
+    r"""\b(?:FROM|INTO|UPDATE(?: OR \w+)?|TABLE(?: IF(?: NOT)? EXISTS)?)\s+["`]?(\w+)""",
+    re.IGNORECASE,
+)
+
+
+@cache
+def operation(sql: str) -> str:
+    """Return the first keyword of a statement in upper case."""
+    match = _OPERATION.match(sql)
+    return match[1].upper() if match else ""
+
+
+@cache
+def _label(sql: str) -> str:
+    table = _TABLE.search(sql)
+    return f"{operation(sql)} {table[1]}" if table else operation(sql)
+
+
+def before_statement(sql: str) -> float:
+    """Announce that the running machine is about to send a statement. Return its delay."""
+    return reach_operation(f"before sql {_label(sql)}")
+
+
+def after_statement(sql: str, parameters: Sequence[str], result: object) -> float:
+    """Announce that the database has run a statement. Return the delay of its `result`."""
+    statement = " ".join(sql.split()) + (f" with [{show(parameters)}]" if parameters else "")
+    if isinstance(result, Err):
+        sim.record(sim.running.name, "failure", f"{statement} failed: {result._0}")
+    else:
+        sim.record(sim.running.name, "sql", statement + _outcome_text(sql, result))
+    return reach_operation(f"after sql {_label(sql)}")
+
+
+def _outcome_text(sql: str, result: object) -> str:
+    from meshrt.sql.rows import sqlite_table
+
+    if isinstance(result, tuple):
+        names, rows = result
+        rest = f" and {len(rows) - _SHOWN_ROWS} more rows" if len(rows) > _SHOWN_ROWS else ""
+        return f" returns {show((sqlite_table(names, rows[:_SHOWN_ROWS]),))}{rest}"
+    if isinstance(result, Ok) and operation(sql) in ("INSERT", "UPDATE", "DELETE", "REPLACE"):
+        return f" changes {result._0} row{'s' * (result._0 != 1)}"
+    return ""
+
+
+def result_lost(sql: str) -> None:
+    """Record that an outage has replaced the result of a statement that has run."""
+    sim.record(sim.running.name, "lost", f"the result of {_label(sql)} was lost in the outage")

@@ -1,0 +1,1 @@
+"""Fault injection, at random or as a test requests it."""

@@ -1,0 +1,1 @@
+"""The features that a test uses inside a run, such as invariants, stubs and `Entity.advance`."""

@@ -1,0 +1,159 @@
+"""`Entity.advance` for the machines of a simulation.
+
+A node polls its store several times per virtual second, so it would take too long to simulate a
+day. Instead, the wall clocks of all machines and of the store jump from one stored timer to the
+next. The monotonic clocks do not jump, so no lease expires and no call times out.
+"""
+
+from __future__ import annotations
+
+import sqlite3
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager
+from functools import partial
+from math import inf
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.calendar.civil import LAST
+from meshrt.sim import patches
+from meshrt.sim.code.isolates import IMPORTER, Isolate
+from meshrt.sim.kernel import Incarnation, sim
+from meshrt.sim.results import TEST
+from meshrt.sim.world import guard
+from meshrt.values import Panic
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
+
+# The virtual seconds for which the clock waits at a stop. A failover takes up to 10 by default.
+_PATIENCE: Final = 15.0
+
+# The virtual milliseconds between two checks during that wait.
+_INTERVAL: Final = 10
+
+_isolates: Final[dict[Incarnation, Isolate]] = {}
+
+
+@patches.on_start
+def _remember_isolate(incarnation: Incarnation) -> None:
+    _isolates[incarnation] = IMPORTER.active
+
+
+def _wall() -> float:
+    """Return the time of the store's clock, in milliseconds."""
+    return sim.wall_time(sim.machines[TEST]) * 1000
+
+
+def _running_machines() -> list[Incarnation]:
+    incarnations = [machine.incarnation for machine in sim.machines.values()]
+    return [other for other in incarnations if other.alive and not other.paused][1:]
+
+
+def _runtime(incarnation: Incarnation) -> Any:
+    return _isolates[incarnation].modules.get("meshrt.entities.runtime")
+
+
+def _drivers() -> dict[Incarnation, Any]:
+    """Return the drivers of the running machines. It is None for a machine that is starting."""
+    drivers: dict[Incarnation, Any] = {}
+    for incarnation in _running_machines():
+        if incarnation not in _isolates:
+            drivers[incarnation] = None
+        elif (runtime := _runtime(incarnation)) is not None and runtime.TYPES:
+            driver = runtime.running_driver()
+            # An external machine opens its store only when it uses an entity.
+            if driver is None and incarnation.machine.is_external:
+                continue
+            drivers[incarnation] = driver if driver and driver.admission.is_complete() else None
+    return drivers
+
+
+@contextmanager
+def _clock_of(incarnation: Incarnation) -> Iterator[None]:
+    previous, sim.current = sim.current, incarnation
+    try:
+        yield
+    finally:
+        sim.current = previous
+
+
+def _next_work(incarnation: Incarnation, driver: Any, after: float) -> float:
+    """Return the store's time at which a member has work, ignoring the work before `after`."""
+    from meshrt.workflows.rules.record import LANES, RUNNING
+
+    host = driver.host
+    with _clock_of(incarnation):
+        is_idle = host.inbox.is_idle and all(check() for check in driver.idle_checks)
+        times = [due_time() - incarnation.machine.skew * 1000 for _, due_time in driver.due_times]
+    # The machines run between two transactions of each other, so the store is consistent now.
+    connection: sqlite3.Connection | None = driver._store._database._connection
+    if connection is None or not is_idle or host.owner.uncommitted:
+        times.append(0)
+    if connection is not None:
+        # Any machine may own a timer, so it counts as due when it is on the slowest clock.
+        skew = min(other.machine.skew for other in _running_machines()) * 1000
+        states = ", ".join(map(repr, (RUNNING, *LANES)))
+        sql = f"""
+            SELECT min(due) FROM _mesh_store_messages WHERE type = ?1 AND due >= ?2 UNION ALL
+            SELECT 0 FROM _mesh_store_runs WHERE type = ?1 AND state IN ({states}) LIMIT 2"""
+        for name in host.types:
+            rows = connection.execute(sql, (name, after + skew)).fetchall()
+            times += [due - skew for (due,) in rows if due is not None]
+    return float(min([due for due in times if due >= after], default=inf))
+
+
+def _next_stop(after: float) -> float:
+    """Return the first time from `after` on at which a machine has work."""
+    return min(
+        (
+            _next_work(incarnation, driver, after) if driver else (inf if after > 0 else 0)
+            for incarnation, driver in _drivers().items()
+        ),
+        default=inf,
+    )
+
+
+def _poll(driver: Any) -> None:
+    driver.host.inbox.scanner.restart()
+    driver.wake()
+
+
+def _advance(me: Process, ms: int) -> Generator[Any, Any, None]:
+    """Move all wall clocks by `ms` milliseconds, and let the machines work at each stop."""
+    target = _wall() + ms
+    if ms < 0 or target > LAST:
+        raise Panic(f"`Entity.advance` cannot move the clock by {ms} ms")
+    while True:
+        deadline = sim.now + _PATIENCE
+        while _next_stop(-inf) <= _wall() and sim.now < deadline:
+            yield from me.sleep(_INTERVAL)
+        now = _wall()
+        if now >= target:
+            return
+        # A machine rounds its clock down.
+        jump = int(min(_next_stop(now), target) - now) + 1
+        sim.jumped += jump / 1000
+        sim.record("", "clock", f"advance {jump} ms")
+        for incarnation, driver in _drivers().items():
+            if driver:
+                incarnation.post(partial(_poll, driver))
+        sim.notify_observers()
+        yield from me.sleep(1)
+
+
+@patches.each_copy("meshrt.entities.testing")
+def _patch_test_clock(module: Any) -> None:
+    def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
+        if not sim.has_own_machines:
+            return plain_advance(me, ms)  # type: ignore[no-any-return]
+        if sim.running.name != TEST:
+            guard.reject("`Entity.advance` on a machine", "Call it in the function of `Sim.run`")
+        return _advance(me, ms)
+
+    def restart(me: Process) -> Any:
+        if sim.has_own_machines:
+            guard.reject("`Entity.restart`", "Use `Sim.restart`")
+        return plain_restart(me)
+
+    plain_advance = patches.replace(module, "advance", advance)
+    plain_restart = patches.replace(module, "restart", restart)

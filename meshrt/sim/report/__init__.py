@@ -1,0 +1,1 @@
+"""The report of a failed run. All functions are pure."""

@@ -1,0 +1,1 @@
+"""The simulated I/O: clocks, entropy, sockets, files, threads, OS processes and Trio's loop."""

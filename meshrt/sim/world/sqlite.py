@@ -1,0 +1,417 @@
+"""SQLite: the real library on real files, without threads and child processes.
+
+A request runs after one virtual delay, and its answer arrives after another. A crash can therefore
+lose either the request or only the answer. A paused machine keeps its locks. A crash closes its
+connections, which rolls back their transactions. So does an outage, which can also replace the
+answer of a request that has run with an error.
+"""
+
+from __future__ import annotations
+
+import os
+import sqlite3
+import sys
+from collections import deque
+from collections.abc import Callable, Sequence
+from datetime import UTC, datetime
+from functools import cache, partial
+from types import SimpleNamespace
+from typing import Any, Final
+from urllib.parse import unquote, urlsplit
+
+import outcome
+import trio
+
+from meshrt.sim import outages, patches, scheduling
+from meshrt.sim.events import commit_events, sql_events
+from meshrt.sim.kernel import mesh_position, sim
+from meshrt.sim.results import TEST
+from meshrt.sim.world import files, guard, trio_loop
+from meshrt.sim.world.threads import delay
+
+# The number of arguments that precede the time value of each date and time function.
+_DATE_FUNCTIONS: Final = {
+    **dict.fromkeys(("date", "time", "datetime", "julianday", "unixepoch", "timediff"), 0),
+    "strftime": 1,
+}
+
+# The virtual seconds for which an inline query blocks its machine.
+_INLINE_QUERY: Final = 0.0002
+
+# The longest interval between two attempts to get a lock, in seconds, as in SQLite's busy handler.
+_MAX_RETRY_INTERVAL: Final = 0.1
+
+# A program sets up its schema when it starts, and can always give up a transaction.
+_UNAFFECTED_BY_OUTAGES: Final = ("CREATE", "ALTER", "DROP", "PRAGMA", "ROLLBACK")
+
+_STORE_OUTAGE: Final = sqlite3.SQLITE_BUSY, outages.ERROR
+
+
+class _Connection(sqlite3.Connection):
+    """A connection with the machine's clock and random numbers, which never waits for a lock.
+
+    Attributes:
+        busy_timeout: The time for which the caller should retry a locked statement, in seconds.
+    """
+
+    def __init__(self, path: str, timeout: float, **options: Any) -> None:
+        self.file = _check_path(path)
+        super().__init__(path, timeout=0, **options)
+        self.busy_timeout, self.committed_changes = timeout, 0
+        entropy = sim.running.entropy
+        for name in _DATE_FUNCTIONS:
+            self.create_function(name, -1, partial(_at_virtual_time, name), deterministic=True)
+        for name, like in (("date", "date"), ("time", "time"), ("timestamp", "datetime")):
+            self.create_function(f"current_{name}", 0, partial(_at_virtual_time, like))
+        self.create_function("random", 0, lambda: entropy.getrandbits(64) - 2**63)
+        self.create_function("randomblob", 1, lambda size: entropy.randbytes(_blob_size(size)))
+        self.set_authorizer(self._authorize)
+        sim.running.resources.append(self)
+
+    def _authorize(self, action: int, name: str | None, value: str | None, *_: object) -> int:
+        if action == sqlite3.SQLITE_ATTACH:
+            if name is None:
+                guard.reject("attaching a database whose path is not a literal")
+            _check_path(name)
+        elif action == sqlite3.SQLITE_PRAGMA and value and f"{name}".lower() == "busy_timeout":
+            self.busy_timeout = _evaluate("CAST(? AS INTEGER)", value) / 1000
+            return sqlite3.SQLITE_IGNORE
+        elif action == sqlite3.SQLITE_PRAGMA and value and name in ("synchronous", "fullfsync"):
+            # Power failures are not simulated, and the files may be on a disk.
+            return sqlite3.SQLITE_IGNORE
+        return sqlite3.SQLITE_OK
+
+
+def _check_path(path: str) -> str | None:
+    if path.startswith("file:"):
+        path = unquote(urlsplit(path).path)
+    file = None if path in ("", ":memory:") else files.check_access(path, writes=True)
+    files.note_change(file)
+    return file
+
+
+@cache
+def _scratch() -> sqlite3.Connection:
+    return sqlite3.Connection(":memory:")
+
+
+def _evaluate(expression: str, *arguments: object) -> Any:
+    return _scratch().execute(f"SELECT {expression}", arguments).fetchone()[0]
+
+
+def _blob_size(size: object) -> int:
+    return max(1, int(_evaluate("length(zeroblob(?))", size)))
+
+
+def _at_virtual_time(name: str, *arguments: object) -> Any:
+    """Call a built-in date and time function, with the machine's wall clock for `'now'`."""
+    moment = datetime.fromtimestamp(sim.wall_time(sim.running.machine), UTC)
+    now, first = moment.isoformat(timespec="milliseconds"), _DATE_FUNCTIONS[name]
+    values = [*arguments[:first]]
+    for value in arguments[first:] or ["now"]:
+        word = value.lower() if isinstance(value, str) else ""
+        if word in ("subsec", "subsecond") and len(values) == first:
+            values.append(now)
+        values.append(now if word == "now" else value)
+    return _evaluate(f"{name}({','.join('?' * len(values))})", *values)
+
+
+_SQLITE3: Final = SimpleNamespace(**{**vars(sqlite3), "connect": _Connection})
+
+
+class _Queue:
+    """The requests of one connection, which run in FIFO order.
+
+    `lock_timeout(result)` returns the seconds for which to retry a request with this result.
+    `connection()` returns the connection, or None if it is not open.
+
+    Attributes:
+        after_run: A function that the running request has left to be called once it is complete.
+            It may return the seconds by which to delay the answer.
+        lateness: The seconds by which to delay the next request.
+    """
+
+    def __init__(
+        self, lock_timeout: Callable[[Any], float], connection: Callable[[], _Connection | None]
+    ) -> None:
+        self._lock_timeout, self._connection = lock_timeout, connection
+        self._owner = sim.running
+        self.after_run: Callable[[], float | None] | None = None
+        self.lateness = 0.0
+        self._requests: deque[tuple[Callable[[], Any], Callable[[Any], object], Any]] = deque()
+
+    def submit(
+        self, call: Callable[[], Any], on_reply: Callable[[Any], object], *, in_place: bool = False
+    ) -> None:
+        """Run `call()` later, and even later pass its outcome to `on_reply`.
+
+        With `in_place`, both may happen before this returns. It is for a task that waits anyway.
+        """
+        position = None if in_place else mesh_position(sys._getframe())
+        self._requests.append((call, on_reply, position))
+        if len(self._requests) == 1:
+            self._later(delay(self._owner), self._run, 0.0, in_place=in_place)
+
+    def _later(
+        self, seconds: float, action: Callable[[Any], object], value: Any, *, in_place: bool = False
+    ) -> None:
+        """Call `action(value)` after a delay. With `in_place`, the caller must then return."""
+        due = sim.now + seconds
+        if in_place and trio_loop.wait_in_place(due):
+            action(value)
+        else:
+            sim.at(due, partial(self._owner.post, partial(action, value)))
+
+    def _run(self, waited: float) -> None:
+        if self.lateness:
+            lateness, self.lateness = self.lateness, 0.0
+            self._later(lateness, self._run, waited)
+            return
+        call, _, guard.CALLER[0] = self._requests[0]
+        self.after_run = None
+        result = outcome.capture(call)
+        guard.CALLER[0] = None
+        left = self._lock_timeout(getattr(result, "value", None)) - waited
+        if left > 0:
+            interval = min(max(waited, 0.001), _MAX_RETRY_INTERVAL)
+            self._later(interval, self._run, waited + interval)
+            return
+        self._note_commit()
+        lateness = (self.after_run and self.after_run()) or 0.0
+        self._later(delay(self._owner) + lateness, self._finish, result, in_place=True)
+
+    def _note_commit(self) -> None:
+        connection = self._connection()
+        if connection is None or connection.in_transaction:
+            return
+        if connection.committed_changes != connection.total_changes:
+            connection.committed_changes = connection.total_changes
+            files.note_change(connection.file)
+
+    def _finish(self, result: object) -> None:
+        _, on_reply, _ = self._requests.popleft()
+        if self._requests:
+            self._later(delay(self._owner), self._run, 0.0)
+        on_reply(result)
+
+
+@patches.once
+def _reject_other_connections() -> None:
+    def on_connect(path: object) -> None:
+        if path != ":memory:" and sys._getframe(2).f_globals is not globals():
+            guard.reject("a database file that Python code opens with `sqlite3`")
+
+    guard.AUDITED["sqlite3.connect"] = on_connect
+
+
+@patches.each_copy("meshrt.sql.sqlite.database")
+def _patch_database(module: Any) -> None:
+    patches.replace(module, "sqlite3", _SQLITE3)
+
+    def select_inline(database: Any, sql: str, parameters: Sequence[str]) -> Any:
+        connection = database._connection
+        if not sim.options.uses_fast_paths or database.closed or database.in_transaction:
+            return None
+        scanned = module.statement(sql, database.strict)
+        # A shared file stands for a database server, which no query reaches inline.
+        if files.is_shared(connection.file) or not scanned.selects or scanned.calls:
+            return None
+        sql_events.before_statement(sql)
+        if (result := real(database, sql, parameters)) is not None:
+            sql_events.after_statement(sql, parameters, result)
+            # A loop that polls the database waits, as it does without this fast path.
+            sim.running.suspend(sim.now + _INLINE_QUERY)
+            scheduling.charge_step()
+        return result
+
+    real = patches.replace(module.Database, "select_inline", select_inline)
+
+
+@patches.each_copy("meshrt.sql.pool")
+def _preload_session(module: Any) -> None:
+    # A simulated pool can open no other database, and an import in each run would be slow.
+    module.__mesh_preload__ += ("meshrt.sql.sqlite.session",)
+
+
+@patches.each_copy("meshrt.sql.sqlite.session")
+def _patch_session(module: Any) -> None:
+    class Worker(module._Worker):  # type: ignore[misc]
+        """A worker without a thread. `_has_lock` is true once a transaction has used the file."""
+
+        database: Any
+
+        def __init__(self, _token: object) -> None:
+            self.database, self.waiting, self._has_lock = None, 0, False
+            self._queue = _Queue(self._lock_timeout, self._connection)
+            self._unanswered: deque[Any] = deque()
+
+        def _connection(self) -> Any:
+            return None if not self.database or self.database.closed else self.database._connection
+
+        def _put(self, request: Any) -> None:
+            # The other requests open, reset or close the connection.
+            sql = request.arguments[0] if len(request.arguments) == 2 else ""
+            was_open = False
+
+            def call() -> Any:
+                nonlocal was_open
+                self._operation = sql_events.operation(sql)
+                if not request.should_run:
+                    return None
+                was_open = bool(sql) and self.database.in_transaction
+                result = self._outage_error(sql, was_open) or request.call(*request.arguments)
+                if sql:
+                    event = partial(sql_events.after_statement, sql, request.arguments[1], result)
+                    self._queue.after_run = event
+                return result
+
+            def deliver_result(result: Any) -> None:
+                if request.should_run and (error := self._outage_error(sql, was_open)):
+                    if getattr(result, "value", None) != error:
+                        sql_events.result_lost(sql)
+                    result = outcome.Value(error)
+                self._deliver_result(self._unanswered.popleft(), result)
+                module.scheduler.wake()
+
+            if sql:
+                self._queue.lateness += sql_events.before_statement(sql)
+            self.waiting += 1
+            self._unanswered.append(request)
+            self._queue.submit(call, deliver_result)
+
+        def _outage_error(self, sql: str, was_open: bool) -> Any:
+            """Roll back and return an error if an outage fails `sql`. Otherwise return None."""
+            machine = sim.running.machine
+            if machine.is_external and (connection := self._connection()) is not None:
+                machine.uses_database |= files.is_shared(connection.file)
+            connection = self._connection() if outages.ACTIVE and sql else None
+            if (
+                connection is None
+                or not files.is_shared(connection.file)
+                or self._operation in _UNAFFECTED_BY_OUTAGES
+                or not outages.fails_request(sim.running.name)
+            ):
+                return None
+            connection.rollback()
+            if was_open:
+                outages.note_rollback()
+            # The rest of the transaction must not run on its own.
+            self.database._aborted = was_open and self._operation not in ("COMMIT", "END")
+            return module.Err(outages.ERROR)
+
+        def _lock_timeout(self, result: Any) -> float:
+            connection = self._connection()
+            if not isinstance(result, module.Err) or result._0 != "database is locked":
+                is_open = connection is not None and connection.in_transaction
+                self._has_lock = is_open and self._operation not in ("BEGIN", "SAVEPOINT")
+                return 0
+            # SQLite does not wait to upgrade a read lock, because that could deadlock.
+            waits = not self._has_lock or self._operation in ("COMMIT", "END", "RELEASE")
+            return float(connection.busy_timeout) if waits and connection else 0
+
+        def _cancel(self, me: object, request: Any) -> None:
+            request.process = None
+            if request is self._unanswered[0]:
+                # The database has received the statement, which therefore outlives its process.
+                request.abandoned_by = me
+                module.begin_work(me)
+            else:
+                request.should_run = False
+
+        def stop(self) -> None:
+            self.post(lambda: self.database and self.database.close())
+
+    patches.replace(module, "_Worker", Worker)
+
+
+@patches.each_copy("meshrt.store.sqlite_database")
+def _patch_store_database(module: Any) -> None:
+    patches.replace(module, "sqlite3", _SQLITE3)
+    # Each transaction checks that the file has not been replaced.
+    patches.replace(module, "os", SimpleNamespace(**{**vars(os), "stat": files.identity}))
+    module.Database.lock_timeout = patches.replace(module, "_LOCK_TIMEOUT", 0)
+
+    def store_time() -> int:
+        # The store stands for a database server, whose clock `Sim.skew` does not move.
+        machine = sim.running.machine
+        return int((sim.wall_time(machine) - (machine.skew if machine else 0)) * 1000)
+
+    def connect(*arguments: Any, **options: Any) -> Any:
+        connection = real_connect(*arguments, **options)
+        # The store has set its pragmas and attaches no file, so the callbacks would only cost time.
+        connection.set_authorizer(None)
+        return connection
+
+    patches.replace(module, "_system_time", store_time)
+    real_connect = patches.replace(module, "connect", connect)
+
+
+@patches.each_copy("meshrt.store.sqlite")
+def _patch_store(module: Any) -> None:
+    queues: dict[object, _Queue] = {}
+
+    def lock_timeout(reply: Any) -> float:
+        is_locked = isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY
+        return float(module.Database.lock_timeout) if is_locked and reply != _STORE_OUTAGE else 0
+
+    async def exchange(store: Any, request: tuple[Any, ...]) -> Any:
+        database = store._database
+        if database not in queues:
+            queues[database] = _Queue(lock_timeout, lambda: database._connection)
+        sim.running.machine.uses_database = sim.running.machine.is_external
+        reply_event, results = trio.Event(), []
+        name, on_commit = sim.running.name, commit_events.take_commit() if request[0] else None
+
+        def call() -> Any:
+            if outages.fails_request(name):
+                return _STORE_OUTAGE
+            reply = database.run(*request)
+            # The first step of a write is its guard, which returns no row for an evicted member.
+            if isinstance(reply, list) and on_commit and reply[0]:
+                queues[database].after_run = on_commit
+            return reply
+
+        def deliver_result(result: Any) -> None:
+            results.append(result)
+            reply_event.set()
+
+        # Like the child process, the queue runs the request even if the caller is cancelled.
+        queues[database].submit(call, deliver_result, in_place=True)
+        if results:
+            trio_loop.note_wait()
+        else:
+            await reply_event.wait()
+        return _STORE_OUTAGE if outages.fails_request(name) else results[0].unwrap()
+
+    patches.replace(module.SqliteProcessStore, "_exchange", exchange)
+
+
+@patches.each_copy("meshrt.store.opening")
+def _expect_new_store(module: Any) -> None:
+    def configured_store() -> Any:
+        store = real()
+        # Every run starts with an empty store, so its creation is no reason for a warning.
+        store.on_created = lambda: None
+        return store
+
+    real = patches.replace(module, "configured_store", configured_store)
+
+
+@patches.each_copy("meshrt.entities.runtime")
+def _reject_private_store(module: Any) -> None:
+    _reject_outside_machines(module, "current_driver", "an entity or a lease")
+
+
+@patches.each_copy("meshrt.entities.database")
+def _reject_private_database(module: Any) -> None:
+    _reject_outside_machines(module, "_current_reader", "`Entity.database()`")
+
+
+def _reject_outside_machines(module: Any, function: str, subject: str) -> None:
+    def checked() -> Any:
+        # An assertion would otherwise read an empty store, and might pass.
+        if sim.running.name == TEST and sim.has_own_machines:
+            guard.reject(f"{subject} outside the machines", "Use it through `Sim.on`")
+        return real()
+
+    real = patches.replace(module, function, checked)
