@@ -23,6 +23,7 @@ from meshrt.entities.gateway import stored_keys
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.protocol import CallFields
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, unknown_fields_of
 from meshrt.entities.rules.source_names import SOURCE_NAMES, handler_title
 from meshrt.entities.rules.turn import (
@@ -71,7 +72,9 @@ if is_tracing():
 CALL_TIMEOUT: Final = 15_000
 """The default timeout of a call in milliseconds. It is long enough to cover a failover."""
 
-RECORDED_CALLERS: Final[dict[Process, Callable[..., Generator[Any, Any, Any]]]] = per_run({})
+RecordedCaller = Callable[[Process, CallFields], Generator[Any, Any, Any]]
+
+RECORDED_CALLERS: Final[dict[Process, RecordedCaller]] = per_run({})
 """The bodies of workflows, each with the function `send(me, fields)` that makes its requests."""
 
 
@@ -223,15 +226,15 @@ class EntityType(Behaviour):
         except Panic as failure:
             raise self._call_error(handler, protocol.REFUSED, failure.message) from None
         seconds = (CALL_TIMEOUT if timeout is None else timeout) / 1000
-        fields = (self.name, encoded, handler, types, data, encoded_id, delay)
+        fields = CallFields(self.name, encoded, handler, types, data, encoded_id, delay)
         if cluster is not None:
             schema = call_schema_text("handler", self.name, handler)
             request = Request(
                 "entity.call",
-                fields,
+                tuple(fields),
                 seconds,
                 Delivery.EXACTLY_ONCE,
-                address=fields[:2],
+                address=(self.name, encoded),
                 schema=schema,
             )
             return (yield from self._forward(me, cluster, handler, request))

@@ -14,6 +14,7 @@ from meshrt.entities.driver import Driver
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.placement import shard_name
+from meshrt.entities.rules.protocol import CallFields
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.runtime import TYPES, current_driver
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
@@ -41,19 +42,19 @@ _INTERNAL_PREFIX: Final = "@"
 
 @operation("entity.call")
 def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
-    """Take the `Call.fields`, and return the serialized reply."""
+    """Take the `CallFields`, and return the serialized reply."""
     match request.args:
         case (str(type_), bytes(), str(name), str(types), bytes(), bytes() | None, int() | None):
-            pass
+            fields = CallFields._make(request.args)
         case _:
             raise malformed(request)
-    if request.args[6].__class__ is bool or protocol.is_too_large(protocol.Request(*request.args)):
+    if fields.delay.__class__ is bool or protocol.is_too_large(fields):
         raise malformed(request)
     if type_.startswith(_INTERNAL_PREFIX) or len(name) + len(types) > _MAX_SIGNATURE:
         raise malformed(request)
     deadline = time.monotonic() + timeout_of(request)
     driver = yield from checked_driver(me, request, type_, deadline)
-    call = Call(request.args, None, deadline, me)
+    call = Call(fields, None, deadline, me)
     call.set_origin(origin_of(request, driver))
     yield from driver.call(me, call)
     assert call.status is not None

@@ -75,7 +75,7 @@ class _Tracer(EntityInstrument):
         parent = _current_span(me, call)
         if parent is None:
             return steps
-        span = Span(parent, _name(call.fields[0], call.fields[2]), CLIENT)
+        span = Span(parent, _name(call.fields.type, call.fields.handler), CLIENT)
 
         def record_status() -> Steps:
             yield from steps
@@ -125,7 +125,7 @@ class _Tracer(EntityInstrument):
 def _current_span(caller: object, call: Call) -> Span | None:
     """Return the span of the caller, unless its call is hidden."""
     span = CURRENT.get(caller)
-    return span if span is not None and _name(call.fields[0], call.fields[2]) else None
+    return span if span is not None and _name(call.fields.type, call.fields.handler) else None
 
 
 def _name(entity: str, handler: str) -> str:

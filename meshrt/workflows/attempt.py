@@ -17,6 +17,7 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.lease_driver import LOST, start_while_member
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call
+from meshrt.entities.rules.protocol import CallFields
 from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import serialize
@@ -329,21 +330,18 @@ class Attempt:
             return
         process.interrupt(_INTERRUPTED)
 
-    def request(self, me: Process, operation: Operation, fields: tuple[Any, ...]) -> Operating:
-        """Make an entity call with these `Call.fields` take effect exactly once. Raises `Blocked`.
+    def request(self, me: Process, operation: Operation, fields: CallFields) -> Operating:
+        """Make an entity call take effect exactly once. Raises `Blocked`.
 
         Its reply stays in the store until the journal has it, however long that takes.
         """
-        type_, key, handler, signature, data, id_, delay = fields
         while (yield from self._begin(me, operation)):
             # No id of a program starts with this byte, because it is not valid UTF-8.
-            request_id = id_ or b"\xff" + f"{self.record.uid}-{self._position}".encode()
-            send = partial(
-                self._call, me, (type_, key, handler, signature, data, request_id, delay)
-            )
+            request_id = fields.id or b"\xff" + f"{self.record.uid}-{self._position}".encode()
+            send = partial(self._call, me, fields._replace(id=request_id))
             try:
                 if operation.kind in (journal.SIGNAL, journal.CANCEL):
-                    address = type_, str(decode_key(key))
+                    address = fields.type, str(decode_key(fields.key))
                     reply = yield from client.to_existing(me, self._driver, address, send)
                 else:
                     reply = yield from send()
@@ -353,22 +351,22 @@ class Attempt:
                     return self._conclude(operation, journal.FAILED, description)
                 yield from self._retry(me, failure.message)
                 continue
-            self._request = type_, key, request_id
+            self._request = fields.type, fields.key, request_id
             return self._conclude(operation, journal.RETURNED, reply)
         return self._conclude(operation, journal.CANCELLED)
 
-    def _call(self, me: Process, fields: tuple[Any, ...]) -> Generator[Any, Any, bytes]:
-        call = Call(fields, decode_term(fields[4]), monotonic() + client.TIMEOUT, me)
+    def _call(self, me: Process, fields: CallFields) -> Generator[Any, Any, bytes]:
+        call = Call(fields, decode_term(fields.data), monotonic() + client.TIMEOUT, me)
         call.is_repeatable = call.is_retained = True
         yield from self._driver.call(me, call)
         assert call.status is not None
         if call.status != protocol.OK:
-            failure = client.call_failure(fields[0], fields[2], call.status, call.value)
+            failure = client.call_failure(fields.type, fields.handler, call.status, call.value)
             # Each retry of such a call would crash more nodes.
             raise Blocked(failure.message) if call.has_crashed_owners else failure
         reply = encode_term(call.value) if call.data is None else call.data
         if len(reply) > MAX_VALUE:
-            target = handler_title(fields[0], fields[2])
+            target = handler_title(fields.type, fields.handler)
             raise Blocked(
                 f"the reply of `{target}` has {len(reply)} bytes, but the limit is {MAX_VALUE}"
             )

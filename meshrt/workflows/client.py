@@ -18,6 +18,7 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.placement import shard_of
+from meshrt.entities.rules.protocol import CallFields
 from meshrt.entities.rules.serialization import decode_term, encode_term
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Turn
@@ -62,9 +63,11 @@ def address_of(run: Run) -> Address:
 
 def fields_of(
     address: Address, handler: str, arguments: tuple[Any, ...], id: bytes | None = None
-) -> tuple[Any, ...]:
-    """Return the `Call.fields` of a request."""
-    return address[0], encode_key(address[1]), handler, "", encode_term((arguments,)), id, None
+) -> CallFields:
+    """Return the fields of a request."""
+    return CallFields(
+        address[0], encode_key(address[1]), handler, "", encode_term((arguments,)), id
+    )
 
 
 def cast(turn: Turn, address: Address, handler: str, arguments: tuple[Any, ...]) -> None:
@@ -76,8 +79,9 @@ def message_to(
     address: Address, handler: str, arguments: tuple[Any, ...], timer: bytes | None = None
 ) -> Message:
     """Return the stored form of a request, without its due time and checksum."""
-    type_, key, _, _, data, _, _ = fields_of(address, handler, arguments)
-    return Message(type_, key, shard_of(type_, key), 0, timer, handler, "", data)
+    fields = fields_of(address, handler, arguments)
+    shard = shard_of(fields.type, fields.key)
+    return Message(fields.type, fields.key, shard, 0, timer, handler, "", fields.data)
 
 
 def request(

@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from meshrt.crash.report import message_of, position_of, report
 from meshrt.entities.definition import RECORDED_CALLERS
+from meshrt.entities.rules.protocol import CallFields
 from meshrt.entities.rules.request_digest import content_digest
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import serialize
@@ -231,18 +232,16 @@ class Execution:
             raise StepFailed(entry, value)
         return value
 
-    def call_entity(self, me: Process, fields: tuple[Any, ...]) -> Later:
-        """Return the reply to a request with these `Call.fields`. Raises `EntityCallFailed`."""
-        type_, key, handler, signature, data, _, _ = fields
-        digest = _digest(data, key)
-        return self._request(
-            me, Operation(journal.CALL, f"{type_}.{handler}", signature, digest), fields
-        )
+    def call_entity(self, me: Process, fields: CallFields) -> Later:
+        """Return the reply to an entity call. Raises `EntityCallFailed`."""
+        name = f"{fields.type}.{fields.handler}"
+        digest = _digest(fields.data, fields.key)
+        return self._request(me, Operation(journal.CALL, name, fields.signature, digest), fields)
 
-    def _request(self, me: Process, operation: Operation, fields: tuple[Any, ...]) -> Later:
+    def _request(self, me: Process, operation: Operation, fields: CallFields) -> Later:
         entry, value = yield from self._perform(me, operation, Attempt.request, fields)
         if entry.outcome == journal.FAILED:
-            raise client.call_failure(fields[0], fields[2], *value)
+            raise client.call_failure(fields.type, fields.handler, *value)
         return value
 
     def start(self, me: Process, workflow: Workflow, id: str, data: bytes) -> Later:

@@ -138,6 +138,6 @@ def _check_fields(
     request: ClientRequest, address: Address, data: bytes = b"", id: bytes | None = None
 ) -> None:
     """Raise `RequestFailed` unless `address` is that of a run, and nothing exceeds its limit."""
-    fields = protocol.Request(address[0], encode_key(address[1]), "", "", data, id)
+    fields = protocol.CallFields(address[0], encode_key(address[1]), "", "", data, id)
     if not address[0].startswith(TYPE_PREFIX) or protocol.is_too_large(fields):
         raise malformed(request)

@@ -28,6 +28,7 @@ from meshrt.entities.rules.protocol import (
     SITE_SEPARATOR,
     UNAVAILABLE,
     UNKNOWN,
+    CallFields,
     Request,
 )
 from meshrt.process.behaviours.call_failure import with_crash_site
@@ -68,7 +69,6 @@ class Call:
     """A call that a local process waits for.
 
     Attributes:
-        fields: The fields of its `Request` up to `delay`.
         arguments: The arguments as values, or None if only `fields` has them.
         origin: The client for which the process calls, or None.
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
@@ -93,13 +93,13 @@ class Call:
 
     def __init__(
         self,
-        fields: tuple[Any, ...],
+        fields: CallFields,
         arguments: tuple[Any, ...] | None,
         deadline: float,
         waiter: Any,
     ) -> None:
         self.fields = fields
-        self.address: Address = fields[:2]
+        self.address: Address = (fields.type, fields.key)
         self.arguments = arguments
         self.deadline = deadline
         self.waiter = waiter

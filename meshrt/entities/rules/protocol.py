@@ -54,14 +54,31 @@ _BATCH_ITEMS: Final = 512
 _BATCH_BYTES: Final = 1 << 20
 
 
-class Request(NamedTuple):
-    """One attempt of a call.
+class CallFields(NamedTuple):
+    """The receiver and the contents of a call, which are the same in all of its attempts.
 
     Attributes:
+        type: The stored name of the entity type.
         key: The result of `encode_key`.
+        handler, signature: The stored name of the handler, and its types.
         data: The serialized arguments.
         id: The caller's `id:`, or None.
         delay: For a cast with `after:`, its delay in milliseconds. Otherwise None.
+    """
+
+    type: str
+    key: bytes
+    handler: str
+    signature: str
+    data: bytes
+    id: bytes | None = None
+    delay: int | None = None
+
+
+class Request(NamedTuple):
+    """One attempt of a call. It starts with the `CallFields`.
+
+    Attributes:
         member: The id of the calling member.
         number: The call's number, which is unique for the member.
         floor: The lowest number for which the member still awaits a reply from this entity. For a
@@ -154,7 +171,7 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
 }
 
 
-def is_too_large(request: Request) -> bool:
+def is_too_large(request: CallFields | Request) -> bool:
     """Return whether a request exceeds a limit that its sender should have enforced."""
     # An encoded key starts with a byte for its type.
     names = max(len(request.key) - 1, len(request.id or b""))

@@ -200,7 +200,7 @@ def _trace_calls(_module: object) -> None:
     from meshrt.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
 
     def reply_text(call: Call, outcome: object) -> str:
-        return _reply_text(call.address[0], call.fields[2], outcome)
+        return _reply_text(call.address[0], call.fields.handler, outcome)
 
     class Recorder(EntityInstrument):
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:

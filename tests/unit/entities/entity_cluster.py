@@ -176,7 +176,9 @@ class Node:
         origin: ClientOrigin | None = None,
     ) -> Call:
         """Start a call of the entity `target`, which is a type and a key."""
-        fields = (target[0], encode_key(target[1]), handler, "", encode_term(arguments), id, None)
+        fields = protocol.CallFields(
+            target[0], encode_key(target[1]), handler, "", encode_term(arguments), id
+        )
         call = Call(fields, arguments, self.now() + timeout, None)
         call.is_read_only, call.is_retained = is_read_only, is_retained
         if origin is not None:

@@ -259,7 +259,7 @@ def outcome_during_shutdown(
 
     def request() -> None:
         # Like a call of another node, this one has no local process.
-        fields = (counter.name, encode_key(1), "late", "", encode_term(()), None, None)
+        fields = protocol.CallFields(counter.name, encode_key(1), "late", "", encode_term(()))
         driver = runtime.current_driver()
         driver.host.call(Call(fields, (), time.monotonic() + 30, NULL_PID), time.monotonic())
         driver.synchronize()

@@ -282,11 +282,11 @@ def install(removed: str, has_faults: bool) -> None:
 
     def start_call(self: Caller, call: Any, now: float) -> None:
         if call.is_retained:
-            if call.fields[5] in _requests:
+            if call.fields.id in _requests:
                 _seen.add("repeated call")
-            _requests.add(call.fields[5])
+            _requests.add(call.fields.id)
             if removed == "deduplication":
-                call.fields = *call.fields[:5], random.randbytes(8), *call.fields[6:]
+                call.fields = call.fields._replace(id=random.randbytes(8))
             call.is_retained = removed not in ("deduplication", "retention")
         start(self, call, now)
 
