@@ -17,7 +17,7 @@ from meshrt.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
 from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.rules.turn import Behaviour, enclosing_turn
 from meshrt.store.interface import StoreError
-from meshrt.store.view_catalogue import version_of
+from meshrt.store.queries.view_catalogue import version_of
 from meshrt.values import Err
 
 if TYPE_CHECKING:

@@ -18,10 +18,10 @@ from meshrt.loading.loader import package_name
 from meshrt.node.static_peers import configured_peers
 from meshrt.node.wire.names import InvalidName
 from meshrt.store.interface import Commit, Receipt, StoreError, StoreFailure
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.schema import SCHEMA_VERSION
-from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
-from meshrt.store.sqlite_database import MEMORY
+from meshrt.store.sqlite.database import MEMORY
+from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.system.ownership import is_planted
 from meshrt.system.settings import CONNECT, DISCOVERY_SEED, PEERS, STORE, Setting

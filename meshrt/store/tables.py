@@ -38,9 +38,8 @@ from meshrt.store.interface import (
     StoreUnavailable,
 )
 from meshrt.store.schema import SCHEMA_VERSION
+from meshrt.store.statements import Row, Statement
 
-Row = tuple[Any, ...]
-Statement = tuple[str, Sequence[Any]]
 Record = TypeVar("Record", bound=Row)
 T = TypeVar("T")
 

@@ -17,7 +17,8 @@ from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
 from meshrt.store.interface import ViewChanges, ViewDefinition, decode_key
 from meshrt.store.schema import POSTGRES_NAMESPACE
-from meshrt.store.tables import Row, SqlStore, Statement
+from meshrt.store.statements import Row, Statement
+from meshrt.store.tables import SqlStore
 
 PREFIX: Final = "_mesh_store_view_"
 """The start of the name of a view's table. Its id follows."""

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 import trio
 
+from meshrt.entities.admin.verification import Verifier
 from meshrt.entities.bulk.transfer import snapshot_of
-from meshrt.entities.bulk.verification import Verifier
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import encode_term

@@ -21,7 +21,7 @@ VIOLATIONS = {
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/sim/events/recording.py": "meshrt.sim.world.network",
     "meshrt/node/state/cluster.py": "meshrt.node.wire.transport",
-    "meshrt/entities/rules/owner.py": "meshrt.store.sqlite",
+    "meshrt/entities/rules/owner.py": "meshrt.store.sqlite.store",
 }
 """Forbidden imports by file. Together they break every contract."""
 

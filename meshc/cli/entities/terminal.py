@@ -12,7 +12,7 @@ from typing import Final
 
 from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.node_client import try_write
-from meshrt.entities.admin.statements import Progress
+from meshrt.entities.admin.pace import Progress
 from meshrt.store.interface import StoreError
 from meshrt.store.tables import SqlStore
 

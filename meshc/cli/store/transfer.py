@@ -15,11 +15,11 @@ import trio
 from meshc.cli.entities.reports import Rejected, counted
 from meshc.cli.entities.terminal import Interrupted, Meter, all_or_nothing
 from meshc.cli.report import Reporter
-from meshrt.entities.bulk.contents import TABLES
-from meshrt.entities.bulk.export_format import InvalidExport, Reader, Writer
 from meshrt.entities.bulk.transfer import export_lines, import_rows, members, snapshot_of
+from meshrt.store.bulk.contents import TABLES
+from meshrt.store.bulk.export_format import InvalidExport, Reader, Writer
 from meshrt.store.opening import command_store, existing_store
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.system import settings
 from meshrt.system.atomic_files import creating_private

@@ -15,9 +15,9 @@ from meshc.cli.node_client import try_write
 from meshc.cli.store.transfer import rows_text
 from meshc.cli.term_text import value_text
 from meshc.cli.workflows.project import Project, load_project
-from meshrt.entities.bulk import views
+from meshrt.entities.admin import view_comparison
+from meshrt.entities.admin.verification import Finding, Verifier
 from meshrt.entities.bulk.transfer import snapshot_of
-from meshrt.entities.bulk.verification import Finding, Verifier
 from meshrt.entities.runtime import TYPES
 from meshrt.entities.schemas.check import start_check
 from meshrt.entities.schemas.tasks import complete
@@ -33,8 +33,8 @@ from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules.record import TYPE_PREFIX, is_clustered_work
 
 _REASONS: Final = {
-    views.INCOMPLETE: "it is not complete",
-    views.OTHER_BUILD: "another build filled it",
+    view_comparison.INCOMPLETE: "it is not complete",
+    view_comparison.OTHER_BUILD: "another build filled it",
 }
 
 

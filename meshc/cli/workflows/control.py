@@ -14,7 +14,7 @@ from meshc.cli.entities.reports import Rejected, Report, counted
 from meshc.cli.entities.terminal import Meter, changing
 from meshc.cli.workflows.inspection import run_row
 from meshc.cli.workflows.selection import named_run, run_filter
-from meshrt.entities.admin.statements import BATCH
+from meshrt.entities.admin.pace import BATCH
 from meshrt.store.interface import Address
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords

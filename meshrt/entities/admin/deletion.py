@@ -24,30 +24,18 @@ from typing import Final, NamedTuple
 import trio
 
 from meshrt.entities.admin import messages
-from meshrt.entities.admin.statements import (
-    BATCH,
-    PAGE,
-    POLL_INTERVAL,
-    Parameters,
-    Progress,
-    yield_lock,
-)
+from meshrt.entities.admin.pace import BATCH, PAGE, POLL_INTERVAL, Progress, yield_lock
 from meshrt.entities.rules.checksums import is_intact, with_checksum
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import is_pinned, shard_of
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.settings import Settings
-from meshrt.store import view_catalogue, view_tables
+from meshrt.store import view_tables
 from meshrt.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
-from meshrt.store.tables import (
-    CASTS_OF,
-    CLEARED_TABLES,
-    LIFE,
-    MESSAGE_COLUMNS,
-    SqlStore,
-    Statement,
-)
+from meshrt.store.queries import view_catalogue
+from meshrt.store.statements import Parameters, Statement
+from meshrt.store.tables import CASTS_OF, CLEARED_TABLES, LIFE, MESSAGE_COLUMNS, SqlStore
 
 _UNCHANGED_CLAIMS: Final = """
 UPDATE _mesh_store SET claims_version = claims_version

@@ -11,17 +11,10 @@ from typing import Final, NamedTuple
 
 import trio
 
-from meshrt.entities.admin.statements import (
-    BATCH,
-    PAGE,
-    POLL_INTERVAL,
-    Parameters,
-    Progress,
-    has_id,
-    yield_lock,
-)
+from meshrt.entities.admin.pace import BATCH, PAGE, POLL_INTERVAL, Progress, has_id, yield_lock
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.store.interface import INTERNAL_PREFIX, NEVER, Address, StoreUnavailable
+from meshrt.store.statements import Parameters
 from meshrt.store.tables import SqlStore
 
 NO_ARGUMENTS: Final = b"\x90"

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 import trio
 
 from meshrt.entities.admin.messages import NO_ARGUMENTS, PENDING, Pending
-from meshrt.entities.admin.statements import POLL_INTERVAL
+from meshrt.entities.admin.pace import POLL_INTERVAL
 from meshrt.entities.rules.placement import shards_of
 from meshrt.store.interface import REWRITE, StoreUnavailable
 from meshrt.store.tables import MESSAGE_COLUMNS, SqlStore

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
-from meshrt.store import view_catalogue
+from meshrt.store.queries import view_catalogue
+from meshrt.store.queries.view_catalogue import Count, Entry, Failure
 from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.tables import SqlStore
-from meshrt.store.view_catalogue import Count, Entry, Failure
 
 NOT_HOSTED: Final = "no running program has this view"
 

@@ -6,20 +6,21 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, contextmanager
 from typing import Final
 
-from meshrt.entities.admin.statements import Progress
-from meshrt.entities.bulk import contents
-from meshrt.entities.bulk.contents import CLAIMS, SCHEMAS, STATES, TABLES, Table
-from meshrt.entities.bulk.export_format import Header, InvalidExport, Line, Reader, Writer
-from meshrt.entities.bulk.sqlite import SqliteTransaction
-from meshrt.entities.bulk.transaction import Transaction
-from meshrt.entities.bulk.views import withdraw_views
+from meshrt.entities.admin.pace import Progress
+from meshrt.entities.admin.view_comparison import withdraw_views
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
+from meshrt.store.bulk import contents
+from meshrt.store.bulk.contents import CLAIMS, SCHEMAS, STATES, TABLES, Table
+from meshrt.store.bulk.export_format import Header, InvalidExport, Line, Reader, Writer
+from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import StoreFailure
 from meshrt.store.opening import migration_needed
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.schema import SCHEMA_VERSION
-from meshrt.store.sqlite import SqliteStore
-from meshrt.store.tables import HEADER, Row, SqlStore
+from meshrt.store.sqlite.store import SqliteStore
+from meshrt.store.sqlite.transaction import SqliteTransaction
+from meshrt.store.statements import Row
+from meshrt.store.tables import HEADER, SqlStore
 
 # The bytes of lines whose rows one statement inserts.
 _BATCH_BYTES: Final = 2 << 20
@@ -42,7 +43,7 @@ def _transaction(store: SqlStore) -> Transaction:
         return SqliteTransaction(store)
     assert isinstance(store, PostgresStore)
     try:
-        from meshrt.entities.bulk.postgres import PostgresTransaction
+        from meshrt.store.postgres.transaction import PostgresTransaction
     except ImportError:
         raise StoreFailure(NOT_INSTALLED) from None
     return PostgresTransaction(store)

@@ -20,8 +20,8 @@ from meshrt.schema.evidence import MESSAGE, WITHOUT_KEY, Evidence
 from meshrt.schema.history import Conflict, conflicts_with, retired_fields
 from meshrt.schema.model import Schema
 from meshrt.schema.record import FORCED, FORCED_DEFAULT
-from meshrt.store import view_catalogue
 from meshrt.store.interface import Address
+from meshrt.store.queries import view_catalogue
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import abbreviate
 

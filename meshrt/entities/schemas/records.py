@@ -16,7 +16,8 @@ from meshrt.entities.schemas.tasks import Task
 from meshrt.schema.evidence import Evidence, evidence_from_json, evidence_to_json
 from meshrt.schema.model import InvalidSchema, Schema
 from meshrt.schema.record import UNRELATED, Record
-from meshrt.store.tables import SqlStore, Statement
+from meshrt.store.statements import Statement
+from meshrt.store.tables import SqlStore
 
 # The first version of the store's own schema that has the table.
 _FIRST_VERSION: Final = 4

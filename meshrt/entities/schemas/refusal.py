@@ -9,7 +9,7 @@ from meshrt.entities.admission import Candidate
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.check import Finding, Location
 from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE
 

@@ -11,7 +11,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.admin.statements import Parameters
 from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader, is_instance
@@ -26,6 +25,7 @@ from meshrt.store.interface import (
     StateRow,
     StoreFailure,
 )
+from meshrt.store.statements import Parameters
 from meshrt.store.tables import STATE_COLUMNS, SqlStore
 
 # The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.

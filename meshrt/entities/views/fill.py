@@ -10,9 +10,9 @@ from typing import Final
 
 from meshrt.entities.rules.rewrites import Rewrites
 from meshrt.entities.writer import Clock
-from meshrt.store import view_catalogue
+from meshrt.store.queries import view_catalogue
+from meshrt.store.queries.view_catalogue import Count, Cursor, Entry
 from meshrt.store.tables import SqlStore
-from meshrt.store.view_catalogue import Count, Cursor, Entry
 
 MAX_FAILURES: Final = 10_000
 """The number of failed entities at which a member starts no further turns."""

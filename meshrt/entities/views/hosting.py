@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from meshrt.entities.admission import Candidate, Round
 from meshrt.entities.rules.host import Host
 from meshrt.entities.writer import Clock, Writer
-from meshrt.store import view_hosts
 from meshrt.store.interface import INTERNAL_PREFIX
+from meshrt.store.queries import view_hosts
 from meshrt.store.tables import SqlStore
 
 if TYPE_CHECKING:

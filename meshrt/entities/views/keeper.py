@@ -18,11 +18,11 @@ from meshrt.entities.rules.turn import Behaviour
 from meshrt.entities.views.fill import Fill
 from meshrt.entities.writer import Clock, Writer
 from meshrt.observe import runtime_metrics as metrics
-from meshrt.store import view_catalogue as catalogue
-from meshrt.store import view_hosts
 from meshrt.store.interface import StoreError, StoreFailure, ViewChanges, ViewDefinition
+from meshrt.store.queries import view_catalogue as catalogue
+from meshrt.store.queries import view_hosts
+from meshrt.store.queries.view_catalogue import FOREIGN, Entry, Failure, Writing
 from meshrt.store.tables import SqlStore
-from meshrt.store.view_catalogue import FOREIGN, Entry, Failure, Writing
 
 RETENTION: Final = 3600 * 1000
 """The milliseconds for which an unused view is kept for a rollback, unless another is complete."""

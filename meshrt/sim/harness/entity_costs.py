@@ -65,7 +65,7 @@ def _view_after_heartbeat(module: Any) -> None:
     real = patches.replace(module.Writer, "_commit", commit)
 
 
-@patches.each_copy("meshrt.store.sqlite")
+@patches.each_copy("meshrt.store.sqlite.store")
 def _shorten_polls(module: Any) -> None:
     # A heartbeat has only the statement that starts every commit.
     templates = module.tables.FENCE, module.tables.MEMBERS
@@ -85,7 +85,7 @@ def _shorten_polls(module: Any) -> None:
     real = patches.replace(module.SqliteProcessStore, "_transact", transact)
 
 
-@patches.each_copy("meshrt.store.sqlite_database")
+@patches.each_copy("meshrt.store.sqlite.database")
 def _watch_messages(module: Any) -> None:
     def run(database: Any, writes: bool, steps: Sequence[Any], *arguments: Any) -> Any:
         if writes and any(_MESSAGES in sql for sql, _ in steps):

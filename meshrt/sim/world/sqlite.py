@@ -324,7 +324,7 @@ def _patch_session(module: Any) -> None:
     patches.replace(module, "_Worker", Worker)
 
 
-@patches.each_copy("meshrt.store.sqlite_database")
+@patches.each_copy("meshrt.store.sqlite.database")
 def _patch_store_database(module: Any) -> None:
     patches.replace(module, "sqlite3", _SQLITE3)
     # Each transaction checks that the file has not been replaced.
@@ -346,7 +346,7 @@ def _patch_store_database(module: Any) -> None:
     real_connect = patches.replace(module, "connect", connect)
 
 
-@patches.each_copy("meshrt.store.sqlite")
+@patches.each_copy("meshrt.store.sqlite.store")
 def _patch_store(module: Any) -> None:
     queues: dict[object, _Queue] = {}
 

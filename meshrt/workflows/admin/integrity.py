@@ -7,9 +7,9 @@ from functools import partial
 from itertools import groupby
 from operator import attrgetter
 
-from meshrt.entities.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
-from meshrt.entities.bulk.verification import Finding, StoredEntity, Verifier, term_problem
+from meshrt.entities.admin.verification import Finding, StoredEntity, Verifier, term_problem
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.store.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
 from meshrt.store.interface import Address, JournalRow, Message
 from meshrt.workflows.admin.details import arguments_of
 from meshrt.workflows.rules import limits

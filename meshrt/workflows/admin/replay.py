@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 
 from meshrt.entities.admin import messages
 from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
-from meshrt.entities.admin.statements import BATCH
+from meshrt.entities.admin.pace import BATCH
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries

@@ -12,15 +12,10 @@ from typing import Any, Final, NamedTuple
 import trio
 
 from meshrt.entities.admin import messages
-from meshrt.entities.admin.statements import (
-    BATCH,
-    POLL_INTERVAL,
-    Parameters,
-    Progress,
-    yield_lock,
-)
+from meshrt.entities.admin.pace import BATCH, POLL_INTERVAL, Progress, yield_lock
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.store.interface import Address
+from meshrt.store.statements import Parameters
 from meshrt.store.tables import MESSAGE_COLUMNS, SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.runs import StoredRun, find_runs, id_of

@@ -13,10 +13,11 @@ from collections.abc import AsyncGenerator, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from meshrt.entities.admin.statements import BATCH, PAGE, Parameters
+from meshrt.entities.admin.pace import BATCH, PAGE
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.interface import Address, StateRow, encode_key
+from meshrt.store.statements import Parameters
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.rules.record import FINISHED, PUBLIC_STATES, TYPE_PREFIX, Record
 

@@ -27,8 +27,8 @@ from typing import NamedTuple
 import trio
 
 from meshrt.store.interface import Commit, Member, StateRow, StoreError, encode_key
-from meshrt.store.postgres import PostgresStore
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.sqlite.store import SqliteStore
 from scripts.benchmarks.command import ROOT
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting

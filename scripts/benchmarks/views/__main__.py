@@ -106,8 +106,8 @@ def _node(
 
 def _run_one(has_view: bool, arguments: list[str]) -> int:
     """Run the Mesh program in this process, and then print the counts of `Node.per_commit`."""
-    from meshrt.store.postgres import PostgresStore
-    from meshrt.store.sqlite import SqliteProcessStore
+    from meshrt.store.postgres.store import PostgresStore
+    from meshrt.store.sqlite.store import SqliteProcessStore
     from meshrt.store.tables import SqlStore
 
     # The traffic of the running commit, and the totals of the commits that have written a state.

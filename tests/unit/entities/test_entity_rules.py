@@ -13,7 +13,6 @@ from meshrt.entities.rules.protocol import OK, OVERLOADED, PANICKED, REFUSED, UN
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Turn
-from meshrt.store import sqlite
 from meshrt.store.interface import (
     REWRITE,
     Commit,
@@ -23,6 +22,7 @@ from meshrt.store.interface import (
     encode_key,
 )
 from meshrt.store.opening import memory_store
+from meshrt.store.sqlite import store as sqlite
 from meshrt.store.tables import PURGE_LIMIT
 from tests.support.environment import only_variables
 from tests.unit.entities.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows

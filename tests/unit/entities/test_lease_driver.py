@@ -20,7 +20,7 @@ from meshrt.process.behaviours import job
 from meshrt.process.core.reason import KILLED
 from meshrt.program.startup import run
 from meshrt.store.opening import configured_store
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.values import Err, Ok
 from tests.support.blocked_call import BlockedCall
 

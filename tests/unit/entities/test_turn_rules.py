@@ -23,7 +23,7 @@ from meshrt.process.core.scheduler import PREEMPTED, scheduler
 from meshrt.process.scheduling import preemption
 from meshrt.std import entity
 from meshrt.store.interface import NEVER
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.values import Ok, Panic, Some, entity_error
 from tests.support.blocked_call import BlockedCall
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of

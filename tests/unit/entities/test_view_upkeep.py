@@ -11,9 +11,9 @@ from meshrt.entities.admin.views import ViewStatus
 from meshrt.entities.rules import rewrites
 from meshrt.entities.rules.protocol import OK, REFUSED
 from meshrt.entities.views import keeper
-from meshrt.store import view_catalogue
 from meshrt.store.interface import StoreFailure, StoreUnavailable, encode_key
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import view_catalogue
 from tests.support.postgres import databases
 from tests.support.tiers import sampled
 from tests.unit.entities.entity_cluster import Node

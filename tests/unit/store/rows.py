@@ -7,7 +7,6 @@ from typing import Any
 
 import trio
 
-from meshrt.store import view_catalogue
 from meshrt.store.interface import (
     Claim,
     Column,
@@ -22,6 +21,7 @@ from meshrt.store.interface import (
     ViewChanges,
     ViewDefinition,
 )
+from meshrt.store.queries import view_catalogue
 from meshrt.store.tables import SqlStore
 
 SHARD = "shard:Cart:1"

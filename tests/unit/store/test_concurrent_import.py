@@ -20,7 +20,7 @@ def start_second(event, arguments):
         second.join(0.2)
 
 sys.addaudithook(start_second)
-import meshrt.store.postgres_connection
+import meshrt.store.postgres.connection
 second.join()
 """
 

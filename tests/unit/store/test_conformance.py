@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.store import view_catalogue, view_hosts
 from meshrt.store.interface import (
     ID_LIFETIME,
     NEVER,
@@ -35,8 +34,9 @@ from meshrt.store.interface import (
     encode_key,
 )
 from meshrt.store.opening import memory_store
-from meshrt.store.postgres import PostgresStore
-from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import view_catalogue, view_hosts
+from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer

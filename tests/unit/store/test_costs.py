@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.store import view_catalogue
 from meshrt.store.interface import (
     NEVER,
     Column,
@@ -21,10 +20,11 @@ from meshrt.store.interface import (
     encode_key,
 )
 from meshrt.store.opening import memory_store
-from meshrt.store.postgres import PostgresStore
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import view_catalogue
+from meshrt.store.queries.view_catalogue import Cursor
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import CLEARED_TABLES, SqlStore
-from meshrt.store.view_catalogue import Cursor
 from tests.support.postgres.pooler import pgbouncer
 from tests.unit.store.rows import (
     OTHER_SHARD,

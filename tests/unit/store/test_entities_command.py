@@ -25,8 +25,8 @@ from meshrt.store.interface import (
     StateRow,
     encode_key,
 )
-from meshrt.store.postgres import PostgresStore
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.values import NONE, Atom, Some
 from meshrt.values.collections.list import List

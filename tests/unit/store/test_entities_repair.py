@@ -24,7 +24,6 @@ from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.settings import Settings
-from meshrt.store import view_catalogue, view_hosts
 from meshrt.store.interface import (
     DELETE,
     NEVER,
@@ -41,8 +40,9 @@ from meshrt.store.interface import (
     decode_key,
     encode_key,
 )
-from meshrt.store.postgres import PostgresStore
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import view_catalogue, view_hosts
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.unit.store.rows import CENTS, published_view
 

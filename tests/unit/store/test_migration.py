@@ -37,9 +37,9 @@ from meshrt.store.interface import (
     encode_key,
 )
 from meshrt.store.opening import existing_store
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.schema import SCHEMA_VERSION
-from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
+from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.support import forking
 from tests.support.postgres import databases
@@ -80,7 +80,7 @@ WHERE conname ~ '^_mesh_store' ORDER BY 1"""
 KILLED_MIGRATION = """
 import os, sys
 from meshrt.store import schema
-from meshrt.store.sqlite_database import Database
+from meshrt.store.sqlite.database import Database
 
 database, started = Database(sys.argv[1], read_only=False), []
 

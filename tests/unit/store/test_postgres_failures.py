@@ -20,7 +20,7 @@ from meshrt.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
 from tests.support.free_ports import free_ports
 from tests.support.postgres import databases
 from tests.support.postgres.databases import run
@@ -197,7 +197,7 @@ def test_store_reconnects_and_checks_its_identity(admin: Any, connect: Any) -> N
 def test_unsupported_option_is_a_configuration_error(
     reason: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from meshrt.store import postgres_connection
+    from meshrt.store.postgres import connection as postgres_connection
 
     async def reject(*_arguments: object) -> None:
         raise postgres_connection.ConnectionFailed(reason)
@@ -262,7 +262,7 @@ def test_commit_on_a_silent_connection_misses_its_deadline_and_is_resolved(
 def test_silence_during_connection_setup_has_a_deadline(
     connect: Any, postgres: str, stage: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from meshrt.store import postgres_connection
+    from meshrt.store.postgres import connection as postgres_connection
 
     shake_hands = postgres_connection.connect
 
@@ -295,7 +295,7 @@ def url(request: pytest.FixtureRequest, postgres: str) -> Iterator[str]:
 def test_locked_row_fails_only_the_operations_that_write_it(
     admin: Any, connect: Any, url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("meshrt.store.postgres._LONG_LOCK_TIMEOUT", 10)
+    monkeypatch.setattr("meshrt.store.postgres.store._LONG_LOCK_TIMEOUT", 10)
     store = connect(url)
     store.timeout, store.lock_timeout = 60, 10
     node = Node(store, MEMBER)

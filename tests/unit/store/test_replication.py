@@ -12,7 +12,7 @@ import pytest
 import trio
 
 from meshrt.store.interface import Member, StoreUnavailable
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
 from tests.support.conda_forge import Missing
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
@@ -154,7 +154,7 @@ def test_reads_of_an_evicted_member_wait_for_the_replica(pair: ReplicatedPair, j
 def test_nothing_is_confirmed_after_the_deadline_of_a_commit(
     pair: ReplicatedPair, join: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("meshrt.store.postgres._LONG_LOCK_TIMEOUT", 10)
+    monkeypatch.setattr("meshrt.store.postgres.store._LONG_LOCK_TIMEOUT", 10)
     node = join(pair.primary.url)
     # This prepares the statement, so the next commit reaches the server without a round trip.
     assert trio.run(first_commit(node))

@@ -36,8 +36,8 @@ from meshrt.store.interface import (
     StoreUnavailable,
     encode_key,
 )
-from meshrt.store.postgres import PostgresStore
-from meshrt.store.sqlite import SqliteStore
+from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.terms.codec import LIST, RETIRED_FIELDS, STRUCT, VARIANT
 from meshrt.workflows.evidence import add_sources

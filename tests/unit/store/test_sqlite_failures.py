@@ -18,7 +18,6 @@ import trio
 import trio.testing
 
 from meshrt import log
-from meshrt.store import sqlite, sqlite_database
 from meshrt.store.interface import (
     Commit,
     Member,
@@ -27,8 +26,10 @@ from meshrt.store.interface import (
     StoreUnavailable,
 )
 from meshrt.store.opening import configured_store
-from meshrt.store.sqlite import SqliteProcessStore, SqliteStore
-from meshrt.store.sqlite_database import frame
+from meshrt.store.sqlite import database as sqlite_database
+from meshrt.store.sqlite import store as sqlite
+from meshrt.store.sqlite.database import frame
+from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 
 MEMBER = Member(1, "a@host:1", ("Cart",))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.store.postgres import PostgresStore
+from meshrt.store.postgres.store import PostgresStore
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.entities.bulk.verification import StoredEntity
+from meshrt.entities.admin.verification import StoredEntity
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.store.interface import JournalRow
 from meshrt.workflows.admin import integrity

@@ -267,7 +267,7 @@ async def _commit(perform: Callable[..., Awaitable[Any]], store: Any, commit: An
 def install(removed: str, has_faults: bool) -> None:
     """Instrument the calling machine, and remove "fence", "deduplication" or "retention"."""
     from meshrt.entities.rules.caller import Caller
-    from meshrt.store.sqlite import SqliteStore
+    from meshrt.store.sqlite.store import SqliteStore
     from meshrt.workflows import attempt
     from meshrt.workflows.rules import limits
     from meshrt.workflows.rules.lifecycle import Lifecycle

@@ -13,11 +13,11 @@ from contextlib import contextmanager, suppress
 from operator import methodcaller
 from typing import Any, Final
 
-from meshrt.entities.bulk.contents import Table
-from meshrt.entities.bulk.transaction import Transaction
-from meshrt.store.sqlite import FIND_TABLES, SqliteStore, creation, number_parameters
-from meshrt.store.sqlite_database import connect, failure_of
-from meshrt.store.tables import Row
+from meshrt.store.bulk.contents import Table
+from meshrt.store.bulk.transaction import Transaction
+from meshrt.store.sqlite.database import connect, failure_of
+from meshrt.store.sqlite.store import FIND_TABLES, SqliteStore, creation, number_parameters
+from meshrt.store.statements import Row
 
 # The seconds for which the transaction waits for a lock, and the size of its cache in KiB.
 _LOCK_TIMEOUT: Final = 5.0

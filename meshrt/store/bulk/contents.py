@@ -10,7 +10,7 @@ import re
 from enum import Enum
 from typing import Final, NamedTuple
 
-from meshrt.store.tables import Row
+from meshrt.store.statements import Row
 
 _NOT_TEXT: Final = re.compile("[\0\ud800-\udfff]")
 

@@ -42,10 +42,11 @@ from meshrt.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.store.tables import Row, SqlStore, Statement
+from meshrt.store.statements import Row, Statement
+from meshrt.store.tables import SqlStore
 
 if TYPE_CHECKING:
-    from meshrt.store.postgres_connection import Connection
+    from meshrt.store.postgres.connection import Connection
 
 # The lazy imports of this module, for `meshrt.node.preload`.
 __mesh_preload__ = ("meshrt.store.view_tables",)
@@ -57,7 +58,7 @@ _LOCATION: Final = re.compile(
     r"((?:(?:[\w.-]++|\[[0-9a-fA-F:]+\])(?::[0-9]+)?,?)+/[\w.%-]+)(?:\?[^@]*)?"
 )
 
-_DRIVER: Final = "meshrt.store.postgres_connection"
+_DRIVER: Final = "meshrt.store.postgres.connection"
 
 # The time for which a statement waits for a lock, in milliseconds. The first applies while other
 # work of the node waits for the connection.

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final, NamedTuple
 
-from meshrt.entities.bulk.contents import Column, Kind, Table
-from meshrt.entities.bulk.transaction import Transaction
 from meshrt.entities.rules.turn import Behaviour
+from meshrt.store.bulk.contents import Column, Kind, Table
+from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import ViewDefinition, encode_key
-from meshrt.store.tables import Row
-from meshrt.store.view_catalogue import version_of
+from meshrt.store.queries.view_catalogue import version_of
+from meshrt.store.statements import Row
 from meshrt.store.view_tables import Dialect, column_names, dialect_of, row_key
 
 # The statuses of a view. Only the first allows a comparison with the states.

@@ -20,11 +20,8 @@ from typing import Any, Final, NamedTuple
 from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.messages import NO_ARGUMENTS
 from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
-from meshrt.entities.admin.statements import Progress
-from meshrt.entities.bulk import contents
-from meshrt.entities.bulk.contents import CLAIMS, JOURNAL, MESSAGES, REQUESTS, RUNS, SCHEMAS, Table
-from meshrt.entities.bulk.transaction import Transaction
-from meshrt.entities.bulk.views import CompleteView, find_views
+from meshrt.entities.admin.pace import Progress
+from meshrt.entities.admin.view_comparison import CompleteView, find_views
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.rules.placement import shard_of
@@ -33,6 +30,9 @@ from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import ABSENT, RUNNING, Behaviour, State, Turn
 from meshrt.entities.schemas.records import parse_schema
 from meshrt.schema.model import InvalidSchema
+from meshrt.store.bulk import contents
+from meshrt.store.bulk.contents import CLAIMS, JOURNAL, MESSAGES, REQUESTS, RUNS, SCHEMAS, Table
+from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import (
     DELETE,
     REWRITE,
@@ -45,7 +45,7 @@ from meshrt.store.interface import (
     StoreFailure,
     decode_key,
 )
-from meshrt.store.tables import Row
+from meshrt.store.statements import Row
 from meshrt.values.panic import Panic
 
 STATES: Final = contents.STORED_STATES
@@ -109,7 +109,7 @@ class Verifier:
         counts: The number of rows that have been read, by table.
         unhosted: The number of states, messages and requests of each type that the build lacks.
         not_upgraded: The number of states for each of `impure_upgrades`.
-        view_statuses: For each view, whether it was compared. See `meshrt.entities.bulk.views`.
+        view_statuses: For each view, whether it was compared. See `view_comparison`.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""The pace and the parameters of an operator's statements.
+"""The pace of an operator's statements.
 
 Nodes wait only briefly for a lock, so a large operation is a series of short statements.
 """
@@ -6,7 +6,7 @@ Nodes wait only briefly for a lock, so a large operation is a series of short st
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Any, Final
+from typing import Final
 
 import trio
 
@@ -27,16 +27,6 @@ Progress = Callable[[int], None]
 
 It may raise an exception to stop the operation.
 """
-
-
-class Parameters(list[Any]):
-    """The parameters of a statement under construction."""
-
-    def add(self, *values: Any) -> str:
-        """Add parameters, and return their placeholders, separated by commas."""
-        first = len(self) + 1
-        self.extend(values)
-        return ", ".join(f"${number}" for number in range(first, len(self) + 1))
 
 
 def has_id(ids: Iterable[int]) -> str:

@@ -6,8 +6,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from meshrt.entities.bulk.contents import Table
-from meshrt.store.tables import Row, SqlStore
+from meshrt.store.bulk.contents import Table
+from meshrt.store.statements import Row
+from meshrt.store.tables import SqlStore
 
 
 class Transaction(ABC):

@@ -10,13 +10,14 @@ from typing import Any, Final
 import psycopg
 import trio
 
-from meshrt.entities.bulk.contents import TABLES, Table
-from meshrt.entities.bulk.transaction import Transaction
-from meshrt.entities.bulk.watchdog import Watchdog
+from meshrt.store.bulk.contents import TABLES, Table
+from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import StoreUnavailable
-from meshrt.store.postgres import FIND_SCHEMA, PostgresStore, creation
-from meshrt.store.postgres_connection import Connection, statement_error
-from meshrt.store.tables import MIGRATION_TIMEOUT, Row
+from meshrt.store.postgres.connection import Connection, statement_error
+from meshrt.store.postgres.store import FIND_SCHEMA, PostgresStore, creation
+from meshrt.store.postgres.watchdog import Watchdog
+from meshrt.store.statements import Row
+from meshrt.store.tables import MIGRATION_TIMEOUT
 
 # A busy server may stop reading for longer than a node would wait.
 _OPTIONS: Final = {

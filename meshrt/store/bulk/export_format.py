@@ -14,9 +14,9 @@ from json.encoder import encode_basestring
 from operator import call
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.bulk.contents import MESSAGES, TABLES, Column, Kind, Table, is_text
+from meshrt.store.bulk.contents import MESSAGES, TABLES, Column, Kind, Table, is_text
 from meshrt.store.interface import decode_key, encode_key
-from meshrt.store.tables import Row
+from meshrt.store.statements import Row
 
 FORMAT: Final = "mesh-store-export"
 VERSION: Final = 1

@@ -35,13 +35,14 @@ from meshrt.store.interface import (
     StoreFailure,
     StoreUnavailable,
 )
-from meshrt.store.sqlite_database import HEADER, MEMORY, Database, frame
-from meshrt.store.tables import Record, Row, SqlStore, Statement
+from meshrt.store.sqlite.database import HEADER, MEMORY, Database, frame
+from meshrt.store.statements import Row, Statement
+from meshrt.store.tables import Record, SqlStore
 from meshrt.system.descriptors import is_exhausted
 from meshrt.system.forking import close_on_fork
 
 if TYPE_CHECKING:
-    from meshrt.store.sqlite_database import Reply, Step
+    from meshrt.store.sqlite.database import Reply, Step
 
     Request = tuple[bool, Sequence[Step], int]
     """The arguments of `Database.run`."""
@@ -52,7 +53,7 @@ __mesh_preload__ = ("meshrt.store.view_tables",)
 _CHILD: Final = """\
 import sys
 sys.path.append(sys.argv[1])
-from meshrt.store.sqlite_database import serve
+from meshrt.store.sqlite.database import serve
 serve(sys.argv[2])
 """
 

@@ -1,0 +1,8 @@
+"""The store on PostgreSQL. This package is private to `meshrt.store`.
+
+connection   statements with binary parameters
+views        the SQL for the table and the relation of a view
+store        the store
+watchdog     the detection of a frozen server
+transaction  a long transaction
+"""

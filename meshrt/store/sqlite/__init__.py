@@ -1,0 +1,7 @@
+"""The store on SQLite. This package is private to `meshrt.store`.
+
+database     transactions on a file, and the program of the child process
+views        the SQL for the table and the relation of a view
+store        the store, in this OS process or in a child process
+transaction  a long transaction
+"""
