@@ -116,13 +116,14 @@ def mesh() -> Iterator[Any]:
     import meshrt.python
     from meshc.pytest_plugin.isolation import isolated
     from meshrt.node.client.current import PROGRAM_CLIENT
-    from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.process.core.entity_runtime import is_node_or_host
+    from meshrt.process.core.test_mode import TEST_MODE
 
-    if entity_hooks.is_node_or_host() or PROGRAM_CLIENT.value is not None:
+    if is_node_or_host() or PROGRAM_CLIENT.value is not None:
         # Earlier code has left a run that uses a real store or cluster.
         meshrt.python.stop()
     with isolated("ignore"), pytest.MonkeyPatch.context() as patch:
-        patch.setattr(entity_hooks, "is_testing", True)
+        patch.setattr(TEST_MODE, "is_active", True)
         with meshrt.python.running():
             yield meshrt.python
 
@@ -134,10 +135,10 @@ def mesh_cluster(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterato
     The nodes share an empty temporary store for their entities.
     """
     from meshc.pytest_plugin.cluster import Cluster
-    from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.process.core.test_mode import TEST_MODE
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(entity_hooks, "is_testing", False)
+        patch.setattr(TEST_MODE, "is_active", False)
         store = _temporary_store(tmp_path_factory)
         patch.setenv(settings.STORE.name, store)
         cluster = Cluster(store)
@@ -154,10 +155,10 @@ def mesh_client(mesh: Any, tmp_path_factory: pytest.TempPathFactory) -> Iterator
     The nodes share an empty temporary store for their entities.
     """
     from meshc.pytest_plugin.cluster import ClientCluster
-    from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.process.core.test_mode import TEST_MODE
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(entity_hooks, "is_testing", False)
+        patch.setattr(TEST_MODE, "is_active", False)
         cluster = ClientCluster(_temporary_store(tmp_path_factory), patch)
         try:
             yield cluster

@@ -21,11 +21,11 @@ from meshrt.entities.runtime import current_driver
 from meshrt.node.admin_server import QUERY_HANDLERS
 from meshrt.node.api import self_name
 from meshrt.process.cluster_functions import DECLARED
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.trio_call import exit_of
 from meshrt.system.settings import InvalidSetting
 from meshrt.system.tracing_switch import is_tracing
@@ -96,7 +96,7 @@ def _current() -> _Node | None:
     if node is not None and not node.records.driver.is_stopped:
         return node
     # A REPL may define the first clustered work late, and each test has its own store.
-    if (node is None or entity_hooks.is_testing) and self_name():
+    if (node is None or TEST_MODE.is_active) and self_name():
         start(from_environment=False)
         return _node.value
     return None

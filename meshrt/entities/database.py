@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities import runtime
 from meshrt.entities.view_waits import ViewWaits
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.sql.read_only.pool import ReadOnlyPool
 from meshrt.sql.read_only.postgres import PrimaryOpener
 from meshrt.sql.read_only.session import FailedQuery, Policy
@@ -102,7 +102,7 @@ _reader: Final[RunLocal[_Reader]] = RunLocal()
 
 def _current_reader() -> _Reader:
     """Return the reader of the run or of the test. Panics if a setting is invalid."""
-    sandbox = runtime.sandbox() if entity_hooks.is_testing else None
+    sandbox = runtime.sandbox() if TEST_MODE.is_active else None
     reader = _reader.value
     if reader is None or reader.sandbox is not sandbox:
         if reader is not None:

@@ -34,13 +34,15 @@ from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
-from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.entity_runtime import ENTITY_RECEIVER
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import is_quiescent, when_quiescent
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
 from meshrt.process.scheduling.gc_pacer import pacer
 from meshrt.store.interface import Store, StoreError, StoreUnavailable
@@ -138,11 +140,11 @@ class Driver:
         self._budget = _TURNS
         self._store = store
         # The store of a test outlives its drivers.
-        self._closes_store = not entity_hooks.is_testing
+        self._closes_store = not TEST_MODE.is_active
         self._processes: dict[Turn, Process] = {}
         # The ids of the stored messages whose turns have exited but are not quiescent.
         self._lingering: set[int] = set()
-        self._is_node = not entity_hooks.is_testing and is_configured()
+        self._is_node = not TEST_MODE.is_active and is_configured()
         self._sessions: dict[str, object] = {}
         self._logged: dict[str, float] = {}
         self._expiry: Timer | None = None
@@ -347,8 +349,8 @@ class Driver:
         """Take over the node's name and its connections, and dial the members."""
         host, membership, now = self.host, self.host.membership, time.monotonic()
         # A `let` may have started the runtime. The store of a test has no earlier messages.
-        host.inbox.is_paused = bool(EVALUATING_LETS) and not entity_hooks.is_testing
-        node = entity_hooks.node.value
+        host.inbox.is_paused = bool(EVALUATING_LETS) and not TEST_MODE.is_active
+        node = CURRENT_NODE.value
         name = node.cluster.name if node is not None and node.cluster.is_started else ""
         if membership.me.node and not name:
             # A call during `Node.stop` started this driver.
@@ -426,7 +428,7 @@ class Driver:
         self._drive()
 
     def _flush(self) -> None:
-        host, node = self.host, entity_hooks.node.value
+        host, node = self.host, CURRENT_NODE.value
         outbox, host.outbox = host.outbox, {}
         if node is None or not host.store_id:
             return

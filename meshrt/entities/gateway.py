@@ -19,7 +19,7 @@ from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.runtime import TYPES, current_driver
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.store.interface import Store, StoreUnavailable
 from meshrt.values.collections.list import List
@@ -136,7 +136,7 @@ def origin_of(request: ClientRequest, driver: Driver) -> ClientOrigin:
 
 def _member_id(node: Incarnation, driver: Driver) -> int:
     """Return the member id of a node. If it has failed, return an id that no member has."""
-    cluster = entity_hooks.node.value.cluster  # type: ignore[union-attr]
+    cluster = CURRENT_NODE.value.cluster  # type: ignore[union-attr]
     running = cluster if node.name == cluster.name else cluster.sessions.find(node.name)
     if running is None or running.creation == node.creation:
         for member in driver.host.membership.members.values():

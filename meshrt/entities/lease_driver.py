@@ -17,9 +17,9 @@ from meshrt.entities.driver import Driver
 from meshrt.entities.rules.leases import Leases, LeaseStatus
 from meshrt.entities.rules.turn import encode_name
 from meshrt.entities.runtime import current_driver
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import LEASE_WAITERS, LEASES_HELD, Sample, collector
 from meshrt.process.behaviours import job
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import await_quiescence, is_quiescent, when_quiescent
 from meshrt.process.core.reason import Reason
@@ -263,4 +263,4 @@ def _list_leases(limit: int) -> dict[str, Any]:
     return {"total": len(statuses), "entries": entries}
 
 
-entity_hooks.list_leases = _list_leases
+PROVIDERS.list_leases = _list_leases

@@ -29,14 +29,17 @@ from meshrt.entities.schemas.step import SchemaStep, check_migration
 from meshrt.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.node.client.current import is_client, may_become_client
 from meshrt.observe import health
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
 from meshrt.process.core.commit_hook import defer_until_commit
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.entity_runtime import ENTITIES, is_node_or_host
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.schema import registry
 from meshrt.store.opening import configured_store, memory_store
 from meshrt.system.run_mode import RUN_MODE
@@ -102,14 +105,14 @@ def has_store() -> bool:
         return False
     is_python_host = RUN_MODE.is_hosted and not RUN_MODE.is_standalone
     must_choose = is_python_host or may_become_client()
-    return not must_choose or entity_hooks.is_testing or STORE.is_set()
+    return not must_choose or TEST_MODE.is_active or STORE.is_set()
 
 
 def _ignores_connect() -> bool:
     """Return whether a Mesh program would use the default store instead of `MESH_CONNECT`."""
-    if not RUN_MODE.is_standalone or RUN_MODE.is_supervised or entity_hooks.is_testing:
+    if not RUN_MODE.is_standalone or RUN_MODE.is_supervised or TEST_MODE.is_active:
         return False
-    return not (entity_hooks.is_node_or_host() or STORE.is_set()) and CONNECT.is_set()
+    return not (is_node_or_host() or STORE.is_set()) and CONNECT.is_set()
 
 
 def require_store() -> None:
@@ -146,7 +149,7 @@ def current_driver() -> Driver:
     require_store()
     try:
         settings = Settings.from_environment()
-        store = sandbox().store if entity_hooks.is_testing else configured_store()
+        store = sandbox().store if TEST_MODE.is_active else configured_store()
     except InvalidSetting as error:
         # Python code has changed the environment since the check at start-up.
         raise Panic(str(error)) from None
@@ -155,7 +158,7 @@ def current_driver() -> Driver:
         scheduler.at_shutdown(_leave)
     defer_until_commit.value = defer_effect
     # The store of a test only ever has the test's build.
-    steps = [] if entity_hooks.is_testing else [SchemaStep(store)]
+    steps = [] if TEST_MODE.is_active else [SchemaStep(store)]
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, _revision)
     store.check_migration = partial(check_migration, store, driver.host)
     driver.on_refused.append(_on_refused)
@@ -192,13 +195,8 @@ def _disconnect_clients() -> None:
 
     The node may have been paused for so long that the entities have forgotten the replies.
     """
-    if (node := entity_hooks.node.value) is not None:
+    if (node := CURRENT_NODE.value) is not None:
         node.clients.disconnect_all("this node has left the store")
-
-
-def _client_acknowledged(client: int, floor: int) -> None:
-    if driver := running_driver():
-        driver.host.acknowledge(client, floor, time.monotonic())
 
 
 def _announce_start() -> None:
@@ -215,7 +213,7 @@ def sandbox() -> Sandbox:
 
 def start_hosting() -> None:
     """Start to host the entity types, if there are any, after all top-level `let`s."""
-    may_start = not (entity_hooks.is_testing or scheduler.stopping or _refusal.value)
+    may_start = not (TEST_MODE.is_active or scheduler.stopping or _refusal.value)
     if running_driver() or (may_start and _will_host() and not may_become_client()):
         if _has_pending_lets():
             spawn(_host_after_lets)
@@ -226,7 +224,7 @@ def start_hosting() -> None:
 def _has_pending_lets() -> bool:
     """Return whether hosting must wait for `let`s. A test evaluates only those that it reads."""
     is_pending = any(definition.values is None for definition in LAZY_GLOBALS)
-    return is_pending and not entity_hooks.is_testing
+    return is_pending and not TEST_MODE.is_active
 
 
 def _will_host() -> bool:
@@ -256,7 +254,7 @@ def _host() -> None:
 
 def _start_later() -> None:
     def start(_timer: object) -> None:
-        node = entity_hooks.node.value
+        node = CURRENT_NODE.value
         if EVALUATING_LETS or (node is not None and node.is_starting):
             _start_later()
         elif _ignores_connect() and not (may_become_client() or is_client()):
@@ -278,30 +276,6 @@ async def _drain() -> None:
 async def _leave() -> None:
     if driver := running_driver():
         await driver.leave()
-
-
-def _connections_changed() -> None:
-    if driver := running_driver():
-        driver.synchronize()
-
-
-def _on_batch(batch: object) -> None:
-    if driver := running_driver():
-        driver.receive(batch)
-
-
-def _exit_requested() -> None:
-    if (turn := enclosing_turn(scheduler.running)) is not None:
-        turn.fail_by_exit()
-
-
-def _reset_test() -> None:
-    if entity_hooks.is_testing:
-        if driver := running_driver():
-            driver.stop()
-        _sandbox.clear()
-        entity_hooks.stubs.clear()
-        wall_clock.clear()
 
 
 @collector
@@ -346,7 +320,7 @@ def _reaches_store() -> bool:
     """
     driver = _driver.value
     if driver is None:
-        return not _will_host() or entity_hooks.is_testing
+        return not _will_host() or TEST_MODE.is_active
     if driver.is_stopped:
         return not driver.writer.refusal
     silence = time.monotonic() - driver.writer.confirmed_at
@@ -358,25 +332,50 @@ def _reaches_peers() -> bool:
     return driver is None or not driver.host.membership.is_isolated
 
 
-def _is_cut_off() -> bool:
-    if (driver := running_driver()) is None:
-        return False
-    return driver.host.is_cut_off(max(driver.writer.committed_at, driver.started_at))
+class _Runtime:
+    """The implementation of `EntityRuntime`."""
+
+    will_host = staticmethod(_will_host)
+    program_started = staticmethod(_start_later)
+    node_started = staticmethod(start_hosting)
+    node_stopping = staticmethod(_leave)
+
+    def is_hosting(self) -> bool:
+        return running_driver() is not None
+
+    def is_cut_off(self) -> bool:
+        if (driver := running_driver()) is None:
+            return False
+        return driver.host.is_cut_off(max(driver.writer.committed_at, driver.started_at))
+
+    def exit_requested(self) -> None:
+        if (turn := enclosing_turn(scheduler.running)) is not None:
+            turn.fail_by_exit()
+
+    def connections_changed(self) -> None:
+        if driver := running_driver():
+            driver.synchronize()
+
+    def received(self, batch: object) -> None:
+        if driver := running_driver():
+            driver.receive(batch)
+
+    def client_acknowledged(self, client: int, floor: int) -> None:
+        if driver := running_driver():
+            driver.host.acknowledge(client, floor, time.monotonic())
+
+    def reset_test(self) -> None:
+        if TEST_MODE.is_active:
+            if driver := running_driver():
+                driver.stop()
+            _sandbox.clear()
+            TEST_MODE.stubs.clear()
+            wall_clock.clear()
 
 
+ENTITIES.runtime = _Runtime()
 REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _reaches_store
 health.BUILT_IN["entity_peers"] = _reaches_peers
-entity_hooks.will_host = _will_host
-entity_hooks.program_started = _start_later
-entity_hooks.node_started = start_hosting
-entity_hooks.node_stopping = _leave
-entity_hooks.connections_changed = _connections_changed
-entity_hooks.received = _on_batch
-entity_hooks.client_acknowledged = _client_acknowledged
-entity_hooks.is_hosting = lambda: running_driver() is not None
-entity_hooks.is_cut_off = _is_cut_off
-entity_hooks.exit_requested = _exit_requested
-entity_hooks.reset_test = _reset_test
-entity_hooks.measure_memory = _measure_memory
+PROVIDERS.measure_entities = _measure_memory
 scheduler.add_wait_check(_is_busy)

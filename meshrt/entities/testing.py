@@ -11,8 +11,8 @@ from meshrt.entities import runtime
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import RUNNING
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store.opening import MemoryStore
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic
@@ -85,7 +85,7 @@ def restart(me: Process) -> Generator[Any, Any, None]:
 
 
 def _require_test(me: Process, function: str) -> None:
-    if not entity_hooks.is_testing:
+    if not TEST_MODE.is_active:
         raise Panic(f"`{function}` can be used only in a test")
     if me in RUNNING:
         raise Panic(f"`{function}` cannot be used in the handler of an entity")

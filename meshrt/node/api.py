@@ -35,7 +35,7 @@ from meshrt.node.wire.messages import CallReply
 from meshrt.process.behaviours import subscriptions
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
@@ -90,7 +90,8 @@ def start_from_env(me: Process, started: Callable[[], object]) -> Generator[Any,
     if not startup_plan.name:
         if may_become_client() and not is_client():
             IS_SERVER.value = True
-            entity_hooks.program_started()
+            if ENTITIES.runtime is not None:
+                ENTITIES.runtime.program_started()
         return Ok(BootstrapStatus("standalone", "", "", startup_plan.port))
     code = yield from start(me, startup_plan.name, startup_plan.cookie, startup_plan.cookie_file)
     if code == STARTED:

@@ -29,7 +29,7 @@ from meshrt.node.wire.messages import (
     TooLarge,
 )
 from meshrt.node.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
@@ -134,7 +134,7 @@ class ClientServer:
         """The reason why clients should use another node, or ""."""
         if self._is_draining or scheduler.draining:
             return _STOPPING
-        return _CUT_OFF if entity_hooks.is_cut_off() else ""
+        return _CUT_OFF if ENTITIES.runtime is not None and ENTITIES.runtime.is_cut_off() else ""
 
     @property
     def connected_count(self) -> int:
@@ -275,8 +275,11 @@ class ClientServer:
                     process.interrupt(KILLED)
             elif message.__class__ is ClientAcknowledgement:
                 client.acknowledgements += 1
-                if client.acknowledgements <= _MAX_ACKNOWLEDGEMENTS:
-                    entity_hooks.client_acknowledged(message.client, message.floor)
+                if (
+                    client.acknowledgements <= _MAX_ACKNOWLEDGEMENTS
+                    and ENTITIES.runtime is not None
+                ):
+                    ENTITIES.runtime.client_acknowledged(message.client, message.floor)
             elif message.__class__ is Ping:
                 self.send(connection, Pong(message.token))
             else:

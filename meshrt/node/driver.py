@@ -58,7 +58,8 @@ from meshrt.node.wire.peer_log import PREFIX, Reporter
 from meshrt.process.behaviours.group_relay import report_gap
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.behaviours.subscriptions import FEEDS, NODES
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import ON_MAIN_EXIT, PROCESSES, Process, local
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
@@ -95,7 +96,7 @@ class Node:
 
     def __init__(self, nursery: trio.Nursery) -> None:
         self.nursery = nursery
-        entity_hooks.node.value = self
+        CURRENT_NODE.value = self
         self.report = Reporter()
         # The OS may preempt this thread between the two clock reads, so take the best of five
         # samples.
@@ -271,7 +272,8 @@ class Node:
             self.cluster.join(peer, self.now)
         self.flush()
         IS_SERVER.value = True
-        entity_hooks.node_started()
+        if ENTITIES.runtime is not None:
+            ENTITIES.runtime.node_started()
         return STARTED
 
     def _warn_if_weak(self, cookie: str) -> None:
@@ -298,8 +300,8 @@ class Node:
             await self.clients.drain()
             for hook in reversed([*self.before_stop.values()]):
                 await hook()
-        if self.cluster.is_started and entity_hooks.node_stopping is not None:
-            await entity_hooks.node_stopping()
+        if self.cluster.is_started and ENTITIES.runtime is not None:
+            await ENTITIES.runtime.node_stopping()
         if not self.cluster.is_started:
             return False
         self._wire = None
@@ -454,7 +456,8 @@ class Node:
             self.nursery.start_soon(connection.run, self)
             self._static_peers.on_connected(connection.peer.name)
             self.group_events.connection_opened(connection)
-            entity_hooks.connections_changed()
+            if ENTITIES.runtime is not None:
+                ENTITIES.runtime.connections_changed()
             report_gap(f"the node {connection.peer.name} was not connected until now")
         scheduler.wake()
 
@@ -489,7 +492,8 @@ class Node:
         self._unpushed.pop(connection, None)
         self.cluster.connection_lost(connection, reason, self.now)
         self.flush()
-        entity_hooks.connections_changed()
+        if ENTITIES.runtime is not None:
+            ENTITIES.runtime.connections_changed()
         report_gap(f"the node {connection.peer.name} has disconnected")
         if not self._connections:
             self._all_closed.set()

@@ -12,7 +12,7 @@ from meshrt.node.wire.messages import ClientEvent, ClientRequest
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS, PANICKED
 from meshrt.process.behaviours.call_failure import CallFailed
 from meshrt.process.behaviours.group_relay import relay
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.terms.primitives import ProtocolError
@@ -148,7 +148,7 @@ def _group_key(request: ClientRequest) -> tuple[str, str]:
 
 
 def _node() -> Any:
-    return entity_hooks.node.value
+    return CURRENT_NODE.value
 
 
 def _decode(request: ClientRequest, data: bytes) -> Any:

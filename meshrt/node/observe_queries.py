@@ -20,8 +20,8 @@ from meshrt.observe.memory import Meter
 from meshrt.observe.metrics import Metric
 from meshrt.observe.overview import ORDERS, definitions, processes
 from meshrt.observe.process_info import information, stack
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.timing import enable_timing
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.values.structs.typed_names import has_text
 
@@ -53,7 +53,7 @@ async def handle_query(
 
     def names(process: Process) -> list[str]:
         registered = list(dict.fromkeys([*NAMES.of(process), *cluster.names_of(process.number)]))
-        return [*registered, title] if (title := entity_hooks.title_of(process)) else registered
+        return [*registered, title] if (title := PROVIDERS.title_of(process)) else registered
 
     match subject, *arguments:
         case "processes", "definitions", int():
@@ -66,9 +66,9 @@ async def handle_query(
         case "snapshot", str(), int():
             return json.dumps(await _snapshot(clients, shows_values))
         case "runs" | "run", str(request), int(limit) if limit > 0:
-            if entity_hooks.query_runs is None:
+            if PROVIDERS.query_runs is None:
                 raise ValueError("this program has no workflows")
-            return json.dumps(await entity_hooks.query_runs(subject, request, limit, shows_values))
+            return json.dumps(await PROVIDERS.query_runs(subject, request, limit, shows_values))
         case "process", str(name_or_pid), int(depth) if depth > 0:
             process = _find(cluster, name_or_pid)
             if isinstance(process, str):
@@ -131,7 +131,7 @@ async def _snapshot(clients: ClientServer, shows_values: bool) -> dict[str, Any]
         for report in recent_reports()
     ]
     metrics = await collect() + _os_metrics()
-    list_leases = entity_hooks.list_leases
+    list_leases = PROVIDERS.list_leases
     leases = list_leases(_SNAPSHOT_LEASES) if list_leases else {"total": 0, "entries": []}
     return {
         "metrics": metrics,

@@ -19,7 +19,7 @@ from meshrt.node.wire.messages import (
     SendMany,
     TracedRequest,
 )
-from meshrt.process.core.entity_hooks import ENTITY_RECEIVER, entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES, ENTITY_RECEIVER
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -88,8 +88,8 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
                     process.send(message.message)
                 elif not message.number:
                     receive_publication(message.message)
-                elif message.number == ENTITY_RECEIVER:
-                    entity_hooks.received(message.message)
+                elif message.number == ENTITY_RECEIVER and ENTITIES.runtime is not None:
+                    ENTITIES.runtime.received(message.message)
         elif message.__class__ is Request:
             host.serve(connection, message)
         elif message.__class__ is CallReply:
@@ -127,7 +127,7 @@ def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> 
         elif not number:
             for term in messages[at : at + many]:
                 receive_publication(term)
-        elif number == ENTITY_RECEIVER:
+        elif number == ENTITY_RECEIVER and ENTITIES.runtime is not None:
             for term in messages[at : at + many]:
-                entity_hooks.received(term)
+                ENTITIES.runtime.received(term)
         at += many

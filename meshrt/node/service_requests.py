@@ -17,7 +17,7 @@ from meshrt.node.wire.messages import CallReply, Request, TracedRequest
 from meshrt.node.wire.statuses import INCOMPATIBLE
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import STOP, accept, record_timeout, timeout_reason
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import NOPROC
@@ -114,7 +114,7 @@ def serve_delivery(process: Process | None, connection: Connection, request: Req
 
 def whereis(name: str) -> Pid:
     """Return the process with a global name, or the null pid."""
-    node = entity_hooks.node.value
+    node = CURRENT_NODE.value
     if node is None or (triple := node.cluster.whereis(name)) is None:
         return NULL_PID
     pid: Pid = node.pid(triple)
@@ -154,7 +154,7 @@ def _resolve(target: Pid | str, service: str) -> Pid:
 
 
 def _missing(name: str) -> str:
-    node = entity_hooks.node.value
+    node = CURRENT_NODE.value
     reason = f"noproc: no process has the global name `{name}`"
     if node is not None and node.cluster.is_started:
         return (

@@ -2,6 +2,7 @@
 
 process_info   the data of `Process.info`
 overview       the data of `meshc observe`
+providers      the data that entities, leases and workflows add
 metrics        the registry; `runtime_metrics` declares those of the runtime
 collection     a scrape of all metrics
 timing         the switch for HTTP timing and scheduler lag

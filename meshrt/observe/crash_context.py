@@ -12,10 +12,10 @@ from types import TracebackType
 from typing import Any, Final, NamedTuple
 
 from meshrt.crash.report import Context, mesh_steps, node_name, title, traceback_steps
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.value_preview import UNAVAILABLE, message_name, preview, type_name
 from meshrt.process.behaviours.service import Request, serve
 from meshrt.process.behaviours.supervisor import supervisor_state
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import NAMES, TIMEOUT, Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import call_bounded
@@ -53,7 +53,7 @@ def describe(failure: BaseException, with_values: bool) -> tuple[Context, Contex
     """
     process = scheduler.running if isinstance(scheduler.running, Process) else None
     activity = _entity_turn(failure) or _service(failure) or _actor(failure)
-    process_labels, supervisor = [entity_hooks.title_of(process) or activity.definition], ""
+    process_labels, supervisor = [PROVIDERS.title_of(process) or activity.definition], ""
     if process is not None:
         names = ", ".join(NAMES.of(process))
         process_labels.insert(0, f"{process} ({names})" if names else str(process))

@@ -17,11 +17,11 @@ from trio.lowlevel import checkpoint
 from meshrt.observe.cpu_sampler import shares
 from meshrt.observe.memory import Meter
 from meshrt.observe.process_info import position, status
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import batches
 from meshrt.process.behaviours.definitions import qualified_definition
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
@@ -42,7 +42,7 @@ async def processes(
     returns the names of a process.
     """
     meter = Meter()
-    measure_entities = entity_hooks.measure_memory if order == "memory" else None
+    measure_entities = PROVIDERS.measure_entities if order == "memory" else None
     # Entities are first, because they are sampled, whereas the processes can use up the time.
     entities = await measure_entities(meter) if measure_entities else []
     sizes, unmeasured = await _sizes(meter) if order == "memory" else ({}, 0)

@@ -38,11 +38,12 @@ from meshrt.process.behaviours.job import owners
 from meshrt.process.behaviours.shutdown_order import shutdown_order
 from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import NULL_PID, PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state, per_run
-from meshrt.process.core.scheduler import Hooks, scheduler
+from meshrt.process.core.scheduler import ON_FINISH, Hooks, scheduler
 from meshrt.process.core.spawning import STOP_DEADLINES, restart_numbers, spawn
 from meshrt.process.core.trio_call import exit_of
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
@@ -107,7 +108,8 @@ class _Program:
                     if self.before_main is not None:
                         self.before_main()
                     scheduler.main = self.process = spawn(self.main)
-                    entity_hooks.program_started()
+                    if ENTITIES.runtime is not None:
+                        ENTITIES.runtime.program_started()
                     await self.finished.wait()
                     around.start_soon(self.deadline.postpone_while_running)
                     if self.requested:
@@ -147,7 +149,8 @@ class _Program:
             self.stop(1)
         elif (self.halt or not scheduler.is_held) and scheduler.is_quiescent():
             if not self.finished.is_set():
-                entity_hooks.program_finished()
+                for listener in ON_FINISH:
+                    listener()
             self.stop(0)
 
     def stop(self, status: int) -> None:
@@ -158,7 +161,7 @@ class _Program:
             self.status = self.signalled or status
             scheduler.draining = True
             self.finished.set()
-            if (node := entity_hooks.node.value) is not None:
+            if (node := CURRENT_NODE.value) is not None:
                 node.announce_stop()
 
     def on_request(self, request: BaseException) -> None:
@@ -170,7 +173,8 @@ class _Program:
         """
         if not self.finished.is_set():
             self.requested = True
-        entity_hooks.exit_requested()
+        if ENTITIES.runtime is not None:
+            ENTITIES.runtime.exit_requested()
         self.stop(_status_of(request))
         if scheduler.stopping or next(shutdown_order(), None) is not None:
             scheduler.stopping = True

@@ -12,7 +12,8 @@ from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.names import is_loopback
 from meshrt.node.wire.statuses import OK, REFUSED, with_timeout
 from meshrt.process.behaviours.subscriptions import FEEDS, HAS_SUBSCRIBERS
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import is_node_or_host
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.groups import MEMBERS
 from meshrt.program.startup import check_host_settings
 from meshrt.python.errors import ClientError, ClusterUnreachable, NotConnected, unit_advice
@@ -66,12 +67,12 @@ def connect(
         if not isinstance(value, str | None):
             raise TypeError(f"the {name} must be a string, not {type(value).__name__}")
     check_host_settings()
-    if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
+    if TEST_MODE.is_active or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.
         return
     if is_guest_code():
         return
-    if entity_hooks.is_node_or_host():
+    if is_node_or_host():
         raise ClientError(
             "this program is a node or hosts entities, so it cannot be a client. Call `connect` "
             "before the first call, and remove `Node.start`"

@@ -18,7 +18,7 @@ from trio.lowlevel import TrioToken
 
 from meshrt.node.client.isolation import IS_LOCAL
 from meshrt.observe import log_context
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import is_node_or_host
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
@@ -58,7 +58,7 @@ def _is_idle() -> bool:
     return (
         _thread is not None
         and len(scheduler.shutdown_hooks) == _idle_hook_count
-        and not entity_hooks.is_node_or_host()
+        and not is_node_or_host()
         and all(
             process is scheduler.main or process.number == exiting for process in PROCESSES.values()
         )

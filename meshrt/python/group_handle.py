@@ -10,7 +10,7 @@ from typing import Any, Generic, TypeVar
 from meshrt.node.client.current import current_client
 from meshrt.node.client.isolation import IS_LOCAL, reject_if_isolated
 from meshrt.process import groups
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
@@ -67,7 +67,7 @@ def _publish(
     if groups.MEMBERS.get(key):
         IS_LOCAL.value = True
     reject_if_isolated(f"nothing can receive a message to {group}", me)
-    if (node := entity_hooks.node.value) is not None:
+    if (node := CURRENT_NODE.value) is not None:
         node.groups.publish(key, message)
     else:
         groups.deliver(key, message)

@@ -17,12 +17,13 @@ from sniffio import current_async_library
 from trio.lowlevel import Abort, current_trio_token, reschedule, wait_task_rescheduled
 
 from meshrt.loading import lazy_globals
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.embedding import LAST_ANSWERED, check_can_wait, enable_preemption, ensure
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import to_python_exception
@@ -41,7 +42,10 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
     # Like `main`, a call in a program that hosts entities starts after all top-level `let`s.
     # A test serves no other program, and may lack the settings of the code that it does not call.
     needs_lets = (
-        lazy_globals.is_incomplete() and entity_hooks.will_host() and not entity_hooks.is_testing
+        lazy_globals.is_incomplete()
+        and ENTITIES.runtime is not None
+        and ENTITIES.runtime.will_host()
+        and not TEST_MODE.is_active
     )
     task = convert, function, arguments, needs_lets
     with suppress(trio.RunFinishedError):

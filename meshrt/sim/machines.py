@@ -163,13 +163,13 @@ def _boot_in(isolate: Isolate, machine: Machine) -> None:
 def _run_program() -> None:
     """Run the program of the current incarnation, as `startup.start` does in production."""
     from meshrt.loading.loader import start_logging
-    from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.process.core.test_mode import TEST_MODE
     from meshrt.program.startup import check_program_settings, run
 
     incarnation = sim.running
     # SIGTERM has its default effect until the runtime installs its handler.
     incarnation.terminate = lambda: exit_program(128 + signal.SIGTERM)
-    entity_hooks.is_testing = incarnation.name == TEST
+    TEST_MODE.is_active = incarnation.name == TEST
     for hook in patches.START:
         hook(incarnation)
     if not check_program_settings():

@@ -8,7 +8,7 @@ from meshrt.library.functions import mesh
 from meshrt.process import groups
 from meshrt.process.behaviours import subscriptions
 from meshrt.process.core.commit_hook import defer_until_commit
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.sendable import sendable
@@ -192,7 +192,7 @@ def subscribe(group: Group, joined: Callable[[Pid], Any], left: Callable[[Pid], 
 
 def _close_feed(key: tuple[str, str]) -> None:
     groups.unwatch(key, None)
-    if (node := entity_hooks.node.value) is not None:
+    if (node := CURRENT_NODE.value) is not None:
         node.group_events.unsubscribe(key)
 
 

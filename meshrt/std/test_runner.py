@@ -87,12 +87,13 @@ def _run(
         _print(f"  {display_name}\n")
         return
     from meshrt.process import PROCESSES, scheduler, spawn
-    from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.process.core.entity_runtime import ENTITIES
     from meshrt.process.core.reason import KILLED
 
     if SETTINGS.terminal:
         _print(f"  {_apply_style(2, 'running:')} {display_name}")
-    entity_hooks.reset_test()
+    if ENTITIES.runtime is not None:
+        ENTITIES.runtime.reset_test()
     before = set(PROCESSES.values())
     test.begin(record)
     begun = monotonic()
@@ -114,7 +115,8 @@ def _run(
         record.is_aborted = True
         if not record.called_exit:
             record.failures.append(f"the test process exited: {process.exit_reason.text}")
-    entity_hooks.reset_test()
+    if ENTITIES.runtime is not None:
+        ENTITIES.runtime.reset_test()
     if SETTINGS.strict and not record.is_aborted:
         yield from _report_leaks(me, before)
     left = [other for other in list(PROCESSES.values()) if other not in before]

@@ -19,9 +19,9 @@ from meshrt.entities.runtime import current_driver
 from meshrt.node.client.current import Client, current_client
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.call_failure import catch_failed_call
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store.interface import encode_key
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Signal
@@ -140,7 +140,7 @@ def await_run(me: Process, run: Run, ms: int, on_timeout: OnTimeout = _timed_out
     try:
         record = yield from client.await_record(me, current_driver(), address, ms)
     except TimeoutError:
-        if entity_hooks.is_testing:
+        if TEST_MODE.is_active:
             yield from _explain_timeout(me, run, ms)
         return outcomes.TIMED_OUT
     return outcomes.result_of(run, record)

@@ -27,11 +27,11 @@ import trio
 from meshrt import log
 from meshrt.entities.driver import Driver
 from meshrt.entities.runtime import current_driver, start_hosting
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store import opening
 from meshrt.store.interface import decode_key
 from meshrt.system.run_mode import RUN_MODE
@@ -187,7 +187,7 @@ class Dispatcher:
     def _on_release(self) -> None:
         if self._backlogs:
             self._wake()
-        if not self._slots.used or entity_hooks.is_testing:
+        if not self._slots.used or TEST_MODE.is_active:
             self.driver.notify()
         self._progress.set()
 
@@ -272,7 +272,7 @@ class Dispatcher:
     def is_busy(self) -> bool:
         """Return whether the program must not exit yet. A sleep or a `receive` does not count."""
         driver, host = self.driver, self.driver.host
-        if driver.writer.error or driver.is_stopped or entity_hooks.is_testing:
+        if driver.writer.error or driver.is_stopped or TEST_MODE.is_active:
             return False
         if not (host.held or host.membership.me.node or driver.writer.is_refused):
             # The member is still joining, so it does not know the runs of earlier programs yet.

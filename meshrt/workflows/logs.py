@@ -9,8 +9,8 @@ from typing import Any, Final
 
 from meshrt import log
 from meshrt.entities.rules.failure_log import INTERVAL, LINES, FailureLog
+from meshrt.observe.providers import PROVIDERS
 from meshrt.process.behaviours.job import owners
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -59,7 +59,7 @@ def _label_of(process: Any) -> tuple[Address, str] | None:
     return next((_labels[p] for p in (process, *owners(process)) if p in _labels), None)
 
 
-def _title_of(process: Process) -> str:
+def _title_of(process: Process | None) -> str:
     labels = _label_of(process)
     return "" if labels is None else title(*labels)
 
@@ -74,4 +74,4 @@ def _log_fields() -> dict[str, Any]:
 
 
 log.CONTEXT["workflow"] = _log_fields
-entity_hooks.title_of = _title_of
+PROVIDERS.title_of = _title_of

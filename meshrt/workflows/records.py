@@ -14,8 +14,8 @@ from typing import Any, Final
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import Incompatible, Refusal, current_turn, defer_effect
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
@@ -338,7 +338,7 @@ async def _reply_to_dashboard(*query: Any) -> dict[str, Any]:
     return await dashboard.handle_query(*query)
 
 
-entity_hooks.query_runs = _reply_to_dashboard
+PROVIDERS.query_runs = _reply_to_dashboard
 
 
 def host(workflow: Workflow) -> EntityType:

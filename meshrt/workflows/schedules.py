@@ -29,11 +29,12 @@ from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal, current_turn, defer_effect
 from meshrt.loading.loader import untested_modules
 from meshrt.node.client.current import may_become_client
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
-from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.scheduler import ON_FINISH, scheduler
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.workflows import client
@@ -149,7 +150,7 @@ _alarms: Final[RunLocal[tuple[Driver, list[Workflow]]]] = RunLocal()
 
 def _scheduled_workflows() -> list[Workflow]:
     # A test that advances its clock must not run the real steps of unrelated modules.
-    ignored = untested_modules() if entity_hooks.is_testing else ()
+    ignored = untested_modules() if TEST_MODE.is_active else ()
     return [
         workflow
         for workflow in WORKFLOWS.values()
@@ -169,10 +170,10 @@ def _set_alarms() -> None:
 
 
 def _warn_of_exit() -> None:
-    node = entity_hooks.node.value
+    node = CURRENT_NODE.value
     is_node = node is not None and node.cluster.is_started
     names = ", ".join(source_name(workflow.name) for workflow in _scheduled_workflows())
-    is_exempt = is_node or entity_hooks.is_testing or may_become_client()
+    is_exempt = is_node or TEST_MODE.is_active or may_become_client()
     if names and RUN_MODE.is_standalone and not is_exempt:
         text = (
             f"workflows: the schedules of {names} will not run, because `main` has returned and "
@@ -192,4 +193,4 @@ def host() -> None:
 
 
 runtime.ON_START.append(_set_alarms)
-entity_hooks.program_finished = _warn_of_exit
+ON_FINISH.append(_warn_of_exit)

@@ -9,11 +9,11 @@ from types import GeneratorType
 from typing import Any, Final
 
 from meshrt.process.behaviours.job import owners
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.values import Err, Ok
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
@@ -50,13 +50,13 @@ def current_context() -> StepContext | None:
 
 def stub(step: Step, fake: Callable[..., Any]) -> None:
     """Replace a step with a function value until the running test has finished."""
-    if not entity_hooks.is_testing:
+    if not TEST_MODE.is_active:
         raise Panic("`Test.stub` can be used only in a test")
-    entity_hooks.stubs[step.name] = fake
+    TEST_MODE.stubs[step.name] = fake
 
 
 def _fake_of(step: Step) -> Callable[..., Any] | None:
-    return entity_hooks.stubs.get(step.name)
+    return TEST_MODE.stubs.get(step.name)
 
 
 @preemptible_in_callback

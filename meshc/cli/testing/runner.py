@@ -211,7 +211,7 @@ class Runner:
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """Run the tests in the child process, and return its exit status."""
         from meshrt.loading.loader import install
-        from meshrt.process.core.entity_hooks import entity_hooks
+        from meshrt.process.core.test_mode import TEST_MODE
         from meshrt.program.startup import start
         from meshrt.std.test import SETTINGS
         from meshrt.system.crash_mode import show_values_by_default
@@ -237,7 +237,7 @@ class Runner:
             if events is not None or options.quiet:
                 for stream in 1, 2:
                     os.dup2(nothing if events is None else events.output, stream)
-            entity_hooks.is_testing = True
+            TEST_MODE.is_active = True
             # Django has no test databases here, or in the workers.
             DJANGO_DATABASES.set("{}")
             # Reset the start time, which was set when the first file was compiled.

@@ -33,7 +33,7 @@ from meshc.discovery import ProjectError, project_root
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
 from meshrt.multicore.driver import available
 from meshrt.process import Process
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.sim.code.copying import pack, pack_stub
 from meshrt.sim.report import diagram, rendering
 from meshrt.sim.results import MISSING_BUILD, CompiledBuild, Options, Position, Result
@@ -294,7 +294,7 @@ class SimClient:
             seeds = range(first, first + seeds)
         return Request(
             function,
-            {name: pack_stub(name, fake) for name, fake in entity_hooks.stubs.items()},
+            {name: pack_stub(name, fake) for name, fake in TEST_MODE.stubs.items()},
             seeds,
             options.seconds,
             options.replay and Options(*options.replay),

@@ -15,10 +15,10 @@ import trio
 
 from meshrt.node.client.trace_context import current_context
 from meshrt.node.wire.statuses import with_timeout
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT
@@ -82,7 +82,7 @@ def is_client() -> bool:
     """
     if PROGRAM_CLIENT.value is not None:
         return True
-    if RUN_MODE.is_standalone or entity_hooks.is_testing:
+    if RUN_MODE.is_standalone or TEST_MODE.is_active:
         return False
     if HOST_CLIENT:
         return True

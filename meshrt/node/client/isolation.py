@@ -10,9 +10,10 @@ from __future__ import annotations
 from typing import Final
 
 from meshrt.node.client.current import is_client
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import is_node_or_host
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.run_state import RunLocal, per_run
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT, STORE
 from meshrt.values.panic import NoStorePanic
@@ -35,9 +36,9 @@ def reject_if_isolated(problem: str, caller: Process | None = None) -> None:
 
     Any thread may call this. A Python caller gets `NotConnected`.
     """
-    if IS_LOCAL.value or RUN_MODE.is_standalone or entity_hooks.is_testing or is_client():
+    if IS_LOCAL.value or RUN_MODE.is_standalone or TEST_MODE.is_active or is_client():
         return
-    if STORE.is_set() or entity_hooks.is_node_or_host():
+    if STORE.is_set() or is_node_or_host():
         return
     # A message may be on its way through the process of a subscription.
     is_idle = all(

@@ -14,9 +14,10 @@ from meshrt.node.client.requests import Delivery, Outcome, Request
 from meshrt.node.client.target import InvalidTarget, parse_target
 from meshrt.node.wire.statuses import OK, REFUSED
 from meshrt.process.behaviours.subscriptions import FEEDS, HAS_SUBSCRIBERS
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import is_node_or_host
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.groups import MEMBERS
 from meshrt.system.connect_policy import CONNECT_POLICY
 from meshrt.values import Err, Ok
@@ -76,10 +77,10 @@ def start(
     me: Process, address: str | None, cookie: str | None, cookie_file: str = ""
 ) -> Generator[Any, Any, Any]:
     """Implement `Node.start_client`. None selects the environment's value."""
-    if entity_hooks.is_testing or CONNECT_POLICY.mode == "ignore":
+    if TEST_MODE.is_active or CONNECT_POLICY.mode == "ignore":
         # The application under test uses the entities of the test.
         return Ok(None)
-    if entity_hooks.is_node_or_host():
+    if is_node_or_host():
         return Err(
             "this program is a node or hosts entities, so it cannot be a client. Start the client "
             "before the first call of an entity or a workflow, and do not start a node"

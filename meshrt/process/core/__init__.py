@@ -21,7 +21,9 @@ trio_call       calls of Trio functions from a process
 greenlet_guard  a guard against greenlet switches near the C recursion limit
 quiescence      the wait for the jobs and threads that outlive a process
 commit_hook     the hook that delays an effect until an entity's turn is committed
-entity_hooks    the hooks through which lower layers notify the entity runtime
+entity_runtime  the interface of the entity runtime for lower layers
+current_node    the program's node
+test_mode       the switch for tests, and their stubs
 instrument      the events to which tracing listens
 run_state       module-level state that is cleared for each run
 """

@@ -297,3 +297,6 @@ _NO_PROGRAM: Final = Hooks(
 )
 
 scheduler: Final = Scheduler()
+
+ON_FINISH: Final[list[Callable[[], None]]] = []
+"""Functions that are called when the program stops because it has nothing left to do."""

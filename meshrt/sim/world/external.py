@@ -62,11 +62,11 @@ def front(name: str, address: str, port: int) -> network.Listener | None:
 
 @patches.on_start
 def _host_entities_on_demand(incarnation: Incarnation) -> None:
-    from meshrt.process.core.entity_hooks import entity_hooks
+    from meshrt.process.core.entity_runtime import ENTITIES
 
     # A new store has no work, and polling it would only cost time.
-    if incarnation.machine.is_external and not incarnation.number:
-        entity_hooks.program_started = lambda: None
+    if incarnation.machine.is_external and not incarnation.number and ENTITIES.runtime:
+        ENTITIES.runtime.program_started = lambda: None  # type: ignore[method-assign]
 
 
 @patches.each_copy("meshrt.workflows.schedules")

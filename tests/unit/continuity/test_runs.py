@@ -19,9 +19,9 @@ from meshrt.entities.rules.turn import current_turn
 from meshrt.entities.testing import advance, restart
 from meshrt.process import Process, spawn
 from meshrt.process.cluster_functions import DECLARED
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import FUNCTIONS
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.program.startup import run
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
@@ -38,7 +38,7 @@ WORK = Record("digest", "resize", "cat", 2, 2, "origin", "")
 
 @pytest.fixture(autouse=True)
 def sandbox(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(TEST_MODE, "is_active", True)
     monkeypatch.setattr(DECLARED, "works", {})
     monkeypatch.setattr(runs, "START_DELAY", LEASE)
     monkeypatch.setenv("MESH_LEASE_MS", str(LEASE))

@@ -9,7 +9,7 @@ import pytest
 from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import placement
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.test_mode import TEST_MODE
 from tests.unit.entities.entity_box import BOX, HANDLERS
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 
@@ -17,7 +17,7 @@ from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 @pytest.fixture
 def counter(monkeypatch: pytest.MonkeyPatch) -> EntityType:
     """Return an entity type without handlers, whose store is in memory."""
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(TEST_MODE, "is_active", True)
     monkeypatch.setattr(runtime, "TYPES", {})
     return EntityType("Main.Counter", lambda _me, _key: 0, key_type="Int", state_type="Int")
 

@@ -20,9 +20,10 @@ from meshrt.entities.database import DATABASE
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.view import View
 from meshrt.process import Process, Suspending
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.spawning import spawn
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.sql.read_only import sqlite as read_only_sqlite
 from meshrt.sql.read_only.statements import Kind, kind_of
 from meshrt.values import Err, Ok
@@ -47,7 +48,7 @@ def store(
     kind = getattr(request, "param", "sqlite")
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(runtime, "TYPES", {})
-    monkeypatch.setattr(entity_hooks, "is_testing", kind == "memory")
+    monkeypatch.setattr(TEST_MODE, "is_active", kind == "memory")
     monkeypatch.setenv("MESH_STORE", "sqlite:store.db")
     monkeypatch.setenv("MESH_QUERY_TIMEOUT_MS", "600000")
     if kind == "pooler":
@@ -228,13 +229,13 @@ def test_queries_and_transactions_have_a_deadline(
 
 def test_each_test_has_its_own_database(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runtime, "TYPES", {})
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(TEST_MODE, "is_active", True)
     add = define_counter()
 
     def main(me: Process) -> Steps:
         yield from add(me, 1)
         first = yield from value(me, COUNT)
-        entity_hooks.reset_test()
+        ENTITIES.runtime.reset_test()
         return first, (yield from value(me, COUNT))
 
     assert result_of(main) == ("1", "0")

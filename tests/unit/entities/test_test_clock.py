@@ -14,7 +14,7 @@ from meshrt.entities.definition import EntityType
 from meshrt.log import formats
 from meshrt.multicore import driver as multicore
 from meshrt.process import Process, spawn
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.std import datetime, entity
 from meshrt.system import wall_clock
 from meshrt.values import Panic
@@ -65,7 +65,7 @@ def test_clock_is_stopped_only_from_the_first_use_to_the_end_of_the_test(
         before = observe()
         yield from entity.advance(me, 0)
         during = observe()
-        entity_hooks.reset_test()
+        ENTITIES.runtime.reset_test()
         after = observe()
         yield from entity.advance(me, 0)
         return before, during, after
@@ -108,7 +108,7 @@ def test_advance_gives_up_on_a_short_period(
         yield from tick(me, 1, period)
         with pytest.raises(Panic, match=r"gave up after 5 rounds .* was Counter\.tick\."):
             yield from entity.advance(me, DAY)
-        entity_hooks.reset_test()
+        ENTITIES.runtime.reset_test()
 
     monkeypatch.setattr(testing, "MAX_ROUNDS", 5)
     tick = ticker(counter, [])

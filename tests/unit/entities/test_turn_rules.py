@@ -18,8 +18,8 @@ from meshrt.entities.rules.turn import RUNNING
 from meshrt.observe import health
 from meshrt.process import Process, Suspending, spawn
 from meshrt.process.behaviours import job
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.scheduler import PREEMPTED, scheduler
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.scheduling import preemption
 from meshrt.std import entity
 from meshrt.store.interface import NEVER
@@ -262,7 +262,7 @@ def test_configured_node_does_not_join_before_it_has_started(
         yield from me.trio(driver.until, lambda: driver.writer.error or driver.writer.life)
         return driver.writer.life, (yield from failure_of(add(me, 1, timeout=0))).message
 
-    monkeypatch.setattr(entity_hooks, "is_testing", False)
+    monkeypatch.setattr(TEST_MODE, "is_active", False)
     monkeypatch.setattr(runtime, "configured_store", lambda: SqliteStore(f"{tmp_path}/store.db"))
     monkeypatch.setattr(drivers, "is_configured", lambda: True)
     add = counter.call("add", increment)

@@ -27,9 +27,11 @@ from meshrt.node.wire.messages import (
     Send,
 )
 from meshrt.node.wire.statuses import INCOMPATIBLE, OK, OVERLOADED, REDIRECTED, UNKNOWN
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.program.startup import run
 from tests.unit.node_client.fake_connection import FakeConnection
 
@@ -58,7 +60,7 @@ def with_server(test: Callable[[ClientServer, pytest.MonkeyPatch], Awaitable[Non
     def run_test(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setitem(OPERATIONS, "wait", lambda me, *_: me.receive())
         monkeypatch.setitem(OPERATIONS, "crash", lambda *_: [][0])
-        monkeypatch.setattr(entity_hooks, "is_testing", True)
+        monkeypatch.setattr(TEST_MODE, "is_active", True)
 
         def main(me: Process) -> Generator[Any, Any, None]:
             server = ClientServer(lambda _text: None)
@@ -113,7 +115,7 @@ async def test_flood_of_acknowledgements_is_not_passed_on(
     server: ClientServer, patch: pytest.MonkeyPatch
 ) -> None:
     floors: dict[int, int] = {}
-    patch.setattr(entity_hooks, "client_acknowledged", floors.__setitem__)
+    patch.setattr(ENTITIES.runtime, "client_acknowledged", floors.__setitem__)
     client = await connect(server)
     await statuses(client, *(ClientAcknowledgement(id_, 1) for id_ in range(1, 100)))
     server.check(trio.current_time())
@@ -183,7 +185,7 @@ async def test_node_that_is_cut_off_sends_its_clients_away(
     server: ClientServer, patch: pytest.MonkeyPatch
 ) -> None:
     client = await connect(server)
-    patch.setattr(entity_hooks, "is_cut_off", lambda: True)
+    patch.setattr(ENTITIES.runtime, "is_cut_off", lambda: True)
     server.check(trio.current_time())
     assert isinstance(client.sent[-1], Goodbye) and "cannot reach the store" in server.refusal
     assert await statuses(client, request(1)) == [REDIRECTED]
@@ -195,9 +197,9 @@ async def test_eviction_discards_the_requests_of_clients(
 ) -> None:
     client, driver = await connect(server), runtime.current_driver()
     await statuses(client, request(1, "wait"))
-    entity_hooks.node.value = SimpleNamespace(clients=server)
+    CURRENT_NODE.value = SimpleNamespace(clients=server)
     driver.writer.discard("evicted")
-    entity_hooks.node.value = None
+    CURRENT_NODE.value = None
     assert client.closed and not client.sent
 
 

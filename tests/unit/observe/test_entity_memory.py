@@ -18,7 +18,7 @@ from meshrt.node.client_server import ClientServer
 from meshrt.node.observe_queries import handle_query
 from meshrt.observe import overview
 from meshrt.observe.memory import Meter
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.observe.providers import PROVIDERS
 from meshrt.store.interface import Key, encode_key
 
 
@@ -47,7 +47,7 @@ def test_entity_that_is_still_loading_or_has_an_invalid_key_is_listed() -> None:
 
 def test_overview_lists_types_keys_and_backlogs(monkeypatch: pytest.MonkeyPatch) -> None:
     entities = [entity("Main.Cart", "ann", 1 << 20)]
-    monkeypatch.setattr(entity_hooks, "measure_memory", lambda m: measure_entities(entities, m))
+    monkeypatch.setattr(PROVIDERS, "measure_entities", lambda m: measure_entities(entities, m))
     monkeypatch.setattr(overview, "shares", lambda: None)
     monkeypatch.setattr(overview, "PROCESSES", {})
     reply = trio.run(

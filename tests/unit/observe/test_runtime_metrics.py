@@ -24,9 +24,10 @@ from meshrt.node import metrics as node_metrics
 from meshrt.node.client_server import ClientServer
 from meshrt.observe import collection, health, metrics, runtime_metrics, timing
 from meshrt.process import Process, scheduler, spawn
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending, call
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.program.startup import run
 from meshrt.sockets.reactor import current_reactor
 from meshrt.sql import pool
@@ -445,7 +446,7 @@ def test_a_pool_name_has_no_password_or_directory(url: str, name: str) -> None:
 
 
 def test_entity_metrics_follow_turns_failures_and_fencing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(TEST_MODE, "is_active", True)
     monkeypatch.setattr(runtime, "TYPES", {})
     monkeypatch.setenv("MESH_LEASE_MS", "10000000")
     counter = EntityType("Main.Counter", lambda _me, _key: 0, key_type="Int", state_type="Int")
@@ -495,7 +496,7 @@ def test_entity_metrics_follow_turns_failures_and_fencing(monkeypatch: pytest.Mo
 
 
 def test_entity_metrics_count_timeouts_and_released_shards(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(entity_hooks, "is_testing", True)
+    monkeypatch.setattr(TEST_MODE, "is_active", True)
     monkeypatch.setattr(runtime, "TYPES", {})
     monkeypatch.setenv("MESH_LEASE_MS", "10000000")
     gate = EntityType("Main.Gate", lambda _me, _key: 0, key_type="Int", state_type="Int")
@@ -540,7 +541,7 @@ def test_a_killed_peer_counts_as_lost(tmp_path: Path) -> None:
 
     def body(me: Process) -> Steps:
         yield from api.start(me, "a@127.0.0.1:0", "a cookie that is long enough")
-        cluster = entity_hooks.node.value.cluster
+        cluster = CURRENT_NODE.value.cluster
         command = [sys.executable, "-m", "meshc", "run", "peer.mpl"]
         with subprocess.Popen(
             command, cwd=tmp_path, env={**os.environ, "SEED": cluster.name}

@@ -10,8 +10,8 @@ from meshrt.entities import runtime
 from meshrt.entities.rules.serialization import decode_term, encode_term
 from meshrt.entities.rules.turn import serialize
 from meshrt.process import Process
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.std import entity
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values import Err, Ok, Panic, Some, workflow_error
@@ -63,7 +63,7 @@ def test_program_waits_for_its_shards_after_a_long_admission(
         driver, dispatcher = runtime.current_driver(), current_dispatcher()
         yield from me.trio(driver.until, driver.admission.is_complete)
         with monkeypatch.context() as patch:
-            patch.setattr(entity_hooks, "is_testing", False)
+            patch.setattr(TEST_MODE, "is_active", False)
             patch.setattr(driver, "started_at", driver.started_at - 3600)
             patch.setattr(driver.host, "held", {})
             return dispatcher.is_busy()

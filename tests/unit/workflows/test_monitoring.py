@@ -15,10 +15,10 @@ from meshrt.entities import spans as entity_spans
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import instrument as entity_instrument
 from meshrt.observe.collection import collect
+from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.tracing import services
 from meshrt.observe.tracing.spans import CLIENT, CURRENT, FINISHED, Span, parse_context
 from meshrt.process import Process
-from meshrt.process.core.entity_hooks import entity_hooks
 from meshrt.process.core.suspending import Suspending
 from meshrt.std import entity
 from meshrt.values import Err, Panic
@@ -201,7 +201,7 @@ def test_log_names_the_run_and_limits_its_failures(
 ) -> None:
     def slow(me: Process) -> Steps:
         log.write("warning", "in the step")
-        titles.append(entity_hooks.title_of(me))
+        titles.append(PROVIDERS.title_of(me))
         yield from me.sleep(DAY)
 
     def body(me: Process) -> Steps:

@@ -9,7 +9,8 @@ import pytest
 
 from meshrt.entities import runtime, testing
 from meshrt.process import Process
-from meshrt.process.core.entity_hooks import entity_hooks
+from meshrt.process.core.entity_runtime import ENTITIES
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.std import entity
 from meshrt.system import wall_clock
 from meshrt.system.run_mode import RUN_MODE
@@ -127,7 +128,7 @@ def test_advance_names_the_schedule_at_which_it_gives_up(monkeypatch: pytest.Mon
     def body(me: Process) -> Steps:
         with pytest.raises(Panic, match=r"The schedule of `Jobs\.poll` was due \d+ times"):
             yield from entity.advance(me, 24 * HOUR)
-        entity_hooks.reset_test()
+        ENTITIES.runtime.reset_test()
 
     monkeypatch.setattr(testing, "MAX_ROUNDS", 8)
     for name, cron in ("Jobs.report", "1 0 * * *"), ("Jobs.poll", "* * * * *"):
@@ -157,7 +158,7 @@ def test_failed_request_is_repeated(
 def test_exit_of_a_program_with_schedules_is_logged(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr(entity_hooks, "is_testing", False)
+    monkeypatch.setattr(TEST_MODE, "is_active", False)
     monkeypatch.setattr(RUN_MODE, "is_standalone", True)
     define_workflow("Main.report", lambda _me, _due: None, "(DateTime)", "()", cron=AT_9)
     # The runtime must not start, because it would create a store.
