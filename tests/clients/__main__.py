@@ -1,6 +1,6 @@
 """Long acceptance run of clients: real web servers and nodes, with the default timings.
 
-Usage: ./scripts/check-clients [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
+Usage: ./scripts/check clients [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
 
 A violated guarantee fails the run, which then prints the path of a folder with its history and the
 logs of its nodes. A delay above its limit is only marked, because the limits apply to an idle

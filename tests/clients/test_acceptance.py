@@ -1,4 +1,4 @@
-"""Short versions of the scenarios of `./scripts/check-clients`, and the check of their history."""
+"""Short versions of the scenarios of `./scripts/check clients`, and the check of their history."""
 
 from __future__ import annotations
 

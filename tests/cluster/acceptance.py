@@ -56,12 +56,12 @@ def run_command(
     run: Callable[[str, list[str], float], None],
     arguments: list[str],
 ) -> int:
-    """Implement `./scripts/check-SUBJECT`. Return the exit status: 0 if no guarantee was violated.
+    """Implement `./scripts/check SUBJECT`. Return the exit status: 0 if no guarantee was violated.
 
     `run(store, names, scale)` runs the chosen scenarios on one store.
     """
     parser = argparse.ArgumentParser(
-        prog=f"check-{subject}",
+        prog=f"./scripts/check {subject}",
         description=f"Check {subject} on three real nodes, under faults and at full size.",
     )
     parser.add_argument("--store", choices=("sqlite", "postgres"), help="use only this store")

@@ -1,6 +1,6 @@
 """Command line for deterministic cluster simulation.
 
-Usage: ./scripts/simulate --runs N [--seed S] [--nodes A-B], or ./scripts/simulate --cost
+Usage: ./scripts/check cluster --runs N [--seed S] [--nodes A-B], or ./scripts/check cluster --cost
 """
 
 from __future__ import annotations
@@ -97,7 +97,7 @@ def simulate(options: argparse.Namespace) -> int:
             if outcome.failure:
                 status = 1
                 sizes = f"{min_nodes}-{max_nodes}"
-                again = f"./scripts/simulate --runs 1 --seed {outcome.seed} --nodes {sizes}"
+                again = f"./scripts/check cluster --runs 1 --seed {outcome.seed} --nodes {sizes}"
                 print(f"FAILED {outcome.failure}\n  replay: {again}", flush=True)
                 if len(summary.failed) == MAX_FAILURES:
                     print(f"stopping after {MAX_FAILURES} failures")
@@ -125,7 +125,7 @@ def _nodes(text: str) -> tuple[int, int]:
 def main(arguments: list[str]) -> int:
     """Run the command, and return its exit status."""
     parser = argparse.ArgumentParser(
-        prog="simulate",
+        prog="./scripts/check cluster",
         description="Run randomized cluster scenarios on a simulated network with a virtual clock. "
         "A run can be replayed exactly from its seed.",
     )

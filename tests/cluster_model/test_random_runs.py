@@ -1,6 +1,6 @@
 """A small sample of randomized cluster simulations.
 
-Use `./scripts/simulate` to run thousands of them, or to replay one seed.
+Use `./scripts/check cluster` to run thousands of them, or to replay one seed.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ def test_invariants_hold(first: int) -> None:
         if outcome.failure:
             print("\n".join(outcome.story))
             pytest.fail(
-                f"./scripts/simulate --runs 1 --seed {seed} --nodes 3-12: {outcome.failure}"
+                f"./scripts/check cluster --runs 1 --seed {seed} --nodes 3-12: {outcome.failure}"
             )
 
 

@@ -1,4 +1,4 @@
-"""`./scripts/simulate`: deterministic replay, failure reports and Ctrl-C handling."""
+"""`./scripts/check cluster`: deterministic replay, failure reports and Ctrl-C handling."""
 
 from __future__ import annotations
 

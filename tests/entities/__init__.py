@@ -2,7 +2,7 @@
 
 `cluster` runs nodes of the program in `bank` on SQLite and PostgreSQL. `faults`, `store_faults` and
 `message_faults` disturb them, and `history` checks what their clients saw. The tests shorten the
-lease and the sizes, and never check how long something takes. `./scripts/check-entities` runs the
+lease and the sizes, and never check how long something takes. `./scripts/check entities` runs the
 long versions with the default timings, and compares the delays with their limits. A failure names a
 folder with the history and the logs of the nodes. `test_simulated.py` runs the programs in
 `simulated`, which need no real time.
@@ -45,14 +45,14 @@ These are the acceptance scenarios and their tests. A path with a directory star
     `unit/process/test_bounded_mailbox.py` and `cluster/test_bounded_mailboxes.py`.
 22. A failover to a synchronous replica loses no answered call: `test_faults.py`.
 23. A SQLite process is stopped: `test_faults.py`. A connection to PostgreSQL goes silent:
-    `./scripts/check-entities`.
+    `./scripts/check entities`.
 24. A locked row or a rejected commit fails only its own key: `test_faults.py`. Commits are rejected
     during other faults: `test_simulated.py`.
 25. A node joins during slow turns, and no turn begins again: `test_faults.py`.
 26. A cast or a call kills each node that runs it: `test_faults.py`.
 27. Timers fire despite the slow handlers and the backlog of another type: `test_faults.py`.
 28. An unreachable node takes no shards: `test_faults.py`. It gives up those that it has:
-    `./scripts/check-entities`.
+    `./scripts/check entities`.
 29. A wrong clock is logged, and expires no request id: `test_faults.py`.
 30. No query of a view is stale, and every row equals `view` of its state: each test in
     `test_faults.py`, and `test_simulated.py`. There, the check fails without the view's writes.

@@ -1,6 +1,6 @@
 """Long acceptance run of durable entities: real nodes at full size, with the default timings.
 
-Usage: ./scripts/check-entities [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
+Usage: ./scripts/check entities [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
 
 A violated guarantee fails the run, which then prints the path of a folder with its history and the
 logs of its nodes. A delay above its limit is only marked, because the limits apply to an idle

@@ -1,4 +1,4 @@
-"""`./scripts/check-entities`: its options, its report and its exit status."""
+"""`./scripts/check entities`: its options, its report and its exit status."""
 
 from __future__ import annotations
 

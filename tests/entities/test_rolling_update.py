@@ -1,4 +1,4 @@
-"""A small version of the rolling updates of `./scripts/check-entities`."""
+"""A small version of the rolling updates of `./scripts/check entities`."""
 
 from __future__ import annotations
 

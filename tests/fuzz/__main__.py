@@ -1,4 +1,4 @@
-"""The fuzz command: ./scripts/fuzz [cluster | programs | optimizer | soundness] [OPTIONS]"""
+"""The fuzz command: ./scripts/check fuzz [cluster | programs | optimizer | soundness] [OPTIONS]"""
 
 from __future__ import annotations
 
@@ -147,7 +147,7 @@ def fuzz(options: argparse.Namespace) -> int:
                 rejected += failure.startswith(compare.Rejected.__name__)
                 status = 1
                 chosen = target if target in COMPILER_TARGETS else f"--target {target}"
-                again = f"./scripts/fuzz {chosen} --inputs 1 --seed {seed}"
+                again = f"./scripts/check fuzz {chosen} --inputs 1 --seed {seed}"
                 print(f"FAILED {target}: {failure}\n  replay: {again}", flush=True)
             if failed == MAX_FAILURES:
                 print(f"stopping after {MAX_FAILURES} failures")
@@ -181,7 +181,7 @@ def guided(inputs: int, seed: int) -> int:
 def main(arguments: list[str]) -> int:
     """Parse the command line, run the fuzzer and return the exit status."""
     parser = argparse.ArgumentParser(
-        prog="fuzz",
+        prog="./scripts/check fuzz",
         description="Fuzz the runtime or the compiler. `cluster` (the default) feeds random and "
         "mutated input to the cluster's decoders and state machines. `programs` compares the "
         "output of random programs with a model of the language. `optimizer` runs random "

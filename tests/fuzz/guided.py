@@ -1,4 +1,4 @@
-"""Coverage-guided fuzzing of the decoders with atheris: `./scripts/fuzz --guided`."""
+"""Coverage-guided fuzzing of the decoders with atheris: `./scripts/check fuzz --guided`."""
 
 from __future__ import annotations
 

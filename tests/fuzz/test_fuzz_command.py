@@ -1,4 +1,4 @@
-"""Short runs of `./scripts/fuzz`: the real code passes, and planted bugs are detected."""
+"""Short runs of `./scripts/check fuzz`: the real code passes, and planted bugs are detected."""
 
 from __future__ import annotations
 
@@ -46,7 +46,9 @@ def test_target_passes_on_fixed_seeds(target: str) -> None:
         try:
             TARGETS[target](random.Random(seed))
         except Exception as failure:
-            pytest.fail(f"./scripts/fuzz --inputs 1 --seed {seed} --target {target}: {failure!r}")
+            pytest.fail(
+                f"./scripts/check fuzz --inputs 1 --seed {seed} --target {target}: {failure!r}"
+            )
 
 
 @pytest.mark.slow

@@ -33,7 +33,7 @@ def test_random_programs_do_not_go_wrong(first: int) -> None:
         # These mutants would change with every new test program.
         if case.origin != CORPUS_MUTANT:
             assert examine(case).signature == "", (
-                f"./scripts/fuzz soundness --inputs 1 --seed {seed}"
+                f"./scripts/check fuzz soundness --inputs 1 --seed {seed}"
             )
 
 

@@ -1,6 +1,6 @@
 """Acceptance run of the simulator: it must find each planted bug, and pass the bug's fixed twin.
 
-Usage: ./scripts/check-simulator [--only NAMES] [--shrink] [--twin-seeds N] [--first-seed N]
+Usage: ./scripts/check simulator [--only NAMES] [--shrink] [--twin-seeds N] [--first-seed N]
 """
 
 from __future__ import annotations
@@ -134,7 +134,7 @@ class _Check:
 def _parse(arguments: list[str]) -> argparse.Namespace:
     names = planted_bugs.names()
     parser = argparse.ArgumentParser(
-        prog="check-simulator",
+        prog="./scripts/check simulator",
         description="Search for each planted bug on one core, and then run its fixed twin.",
         epilog=f"The bugs are {', '.join(names)}.",
     )

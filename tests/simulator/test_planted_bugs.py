@@ -1,4 +1,4 @@
-"""The planted bugs, and a small version of `./scripts/check-simulator`."""
+"""The planted bugs, and a small version of `./scripts/check simulator`."""
 
 from __future__ import annotations
 

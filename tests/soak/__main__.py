@@ -1,7 +1,7 @@
 """Soak test: real nodes under load, with fault injection.
 
-Usage: ./scripts/soak [--seconds N] [--seed S] [--members N]
-       ./scripts/soak shop [--minutes N] [--seed S] (see `shop.py`)
+Usage: ./scripts/check soak [--seconds N] [--seed S] [--members N]
+       ./scripts/check soak shop [--minutes N] [--seed S] (see `shop.py`)
 
 The members continuously exchange numbered messages, call each other's services after sending large
 payloads, link and unlink concurrently, and compete for global names.
@@ -140,7 +140,7 @@ def main(arguments: list[str]) -> int:
     if arguments[:1] == ["shop"]:
         return shop.main(arguments[1:])
     parser = argparse.ArgumentParser(
-        prog="soak",
+        prog="./scripts/check soak",
         description="Run real nodes under load while killing, suspending and disconnecting them.",
         epilog="`soak shop` tests samples/shop on PostgreSQL instead. See `soak shop --help`.",
     )

@@ -1,6 +1,6 @@
 """Soak test of `samples/shop`: three nodes on replicated PostgreSQL, with faults and upgrades.
 
-Usage: ./scripts/soak shop [--minutes N] [--seed S]
+Usage: ./scripts/check soak shop [--minutes N] [--seed S]
 
 A restart resets a node's memory, so the first node is spared until the final rolling upgrade.
 """
@@ -413,7 +413,9 @@ class Soak:
 
 def main(arguments: list[str]) -> int:
     """Run the soak test. Return the exit status: 0 if no invariant was violated."""
-    parser = argparse.ArgumentParser(prog="soak shop", description=__doc__.partition("\n")[0])
+    parser = argparse.ArgumentParser(
+        prog="./scripts/check soak shop", description=__doc__.partition("\n")[0]
+    )
     parser.add_argument(
         "--minutes", type=float, default=60, metavar="N", help="duration of the load (default: 60)"
     )

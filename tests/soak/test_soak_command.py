@@ -1,4 +1,4 @@
-"""`./scripts/soak`: one short round, and unit tests of its checks."""
+"""`./scripts/check soak`: one short round, and unit tests of its checks."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Long acceptance run of `meshc store`: a move from SQLite to PostgreSQL and back, at full size.
 
-Usage: ./scripts/check-store [--scale X]
+Usage: ./scripts/check store [--scale X]
 
 The store has a million entities, each with a pending timer, and 10,000 unfinished runs. The run
 needs 4 GB of space in the temporary directory.
@@ -92,7 +92,8 @@ def check(folder: Path, url: str, scale: float) -> None:
 def main(arguments: list[str]) -> int:
     """Run the check. Return the exit status: 0 if no guarantee was violated."""
     parser = argparse.ArgumentParser(
-        prog="check-store", description="Move a large store from SQLite to PostgreSQL and back."
+        prog="./scripts/check store",
+        description="Move a large store from SQLite to PostgreSQL and back.",
     )
     parser.add_argument(
         "--scale",

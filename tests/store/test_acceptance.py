@@ -1,4 +1,4 @@
-"""A small version of `./scripts/check-store`, and the memory for large rows."""
+"""A small version of `./scripts/check store`, and the memory for large rows."""
 
 from __future__ import annotations
 

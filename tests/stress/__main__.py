@@ -1,6 +1,6 @@
 """Command line for the stress tests.
 
-Usage: ./scripts/stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [--ticks N]
+Usage: ./scripts/check stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [--ticks N]
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ def one(name: str, options: argparse.Namespace) -> None:
 def main(arguments: list[str]) -> int:
     """Run each selected stress test in its own OS process. Return 0 if they all pass."""
     parser = argparse.ArgumentParser(
-        prog="stress", description="Run long, self-checking stress tests."
+        prog="./scripts/check stress", description="Run long, self-checking stress tests."
     )
     parser.add_argument(
         "names", nargs="*", metavar="NAME", help=f"tests to run: {', '.join(NAMES)} (default: all)"

@@ -1,4 +1,4 @@
-"""Short runs of the stress tests. Use `./scripts/stress` for longer runs."""
+"""Short runs of the stress tests. Use `./scripts/check stress` for longer runs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tests that `scripts/check-release` selects exist. CI does not run that script."""
+"""The tests that `scripts/check release` selects exist. Only nightly CI runs it."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 from tests.docs.code_blocks import SESSIONS
 
 ROOT = Path(__file__).parents[2]
-SCRIPT = (ROOT / "scripts" / "check-release").read_text()
+SCRIPT = (ROOT / "scripts" / "check_release.sh").read_text()
 
 
 def test_selected_tests_exist() -> None:

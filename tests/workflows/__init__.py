@@ -5,5 +5,5 @@ program in `shop`, whose steps call `provider`. `faults` disturbs the nodes, `ev
 provider's log, and `costs` measures waiting runs and long runs.
 
 `test_faults.py` runs small versions of some scenarios with a short lease.
-`./scripts/check-workflows` runs all of them at full size, with the default timings.
+`./scripts/check workflows` runs all of them at full size, with the default timings.
 """

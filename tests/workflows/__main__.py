@@ -1,6 +1,6 @@
 """Long acceptance run of durable workflows: real nodes at full size, with the default timings.
 
-Usage: ./scripts/check-workflows [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
+Usage: ./scripts/check workflows [--store NAME] [--only NAME,NAME] [--rounds N] [--scale X]
 
 A violated guarantee fails the run, which then prints the path of a folder with the provider's log
 and the logs of the nodes. Each scenario has a cluster and a store of its own.

@@ -1,4 +1,4 @@
-# The nodes of `./scripts/check-clients`. They take commands as those in `tests/entities/bank` do.
+# The nodes of `./scripts/check clients`. They take commands as those in `tests/entities/bank` do.
 
 @python("probes.install", :here) fn install_probes()
 @python("probes.set_flag", :here) fn set_flag(name :: String, value :: Bool)

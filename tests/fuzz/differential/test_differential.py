@@ -17,7 +17,7 @@ BATCH = 25
 
 @pytest.mark.parametrize("first", sampled(range(1, 16 * BATCH, BATCH), 16))
 def test_optimizer_preserves_the_behavior_of_random_programs(first: int) -> None:
-    """Replay a failure with `./scripts/fuzz optimizer --inputs 25 --seed FIRST`."""
+    """Replay a failure with `./scripts/check fuzz optimizer --inputs 25 --seed FIRST`."""
     for seed in range(first, first + BATCH):
         compare.check_random_program(random.Random(seed))
 
@@ -53,5 +53,5 @@ def test_fuzz_command_prints_and_counts_rejected_programs(
     assert fuzz(["optimizer", "--inputs=2", "--seed=5", "--jobs=1"]) == 1
     output = capsys.readouterr().out
     assert "fn main() = 1 + true" in output
-    assert "./scripts/fuzz optimizer --inputs 1 --seed 6" in output
+    assert "./scripts/check fuzz optimizer --inputs 1 --seed 6" in output
     assert "the type checker rejected 2 of the programs" in output

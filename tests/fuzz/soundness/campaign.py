@@ -105,7 +105,7 @@ def _example(task: tuple[_Result, int]) -> _Example:
 
 
 def _report(example: _Example, directory: Path | None) -> None:
-    replay = f"./scripts/fuzz soundness --inputs 1 --seed {example.seed}"
+    replay = f"./scripts/check fuzz soundness --inputs 1 --seed {example.seed}"
     summary = f"FAILED {example.signature}\n  replay: {replay}\n{example.details.rstrip()}\n"
     listing = "".join(f"--- {name}\n{text.rstrip()}\n" for name, text in example.files.items())
     print(f"\n{summary}{listing}", end="", flush=True)

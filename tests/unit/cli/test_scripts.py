@@ -36,7 +36,7 @@ esac
 def project(tmp_path: Path) -> Path:
     root = tmp_path / "a project"
     (root / "scripts").mkdir(parents=True)
-    for name in ("meshc", "bench", "stress", "environment.sh"):
+    for name in ("meshc", "bench", "check", "environment.sh"):
         shutil.copy(SCRIPTS / name, root / "scripts" / name)
     (root / "pyproject.toml").write_text("one")
     (root / "scripts" / "constraints.txt").write_text("trio==1")
@@ -94,7 +94,7 @@ def last_installation(project: Path) -> str:
 
 
 def test_pip_installs_and_builds_with_the_constraints(project: Path) -> None:
-    run(project, script="stress")
+    run(project, "stress", script="check")
     command = last_installation(project)
     assert "--constraint scripts/constraints.txt" in command
     assert command.endswith("--editable . [scripts/constraints.txt scripts/constraints.txt] test")
@@ -116,13 +116,13 @@ def test_uv_installs_and_builds_with_the_constraints(project: Path) -> None:
 
 def test_adding_a_group_does_not_reinstall_the_package(project: Path) -> None:
     run(project)
-    run(project, script="stress")
+    run(project, "stress", script="check")
     assert last_installation(project).endswith("] test")
     assert "--editable" not in last_installation(project)
 
 
 def test_an_update_invalidates_the_groups_that_it_leaves_out(project: Path) -> None:
-    run(project, script="stress")
+    run(project, "stress", script="check")
     (project / "pyproject.toml").write_text("two")
     run(project)
     assert not (project / ".venv" / ".mesh-test").exists()
@@ -175,8 +175,15 @@ def test_a_benchmark_runs_even_if_its_optional_packages_fail_to_install(project:
     assert run(project, "check", script="bench")[1] == ""
 
 
-def test_stress_script_installs_the_test_group(project: Path) -> None:
-    assert run(project, "fire", script="stress")[0] == "ran fire\n"
+def test_unknown_check_lists_the_checks_and_installs_nothing(project: Path) -> None:
+    output, errors, status = run(project, "stres", script="check")
+    assert (output, status) == ("", 2)
+    assert errors.startswith("error: there is no check named `stres`\nusage: ")
+    assert take_calls(project) == []
+
+
+def test_check_script_installs_the_test_group(project: Path) -> None:
+    assert run(project, "stress", "fire", script="check")[0] == "ran fire\n"
     assert (project / ".venv" / ".mesh-test").exists()
 
 

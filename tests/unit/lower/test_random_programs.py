@@ -2,7 +2,7 @@
 
 The generator combines features that interact in lowering: blocks inside operands, shadowed names,
 closures in loops, early returns, `?`, guarded patterns, tail calls, and statically and dynamically
-dispatched methods. `./scripts/fuzz programs` runs more of these programs.
+dispatched methods. `./scripts/check fuzz programs` runs more of these programs.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Programs that thread a state value print the same output as if every update made a copy.
 
-`./scripts/fuzz programs` runs more of these programs. `MESH_SEEDS=0:1500` selects other seeds.
+`./scripts/check fuzz programs` runs more of them. `MESH_SEEDS=0:1500` selects other seeds.
 """
 
 from __future__ import annotations

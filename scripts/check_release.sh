@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds the source distribution and the wheel, and tests an installation of the wheel:
-# ./scripts/check-release [PYTHON...]
+# ./scripts/check release [PYTHON...]
 #
 # The default is every supported Python that is installed. Everything happens in a temporary
 # directory, and as the user `nobody` if root starts the script.
@@ -102,14 +102,14 @@ assert meshc.__file__.startswith(sys.prefix) and meshrt.__file__.startswith(sys.
 for name in "$@"; do
     case $name in
         -h | --help)
-            printf 'usage: %s [PYTHON...]\n\n' "$0"
+            printf 'usage: ./scripts/check release [PYTHON...]\n\n'
             printf 'Build the wheel, and test its installation with each interpreter.\n'
             printf 'The default is every supported Python that is installed.\n'
             exit 0
             ;;
     esac
     if ! "$name" -c '' 2> /dev/null; then
-        say "check-release: \`$name\` is not a Python interpreter"
+        say "error: \`$name\` is not a Python interpreter"
         exit 2
     fi
 done
