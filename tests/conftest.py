@@ -21,7 +21,7 @@ from meshrt.loading.loader import install
 from meshrt.log.handler import HANDLER
 from meshrt.system.cores import usable_cores
 from meshrt.system.run_mode import RUN_MODE
-from tests.support import assertion_cache, brief_reports, tiers
+from tests.support import assertion_cache, brief_reports, skips, tiers
 
 # A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
 # that. Several tests need to interrupt a subprocess.
@@ -48,6 +48,8 @@ collect_ignore_glob = ["*.test.mpl"]
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--all", action="store_true", help="also run slow and external tests")
+    parser.addoption("--costs", action="store_true", help="report the CPU time of each area")
+    parser.addoption("--strict-skips", action="store_true", help="fail for an unexpected skip")
 
 
 def pytest_xdist_auto_num_workers() -> int:
@@ -65,6 +67,13 @@ def _intervals_from_codec(codec: str) -> tuple[IntervalSet, IntervalSet]:
 
 def pytest_configure(config: pytest.Config) -> None:
     tiers.ALL = config.getoption("all")
+    if config.getoption("costs"):
+        # This imports the fork server, which must see the environment variables that are set above.
+        from tests.support.costs import Costs
+
+        config.pluginmanager.register(Costs())
+    if config.getoption("strict_skips"):
+        config.pluginmanager.register(skips)
     # No result may depend on chance or on the speed of the machine.
     repeatable = config.getoption("hypothesis_seed") is None
     if repeatable:
@@ -103,7 +112,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         if "postgres_server" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.external)
-        marked = item.get_closest_marker("slow") or item.get_closest_marker("external")
+        marked = any(mark.name in ("slow", "external", "release") for mark in item.iter_markers())
         (deselected if marked and not tiers.ALL else selected).append(item)
     config.hook.pytest_deselected(items=deselected)
     items[:] = selected
@@ -123,7 +132,7 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     if not tiers.ALL:
-        terminalreporter.write_line("Tests marked `slow` or `external` run only with --all.")
+        terminalreporter.write_line("Tests marked `slow`, `external` or `release` need --all.")
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -29,7 +29,7 @@ def _parts() -> Iterator[tuple[str, str]]:
 @pytest.mark.parametrize(("side", "workload"), list(_parts()))
 def test_workload_produces_positive_results(side: str, workload: str) -> None:
     if side != local.MESH and PEERS[side].found() is None:
-        pytest.skip(f"{PEERS[side].title} is not installed")
+        pytest.skip(f"a peer of the benchmark is not installed: {PEERS[side].title}")
     values = local.measure(side, workload, SIZES.get(workload, 2))
     assert all(value > 0 for value in values)
     assert len(values) == (2 if workload == "latency" else 1)

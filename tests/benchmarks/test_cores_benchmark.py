@@ -23,7 +23,7 @@ def test_mesh_measurement_is_positive(way: str, count: str) -> None:
 @pytest.mark.parametrize("peer", ["none", *cores.PEERS])
 def test_peer_measurement_is_positive(peer: str) -> None:
     if peer == "joblib" and find_spec("joblib") is None:
-        pytest.skip("joblib is not installed")
+        pytest.skip("a peer of the benchmark is not installed: joblib")
     assert cores.measure(cores.PYTHON, replace(TASK, warm=True), peer) > 0
 
 

@@ -20,7 +20,7 @@ SAMPLES = {"beam": ["service-256", "register"], "ray": ["service-256"]}
 def test_rates_are_positive(name: str, tmp_path: Path) -> None:
     side = SIDES[name]
     if side.found() is None:
-        pytest.skip(f"{side.title} is not installed")
+        pytest.skip(f"a peer of the benchmark is not installed: {side.title}")
     resources = Resources(tmp_path, free_ports(5))
     prepare(resources)
     with running(side.command(resources, "server")) if side.has_server else nullcontext():

@@ -67,6 +67,9 @@ def _interpreter_settings(environment: Mapping[str, str]) -> dict[str, str]:
 
 _SERVER_ENVIRONMENT = dict(os.environ)
 
+SERVER_PIDS: list[int] = []
+"""The pid of the server once it runs. Its CPU time includes that of the finished commands."""
+
 
 class Popen(subprocess.Popen[Any]):
     """A `subprocess.Popen` that forks its command from the server where it can.
@@ -225,6 +228,7 @@ def _server() -> socket.socket:
             stdin=theirs,
             stdout=subprocess.DEVNULL,
         )
+    SERVER_PIDS.append(process.pid)
     atexit.register(process.wait)
     atexit.register(ours.close)
     return ours

@@ -11,11 +11,13 @@ import json
 import os
 import shutil
 import subprocess
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.support.conda_forge import INSTALL_DIR, Missing, programs
 from tests.web.http_client import port_of
 
 PROGRAM = Path(__file__).parent / "programs" / "echo.mpl"
@@ -47,8 +49,6 @@ def suite() -> list[str]:
     if found := shutil.which("wstest"):
         return [found]
     python = _python_2()
-    if python is None:
-        pytest.skip("the Autobahn Testsuite needs Python 2.7, or a `wstest`")
     complete = SUITE_DIR / ".complete"
     SUITE_DIR.mkdir(parents=True, exist_ok=True)
     with SUITE_DIR.with_suffix(".lock").open("w") as lock:
@@ -65,18 +65,16 @@ def suite() -> list[str]:
     return [python, str(SUITE_DIR / "bin" / "wstest")]
 
 
-def _python_2() -> str | None:
+def _python_2() -> str:
     versions = Path(os.environ.get("PYENV_ROOT", Path.home() / ".pyenv")) / "versions"
     for python in ("python2.7", *map(str, sorted(versions.glob("2.7*/bin/python")))):
-        try:
-            if (
-                subprocess.run([python, "-m", "pip", "--version"], capture_output=True).returncode
-                == 0
-            ):
-                return python
-        except OSError:
-            continue
-    return None
+        with suppress(OSError, subprocess.CalledProcessError):
+            subprocess.run([python, "-m", "pip", "--version"], capture_output=True, check=True)
+            return python
+    try:
+        return str(programs(["python 2.7.*", "pip"], INSTALL_DIR / "python2") / "python")
+    except Missing as reason:
+        pytest.skip(f"the Autobahn Testsuite needs Python 2.7, or a `wstest`: {reason}")
 
 
 @pytest.mark.external

@@ -92,7 +92,7 @@ def test_corrupt_file_is_replaced(directories: tuple[Path, Path], damage: bytes)
     assert path.stat().st_size == good
 
 
-@pytest.mark.skipif(not hasattr(os, "getuid") or os.getuid() != 0, reason="chown requires root")
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can change a file's owner")
 def test_file_owned_by_another_user_is_ignored(directories: tuple[Path, Path]) -> None:
     package, _ = directories
     grammar.lean_rules()

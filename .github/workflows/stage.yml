@@ -1,0 +1,42 @@
+name: One stage of CI
+
+on:
+  workflow_call:
+    inputs:
+      stage:
+        description: A stage of .ci/run
+        type: string
+        required: true
+      minutes:
+        description: The time limit
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.minutes }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          # tests/upgrade runs the previous release from the history.
+          fetch-depth: 0
+      - uses: actions/setup-python@v6
+        with:
+          # All versions are put on PATH, where .ci/run finds them. The last one is the default.
+          python-version: |
+            3.14
+            3.13
+            3.12
+            3.11
+          cache: pip
+          cache-dependency-path: scripts/constraints.txt
+      - name: Allow the namespaces in which tests run a program as process 1
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: .ci/run "$STAGE"
+        env:
+          STAGE: ${{ inputs.stage }}

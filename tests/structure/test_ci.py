@@ -1,0 +1,81 @@
+"""The stages of `.ci/run`, and the pytest options that it passes."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+ROOT = Path(__file__).parents[2]
+SCRIPT = ROOT / ".ci" / "run"
+
+
+@pytest.mark.parametrize("job", ["change", "release"])
+def test_hosted_workflow_runs_every_stage(job: str) -> None:
+    jobs = yaml.safe_load((ROOT / ".github" / "workflows" / "ci.yml").read_text())["jobs"]
+    stages = " ".join(jobs[job]["strategy"]["matrix"]["stage"])
+    assert f'\n{job}_stages="{stages}"\n' in SCRIPT.read_text()
+
+
+@pytest.fixture
+def checkout(tmp_path: Path) -> Path:
+    """Return a checkout whose commands only print their arguments. `check mutations` fails."""
+    for directory in (".ci", "scripts", "tests/lsp", "tests/new", "tests/unit/store"):
+        (tmp_path / directory).mkdir(parents=True)
+    shutil.copy(SCRIPT, tmp_path / ".ci")
+    functions = "say() { echo $* >&2; }\nensure_environment() { :; }\ninstall_programs() { :; }\n"
+    (tmp_path / "scripts" / "environment.sh").write_text(functions)
+    for name in ("test", "check"):
+        (tmp_path / "scripts" / name).write_text('#!/bin/sh\necho "$@"\n[ "$1" != mutations ]\n')
+        (tmp_path / "scripts" / name).chmod(0o755)
+    return tmp_path
+
+
+def run(*command: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize(
+    ("stage", "directory"), [("compiler", "lsp"), ("runtime", "new"), ("durable", "unit/store")]
+)
+def test_each_directory_belongs_to_one_stage(checkout: Path, stage: str, directory: str) -> None:
+    done = run(checkout / ".ci" / "run", stage)
+    assert (done.returncode, re.findall(r"tests/(\S*)/", done.stdout)) == (0, [directory])
+
+
+def test_failed_stage_fails_the_run_after_the_other_stages(checkout: Path) -> None:
+    done = run(checkout / ".ci" / "run", "mutations", "package")
+    assert done.returncode == 1
+    assert re.search(r"\nFAILED  check mutations .*\npassed  check release", done.stdout)
+
+
+def test_unknown_stage_runs_nothing(checkout: Path) -> None:
+    done = run(checkout / ".ci" / "run", "default", "lnit")
+    assert (done.returncode, done.stdout) == (2, "")
+    assert done.stderr.startswith("error: there is no stage named `lnit`")
+
+
+@pytest.mark.slow
+def test_unexpected_skips_fail_and_workers_report_their_costs(tmp_path: Path) -> None:
+    area = tmp_path / "tests" / "unit" / "area"
+    area.mkdir(parents=True)
+    (area / "test_module.py").write_text("import pytest\npytest.importorskip('no_such_package')")
+    (area / "test_functions.py").write_text(
+        "import pytest\n"
+        "def test_expected(): pytest.skip('root bypasses file permissions')\n"
+        "def test_called(): pytest.skip('no browser')\n"
+        "@pytest.mark.skipif(True, reason='no openssl')\n"
+        "def test_marked(): pass\n"
+    )
+    options = "-p tests.conftest -n 1 --all --strict-skips --costs --continue-on-collection-errors"
+    done = run(sys.executable, "-m", "pytest", *options.split(), f"--rootdir={tmp_path}", area)
+    assert done.returncode == 1
+    for reason in ("no browser", "no openssl", "could not import 'no_such_package'"):
+        assert f"unexpected skip: {reason}" in done.stdout
+    assert "1 failed, 1 skipped, 2 errors" in done.stdout
+    assert re.search(r"\d\.\d +3  unit/area\n", done.stdout)

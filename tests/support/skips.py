@@ -1,0 +1,57 @@
+"""The pytest plugin for `--strict-skips`, which turns an unexpected skip into a failure.
+
+A test skips itself if a package or a program is missing. In CI, that would hide the test forever.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import TypeVar
+
+import pytest
+
+from tests.support import tiers
+
+EXPECTED = (
+    # These depend on the user who runs the tests.
+    "root bypasses file permissions",
+    "only root can change a file's owner",
+    # These depend on the version of Python.
+    "C recursion has no separate limit",
+    "CPython accepts any depth that meshc accepts",
+    "pdb accepts only Python files",
+    "this Python starts no thread at exit",
+    # The test has a parameter for each database.
+    "SQLite collects no statistics by itself",
+    # CI installs neither the systems that the benchmarks compare with, nor code-server.
+    "a peer of the benchmark is not installed",
+    "set MESH_CODE_SERVER=1",
+)
+"""Parts of the reasons for which CI may skip a test."""
+
+_Report = TypeVar("_Report", pytest.TestReport, pytest.CollectReport)
+
+
+def _fail_unexpected_skip(report: _Report) -> _Report:
+    # An expected failure also counts as skipped, but it has no tuple.
+    if report.skipped and isinstance(report.longrepr, tuple):
+        path, line, reason = report.longrepr
+        if not any(expected in reason for expected in EXPECTED):
+            report.outcome = "failed"
+            report.longrepr = (
+                f"{path}:{line}: unexpected skip: {reason.removeprefix('Skipped: ')}\n"
+                "Install what the test needs, or add the reason to tests/support/skips.py."
+            )
+    return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    return _fail_unexpected_skip((yield))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report() -> Generator[None, pytest.CollectReport, pytest.CollectReport]:
+    report = yield
+    # The default tier imports modules of external tests too, without having their packages.
+    return _fail_unexpected_skip(report) if tiers.ALL else report
