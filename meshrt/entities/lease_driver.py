@@ -14,6 +14,7 @@ from typing import Any, Final
 
 from meshrt import log
 from meshrt.entities.driver import Driver
+from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument
 from meshrt.entities.rules.leases import Leases, LeaseStatus
 from meshrt.entities.rules.turn import encode_name
 from meshrt.entities.runtime import current_driver
@@ -204,10 +205,17 @@ def hold(
             withdraw()
     if body is None:
         return Err(LOST.text)
+    for instrument in INSTRUMENTS:
+        instrument.lease_acquired(name, token)
+        body.at_exit(partial(_report_release, instrument, name, token))
     contender.body = body
     when_quiescent(body, withdraw)
     outcome: Variant = yield from job.wait(me, body)
     return outcome
+
+
+def _report_release(instrument: EntityInstrument, name: str, token: int, body: Process) -> None:
+    instrument.lease_released(name, token, body.exit_reason is LOST)
 
 
 def start_while_member(

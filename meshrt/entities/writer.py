@@ -20,6 +20,7 @@ from meshrt.entities.admission import Admission, BuildRefused
 from meshrt.entities.metrics import record_commit
 from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.host import Host
+from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.protocol import REFUSED, REPLY_LIFETIME
 from meshrt.observe.runtime_metrics import ENTITY_FENCED, STORE_ERRORS
 from meshrt.store.interface import Commit, Member, Receipt, Store, StoreError, StoreFailure
@@ -390,6 +391,8 @@ class Writer:
     async def _resolve(self) -> None:
         host, pending = self._host, self._pending
         assert pending is not None
+        for instrument in INSTRUMENTS:
+            instrument.commit_failed()
         row = pending.commit.member
         seq = await self._store.resolve(row.id, row.seq)
         if seq == row.seq + 2:

@@ -379,6 +379,8 @@ class Host:
                 if not message.due and message.shard in owner.epochs
             ]
             batch.wants_ids = 0 < sum([len(message.arguments) for message in local]) <= READ_BYTES
+        for instrument in INSTRUMENTS:
+            instrument.commit_started(batch)
         return batch
 
     def _collect_claims(self, batch: Batch) -> None:
@@ -404,6 +406,8 @@ class Host:
 
         `ids` is `Receipt.ids`, or empty if the receipt was lost.
         """
+        for instrument in INSTRUMENTS:
+            instrument.commit_confirmed()
         self.owner.on_committed(batch, now)
         if batch.messages:
             self._notify(batch.messages, ids, now, wall)
@@ -479,6 +483,8 @@ class Host:
         """Discard all entities and unsent replies, because the member has lost its row."""
         ENTITY_SHARD_MOVES.add(("lost",), len(self.held))
         abandoned = [*self.owner.abandoned, *self.owner.running]
+        for instrument in INSTRUMENTS:
+            instrument.membership_lost()
         self._reset()
         self.owner.abandoned = abandoned
         self.membership.reset()

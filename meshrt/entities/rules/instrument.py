@@ -1,10 +1,11 @@
-"""The events of entity calls, in the style of `trio.abc.Instrument`."""
+"""The events of entities and leases, in the style of `trio.abc.Instrument`."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from typing import Any, Final
 
+from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import Item, Request
 from meshrt.entities.rules.turn import Turn
@@ -39,6 +40,27 @@ class EntityInstrument:
     def inline_turn_started(self, turn: Turn, run: Callable[[], None]) -> Callable[[], None]:
         """Return the function that runs a turn without a process: `run`, or a wrapper."""
         return run
+
+    def turn_finished(self, turn: Turn) -> None:
+        """Handle a turn that has run or failed. It has a status, but is not committed yet."""
+
+    def commit_started(self, batch: Batch) -> None:
+        """Handle the contents of the next commit. A member has one commit at a time."""
+
+    def commit_confirmed(self) -> None:
+        """Handle the store's confirmation of a commit, before its turns are answered."""
+
+    def commit_failed(self) -> None:
+        """Handle a commit without a confirmation. The store may still confirm it later."""
+
+    def membership_lost(self) -> None:
+        """Handle an eviction or a stop, which discards all uncommitted turns."""
+
+    def lease_acquired(self, name: str, token: int) -> None:
+        """Handle the start of the body of a lease."""
+
+    def lease_released(self, name: str, token: int, is_lost: bool) -> None:
+        """Handle the exit of that body. `is_lost` is true if the runtime has killed it."""
 
 
 INSTRUMENTS: Final[list[EntityInstrument]] = []

@@ -15,6 +15,7 @@ from meshrt.entities.rules.activation import Activation, IdRecord
 from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.bisection import Bisection
 from meshrt.entities.rules.cache import Cache, Load
+from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.long_polls import LongPolls
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import is_pinned, pin_of, shard_of
@@ -203,6 +204,8 @@ class Owner:
         entity = self.running.pop(turn, None)
         if entity is None:
             return
+        for instrument in INSTRUMENTS:
+            instrument.turn_finished(turn)
         entity.running = None
         if turn.status == OK:
             entity.apply(turn, self.membership)

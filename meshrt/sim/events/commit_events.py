@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any, Final
+from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach
 from meshrt.sim.events import entity_events
 from meshrt.sim.kernel import Incarnation, sim
 
+if TYPE_CHECKING:
+    from meshrt.entities.rules.batch import Batch
+
 # The batch that each incarnation has collected, until the store has applied it.
-_uncommitted: Final[dict[Incarnation, Any]] = {}
+_uncommitted: Final[dict[Incarnation, Batch]] = {}
 
 
 def handler_label(type_: str, handler: str) -> str:
@@ -24,13 +27,13 @@ def handler_label(type_: str, handler: str) -> str:
     return label.removesuffix(".advance") if type_.startswith(WORKFLOW_PREFIX) else label
 
 
-def _reach_turns(position: str, batch: Any) -> None:
+def _reach_turns(position: str, batch: Batch) -> None:
     requests = (turn.request for _, turns in batch.turns for turn in turns)
     for label in dict.fromkeys(handler_label(sent.type, sent.handler) for sent in requests):
         reach(f"{position} commit {label}")
 
 
-def _committed(batch: Any) -> None:
+def _committed(batch: Batch) -> None:
     for _, turns in batch.turns:
         for turn in turns:
             entity_events.record_commit(turn)
@@ -46,29 +49,22 @@ def take_commit() -> Callable[[], None] | None:
     return None if batch is None else partial(_committed, batch)
 
 
-@patches.each_copy("meshrt.entities.rules.host")
-def _trace_commits(module: Any) -> None:
-    def collect(host: object, *arguments: Any) -> Any:
-        batch = real_collect(host, *arguments)
-        if batch.turns:
-            _uncommitted[sim.running] = batch
-            _reach_turns("before", batch)
-        return batch
+@patches.each_copy("meshrt.entities.rules.instrument")
+def _observe_commits(_module: object) -> None:
+    from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument
 
-    def on_committed(host: object, *arguments: Any) -> None:
-        # The turns have changed nothing, so the store was only read.
-        if (batch := _uncommitted.pop(sim.running, None)) is not None:
-            _committed(batch)
-        real_on_committed(host, *arguments)
+    class Recorder(EntityInstrument):
+        def commit_started(self, batch: Batch) -> None:
+            if batch.turns:
+                _uncommitted[sim.running] = batch
+                _reach_turns("before", batch)
 
-    real_collect = patches.replace(module.Host, "collect", collect)
-    real_on_committed = patches.replace(module.Host, "on_committed", on_committed)
+        def commit_confirmed(self) -> None:
+            # A batch that is left has changed nothing, so the store was only read.
+            if (batch := _uncommitted.pop(sim.running, None)) is not None:
+                _committed(batch)
 
+        def commit_failed(self) -> None:
+            _uncommitted.pop(sim.running, None)
 
-@patches.each_copy("meshrt.entities.writer")
-def _forget_failed_commits(module: Any) -> None:
-    async def resolve(writer: object) -> None:
-        _uncommitted.pop(sim.running, None)
-        await real(writer)
-
-    real = patches.replace(module.Writer, "_resolve", resolve)
+    INSTRUMENTS.append(Recorder())

@@ -6,7 +6,7 @@ A report shows a call as one event, its commit. The request and the reply are de
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sim import patches
 from meshrt.sim.events import step_events, workflow_events
@@ -14,24 +14,33 @@ from meshrt.sim.events.message_events import record_message
 from meshrt.sim.events.recording import call_text, entity_text, machine_of, record, show
 from meshrt.sim.kernel import Incarnation, on_kill, sim
 
+if TYPE_CHECKING:
+    from meshrt.entities.rules.caller import Call
+    from meshrt.entities.rules.protocol import Reply
+    from meshrt.entities.rules.turn import Turn
+
 # The turns of each incarnation that have run and wait for their commit, with their `turn` events.
-_uncommitted: Final[dict[Incarnation, dict[Any, int]]] = {}
+_uncommitted: Final[dict[Incarnation, dict[Turn, int]]] = {}
 
 # The length of two states from which an event shows only the part that differs.
 _LONG_STATES: Final = 100
 
 
 # These are generators, so that `show` handles data that cannot be decoded.
-def _arguments(data: bytes) -> Iterator[Any]:
+def _arguments(data: bytes) -> Iterator[object]:
     from meshrt.entities.rules.serialization import decode_term
 
     yield from decode_term(data)
 
 
-def _reply(outcome: Any) -> Iterator[Any]:
+def _reply(outcome: Call | Reply | Turn) -> Iterator[object]:
+    from meshrt.entities.rules.caller import Call
     from meshrt.entities.rules.serialization import decode_term
 
-    yield outcome.value if outcome.data is None else decode_term(outcome.data)
+    if outcome.data is not None:
+        yield decode_term(outcome.data)
+    elif isinstance(outcome, Call):
+        yield outcome.value
 
 
 def _is_run(type_: str) -> bool:
@@ -54,14 +63,14 @@ def _request_text(type_: str, key: bytes, handler: str, values: Iterable[Any]) -
         return f"{entity}.{handler}(…)"
 
 
-def _reply_text(type_: str, handler: str, outcome: Any) -> str:
+def _reply_text(type_: str, handler: str, outcome: Call | Reply | Turn) -> str:
     if not _is_run(type_):
         return show(_reply(outcome))
     (value,) = _reply(outcome)
     return workflow_events.reply_text(handler, value, show)
 
 
-def _turn_text(turn: Any) -> str:
+def _turn_text(turn: Turn) -> str:
     """Describe the request of a turn, with its `id:` and its origin."""
     request = turn.request
     values = _arguments(request.data) if request.data else turn.arguments or ()
@@ -92,7 +101,7 @@ def _change_text(before: str, after: str) -> str:
     )
 
 
-def _effects(turn: Any) -> Iterator[str]:
+def _effects(turn: Turn) -> Iterator[str]:
     """Describe the outcome of a turn that has succeeded."""
     request, before, after = turn.request, turn.before, turn.after
     if _is_run(request.type):
@@ -123,7 +132,7 @@ def _effects(turn: Any) -> Iterator[str]:
         yield f"reply {_reply_text(request.type, request.handler, turn)}"
 
 
-def _track_blocked_run(run: str, turn: Any) -> None:
+def _track_blocked_run(run: str, turn: Turn) -> None:
     from meshrt.workflows.rules.record import BLOCKED, Record
 
     state = turn.after.value if turn.after.exists and not turn.deletes else None
@@ -133,7 +142,7 @@ def _track_blocked_run(run: str, turn: Any) -> None:
         sim.coverage.blocked_runs.pop((sim.options.seed, run), None)
 
 
-def record_commit(turn: Any) -> None:
+def record_commit(turn: Turn) -> None:
     """Record the outcome of a turn, which the store has just confirmed."""
     from meshrt.entities.rules.protocol import OK, SITE_SEPARATOR
 
@@ -158,31 +167,21 @@ def record_commit(turn: Any) -> None:
     sim.record(name, kind, text, subject=subject, start=start, is_detail=is_detail)
 
 
-@patches.each_copy("meshrt.entities.rules.owner")
-def _trace_turns(module: Any) -> None:
-    def finish(owner: Any, turn: Any, now: float) -> None:
-        if turn in owner.running and turn.status == module.OK:
-            request = turn.request
-            text = ", ".join(_effects(turn))
-            separator = "; " if _is_run(request.type) else ": "
-            _uncommitted.setdefault(sim.running, {})[turn] = sim.record_start(
-                sim.running.name,
-                "turn",
-                f"runs {_turn_text(turn)}{separator * bool(text)}{text}",
-                subject=entity_text(request.type, request.key),
-            )
-        plain(owner, turn, now)
-
-    plain = patches.replace(module.Owner, "finish", finish)
+def _trace_turn(turn: Turn) -> None:
+    request = turn.request
+    text = ", ".join(_effects(turn))
+    separator = "; " if _is_run(request.type) else ": "
+    _uncommitted.setdefault(sim.running, {})[turn] = sim.record_start(
+        sim.running.name,
+        "turn",
+        f"runs {_turn_text(turn)}{separator * bool(text)}{text}",
+        subject=entity_text(request.type, request.key),
+    )
 
 
-@patches.each_copy("meshrt.entities.rules.host")
-def _trace_evictions(module: Any) -> None:
-    def reset(host: object) -> None:
-        _trace_uncommitted_turns(sim.running)
-        plain(host)
-
-    plain = patches.replace(module.Host, "_reset", reset)
+def _trace_lease(verb: str, name: str, token: int) -> None:
+    lease = f"the lease {show((name,))}"
+    sim.record(sim.running.name, "lease", f"{verb} {lease} with token {token}", subject=lease)
 
 
 @on_kill
@@ -194,12 +193,11 @@ def _trace_uncommitted_turns(incarnation: Incarnation) -> None:
 
 
 @patches.each_copy("meshrt.entities.rules.instrument")
-def _trace_calls(_module: object) -> None:
-    from meshrt.entities.rules.caller import Call
+def _observe_entities(_module: object) -> None:
     from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
     from meshrt.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
 
-    def reply_text(call: Call, outcome: object) -> str:
+    def reply_text(call: Call, outcome: Call | Reply) -> str:
         return _reply_text(call.address[0], call.fields.handler, outcome)
 
     class Recorder(EntityInstrument):
@@ -237,25 +235,17 @@ def _trace_calls(_module: object) -> None:
                     outcome = "redirected" if item.status == REDIRECTED else "failed"
                     record_message(f"entity call {outcome}", is_detail=True)
 
+        def turn_finished(self, turn: Turn) -> None:
+            if turn.status == OK:
+                _trace_turn(turn)
+
+        def membership_lost(self) -> None:
+            _trace_uncommitted_turns(sim.running)
+
+        def lease_acquired(self, name: str, token: int) -> None:
+            _trace_lease("gets", name, token)
+
+        def lease_released(self, name: str, token: int, is_lost: bool) -> None:
+            _trace_lease("loses" if is_lost else "releases", name, token)
+
     INSTRUMENTS.append(Recorder())
-
-
-@patches.each_copy("meshrt.entities.lease_driver")
-def _trace_leases(module: Any) -> None:
-    def start(
-        watchdog: object, me: object, member: int, name: Any, *work: Any, **options: Any
-    ) -> Any:
-        body = plain(watchdog, me, member, name, *work, **options)
-        if body is not None and name is not None:
-            subject = f"the lease {show((name,))}"
-            lease = f"{subject} with token {work[-1]}"
-
-            def on_exit(process: Any) -> None:
-                verb = "loses" if process.exit_reason is module.LOST else "releases"
-                sim.record(sim.running.name, "lease", f"{verb} {lease}", subject=subject)
-
-            sim.record(sim.running.name, "lease", f"gets {lease}", subject=subject)
-            body.at_exit(on_exit)
-        return body
-
-    plain = patches.replace(module._Watchdog, "start", start)
