@@ -10,7 +10,8 @@
     outcomes     the results of `Workflow.await` and `Workflow.status`
     execution    one pass through a body: replay, cancellation and compensation
     attempt      the operations that follow the replay, and their commits
-    steps        the context and the process of a running step
+    steps        the process of a running step, and the fakes of tests
+    step_context the run and the idempotency key of a running step
     executor     the process that runs the attempts of one run
     dispatcher   the choice of the runs that this node executes
     records      the entity types that store runs
@@ -21,7 +22,7 @@
     evidence     the rows of runs, for the check of a build against the store
     metrics      the census of the unfinished runs
     logs         the names of runs in logs and crash reports, and the log of their failures
-    instrument   the events to which tracing listens
+    instrument   the events to which tracing and the simulator listen
     spans        the spans of runs, steps and waits
     admin        the operations of `meshc workflows` and of the dashboard
 

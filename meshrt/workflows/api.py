@@ -244,11 +244,12 @@ def run_id() -> str:
     if (execution := EXECUTIONS.get(scheduler.running)) is not None:
         return execution.id
     context = steps.current_context()
-    if context is None or context.run_id is None:
+    if context is None or context.run is None:
         raise Panic(
             "`Workflow.id` can be used only in a workflow, or in a step that a workflow calls"
         )
-    return context.run_id
+    _, id_ = context.run
+    return id_
 
 
 def idempotency_key() -> str:

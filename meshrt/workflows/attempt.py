@@ -47,7 +47,8 @@ from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation
 from meshrt.workflows.rules.lifecycle import CANCEL, PROCEED, STOPPED, SUSPENDED, Progress
 from meshrt.workflows.rules.record import FINISHED, SETTLED, Record, short_name, signal_name
 from meshrt.workflows.rules.slots import Slot
-from meshrt.workflows.steps import StepContext, run_attempt
+from meshrt.workflows.step_context import StepContext
+from meshrt.workflows.steps import run_attempt
 
 # The backoff before the first retry and its limit, in milliseconds. It doubles each time.
 _FIRST_BACKOFF: Final = 1000
@@ -124,6 +125,8 @@ class Attempt:
         self.record, self._slot = assignment.record, assignment.slot
         self._position = self.record.position
         self.is_over = self._has_begun = self._is_spinning = False
+        for instrument in INSTRUMENTS:
+            instrument.run_assigned(self._address)
 
     @property
     def now(self) -> int:
@@ -266,15 +269,15 @@ class Attempt:
         self, me: Process, step: Step, arguments: tuple[Any, ...]
     ) -> Generator[Any, Any, Any]:
         """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
-        record, (_, id_) = self.record, self._address
-        context = StepContext(id_, f"{record.uid}-{self._position}")
+        record = self.record
+        number = self._failures + self._crashes + 1
+        context = StepContext(self._address, f"{record.uid}-{self._position}", number)
         title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments
         launch: Launch = partial(
             start_while_member, me, record.member, title, *call, is_spared=step.delays_shutdown
         )
         for instrument in INSTRUMENTS:
-            number = self._failures + self._crashes + 1
             launch = partial(instrument.step_started, me, step, number, launch)
         started_at, process = monotonic(), launch()
         if process is None:
@@ -297,6 +300,9 @@ class Attempt:
         if step.failover is not None:
             yield from await_quiescence(me, process)
         if outcome.__class__ is Ok:
+            for instrument in INSTRUMENTS if outcome._0.__class__ is Ok else ():
+                if not instrument.keeps_result(step, context, arguments):
+                    yield from self.release(me)
             return outcome._0
         reason = process.exit_reason
         assert reason is not None

@@ -185,7 +185,7 @@ def _start(turn: _Turn, parameters: str, result: str, data: bytes, parent: tuple
     if turn.record is None:
         turn.check_client(data, (parameters, result))
         for instrument in INSTRUMENTS:
-            trace = instrument.run_started((turn.type, turn.id))
+            trace = instrument.run_started((turn.type, turn.id), trace)
     turn.record = lifecycle.start(turn, turn.record, parameters, result, data, parent, trace)
     turn.execute_new_run(data)
 

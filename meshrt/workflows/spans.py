@@ -20,7 +20,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.workflows.client import Address
-from meshrt.workflows.instrument import INSTRUMENTS, Launch
+from meshrt.workflows.instrument import INSTRUMENTS, Launch, WorkflowInstrument
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import (
@@ -54,13 +54,11 @@ def _name_request(type: str, handler: str) -> str | None:
     return f"Workflow.{handler} {source_name(type)}" if is_visible else ""
 
 
-class _Tracer:
-    """The `WorkflowInstrument` of tracing."""
-
-    def run_started(self, address: Address) -> str:
+class _Tracer(WorkflowInstrument):
+    def run_started(self, address: Address, trace: str) -> str:
         if is_clustered_work(address[0]):
             # It has its own spans, and only in the trace of its submitter.
-            return ""
+            return trace
         return _to_trace(_start_run_span(CURRENT.get(scheduler.running), MAX_HOPS))
 
     def run_restarted(self, address: Address, record: Record) -> str:

@@ -1,12 +1,11 @@
-"""Running steps: their context, their process, and the fakes of tests."""
+"""Running steps: their process, and the fakes of tests."""
 
 from __future__ import annotations
 
 import secrets
-from collections import Counter
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from types import GeneratorType
-from typing import Any, Final
+from typing import Any, Final, Protocol
 
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
@@ -17,28 +16,26 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.values import Err, Ok
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
+from meshrt.workflows.instrument import INSTRUMENTS, Arguments, StepCall
 from meshrt.workflows.registry import Step
+from meshrt.workflows.step_context import StepContext
 
 
 class RetryRequested(Panic):
     """The panic of `Workflow.retry`, which fails an attempt without a crash report."""
 
 
-class StepContext:
-    """A call of a step. `run_id` is None unless a run has made the call, directly or not."""
+class Fakes(Protocol):
+    """A registry of fakes that several programs share, as the machines of a simulation do."""
 
-    def __init__(self, run_id: str | None, idempotency_key: str) -> None:
-        self.run_id = run_id
-        self.idempotency_key = idempotency_key
-        self._calls: Counter[str] = Counter()
+    def add(self, step: Step, fake: Callable[..., object]) -> None:
+        """Replace `step` with a function value."""
 
-    def nested(self, step: Step) -> StepContext:
-        """Return the context of a step that this one calls. Two calls must not share a key."""
-        self._calls[step.name] += 1
-        key = f"{self.idempotency_key}-{step.name}-{self._calls[step.name]}"
-        return StepContext(self.run_id, key)
+    def find(self, step: Step) -> Callable[..., object] | None:
+        """Return the function value that replaces `step`, or None."""
 
 
+_shared_fakes: Fakes | None = None
 _contexts: Final[dict[Process, StepContext]] = per_run({})
 
 
@@ -48,24 +45,35 @@ def current_context() -> StepContext | None:
     return next((_contexts[p] for p in (process, *owners(process)) if p in _contexts), None)
 
 
+def share_fakes(fakes: Fakes) -> None:
+    """Use `fakes` instead of those of the running test, for the life of the program."""
+    global _shared_fakes
+    _shared_fakes = fakes
+
+
 def stub(step: Step, fake: Callable[..., Any]) -> None:
     """Replace a step with a function value until the running test has finished."""
-    if not TEST_MODE.is_active:
+    if _shared_fakes is not None:
+        _shared_fakes.add(step, fake)
+    elif TEST_MODE.is_active:
+        TEST_MODE.stubs[step.name] = fake
+    else:
         raise Panic("`Test.stub` can be used only in a test")
-    TEST_MODE.stubs[step.name] = fake
 
 
-def _fake_of(step: Step) -> Callable[..., Any] | None:
-    return TEST_MODE.stubs.get(step.name)
+def _invoke(me: Process, step: Step, context: StepContext, arguments: Arguments) -> StepCall:
+    running = _run(me, step, context, arguments)
+    for instrument in INSTRUMENTS:
+        running = instrument.step_called(me, step, context, arguments, running)
+    return running
 
 
 @preemptible_in_callback
-def _invoke(
-    me: Process, step: Step, context: StepContext, arguments: tuple[Any, ...]
-) -> Generator[Any, Any, Any]:
+def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) -> StepCall:
     outer, _contexts[me] = _contexts.get(me), context
     try:
-        if (fake := _fake_of(step)) is not None:
+        fake = _shared_fakes.find(step) if _shared_fakes else TEST_MODE.stubs.get(step.name)
+        if fake is not None:
             return (yield from call(me, fake, *arguments))
         result = step.function(me, *arguments)
         return (yield from result) if result.__class__ is GeneratorType else result
@@ -76,7 +84,7 @@ def _invoke(
             _contexts[me] = outer
 
 
-def call_plainly(me: Process, step: Step, arguments: tuple[Any, ...]) -> Generator[Any, Any, Any]:
+def call_plainly(me: Process, step: Step, arguments: Arguments) -> StepCall:
     """Call a step outside of a body: once, in the calling process, and without its options."""
     outer = current_context()
     context = StepContext(None, secrets.token_hex(16)) if outer is None else outer.nested(step)
@@ -84,9 +92,7 @@ def call_plainly(me: Process, step: Step, arguments: tuple[Any, ...]) -> Generat
 
 
 @preemptible_passthrough
-def run_attempt(
-    me: Process, step: Step, context: StepContext, arguments: tuple[Any, ...]
-) -> Generator[Any, Any, Any]:
+def run_attempt(me: Process, step: Step, context: StepContext, arguments: Arguments) -> StepCall:
     """Run one attempt of a step, and return `Ok(result)`, or `Err(reason)` for a retry."""
     try:
         return Ok((yield from _invoke(me, step, context, arguments)))

@@ -11,9 +11,6 @@ from typing import Any, Final
 from meshrt.sim import addresses
 from meshrt.sim.kernel import mesh_position, sim
 
-RUNS: Final[dict[str, str]] = {}
-"""The name of each run that has begun a step, by its `uid`, with which idempotency keys start."""
-
 # The host and the number of a remote pid. The rest would only make a report longer.
 _REMOTE_PID: Final = re.compile(r"<[\w-]+@([\w.-]+?)(?::\d+)?\.(\d+)\.\d+>")
 
@@ -53,6 +50,16 @@ def entity_text(type_: str, key: bytes) -> str:
     return f"{name}({show((decode_key(key),)) if key else ''})"
 
 
+def run_text(address: tuple[str, str] | None) -> str:
+    """Return the name of the run with a type and an id, or "" for None."""
+    from meshrt.store.interface import encode_key
+
+    if address is None:
+        return ""
+    type_, id_ = address
+    return entity_text(type_, encode_key(id_))
+
+
 def group_text(key: str | tuple[str, str]) -> str:
     """Return the name of a group or a room."""
     return f"the group {show((key if isinstance(key, str) else key[0],))}"
@@ -72,11 +79,17 @@ def machine_of(node: str) -> str:
 def current_subject() -> str:
     """Return the entity or the run whose handler or step the running process executes, or ""."""
     # Importing these modules would change the machine.
-    turns = sys.modules.get("meshrt.entities.rules.turn")
-    if turns is not None and (turn := turns.enclosing_turn(turns.scheduler.running)):
-        return entity_text(turn.request.type, turn.request.key)
-    if (steps := sys.modules.get("meshrt.workflows.steps")) and (step := steps.current_context()):
-        return RUNS.get(step.idempotency_key.partition("-")[0], "")
+    if "meshrt.entities.rules.turn" in sys.modules:
+        from meshrt.entities.rules.turn import enclosing_turn
+        from meshrt.process.core.scheduler import scheduler
+
+        if turn := enclosing_turn(scheduler.running):
+            return entity_text(turn.request.type, turn.request.key)
+    if "meshrt.workflows.steps" in sys.modules:
+        from meshrt.workflows.steps import current_context
+
+        if context := current_context():
+            return run_text(context.run)
     return ""
 
 

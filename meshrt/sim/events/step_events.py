@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator
-from typing import Any, Final
+from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach_in_process
-from meshrt.sim.events.recording import RUNS, current_subject, entity_text, show
+from meshrt.sim.events.recording import current_subject, run_text, show
 from meshrt.sim.kernel import Incarnation, on_kill, sim
 from meshrt.values.preemption_marks import preemptible_passthrough
 
-# The number of the latest attempt, by idempotency key.
-_attempts: Final[dict[str, int]] = {}
+if TYPE_CHECKING:
+    from meshrt.process import Process
+    from meshrt.workflows.client import Address
+    from meshrt.workflows.instrument import Arguments, StepCall
+    from meshrt.workflows.registry import Step
+    from meshrt.workflows.step_context import StepContext
 
 # The incarnation that has last executed each run.
 _executors: Final[dict[str, Incarnation]] = {}
@@ -20,8 +23,8 @@ _executors: Final[dict[str, Incarnation]] = {}
 # For each run whose journal lacks the outcome of a step, the step's incarnation and its call.
 _unrecorded: Final[dict[str, tuple[Incarnation, str]]] = {}
 
-# The idempotency keys of the steps whose latest attempt `Sim.repeat` has struck.
-_discarded: Final[set[str]] = set()
+# The attempts that `Sim.repeat` has struck.
+_discarded: Final[set[StepContext]] = set()
 
 
 def outcomes_committed(run: str) -> None:
@@ -37,71 +40,63 @@ def _trace_unrecorded_outcomes(incarnation: Incarnation) -> None:
             sim.record(incarnation.name, "lost", text, subject=run)
 
 
-@patches.each_copy("meshrt.workflows.steps")
-def _trace_steps(module: Any) -> None:
-    @preemptible_passthrough
-    def invoke(me: Any, step: Any, context: Any, arguments: Any) -> Generator[Any, Any, Any]:
-        name, key, machine = step.name.removeprefix("Main."), context.idempotency_key, sim.running
-        yield from reach_in_process(me, f"before step {name}")
-        run, call = (
-            RUNS.get(key.partition("-")[0]) or current_subject(),
-            f"{name}({show(arguments)})",
-        )
-        attempt = f"attempt {_attempts[key]}, " if key in _attempts else ""
-        text = f"step {call} [{attempt}idempotency key {key}]"
-        start = sim.record_start(machine.name, "step", f"{text} starts", subject=run)
-        try:
-            result = yield from real(me, step, context, arguments)
-        except (Exception, ExitSignal) as failure:
-            reason = failure.reason.text if isinstance(failure, ExitSignal) else failure
-            sim.record(machine.name, "failure", f"{text} fails: {reason}", subject=run, start=start)
-            raise
-        text += f" returns {show((result,))}"
-        sim.record(machine.name, "step", text, subject=run, start=start)
-        if attempt:
-            _unrecorded[run] = machine, call
-        earlier_repeats = machine.machine.repeats
-        yield from reach_in_process(me, f"after step {name}")
-        # A repeat that was aimed at this event must not wait for a later step.
-        is_aimed = machine.machine.repeats > earlier_repeats
-        if machine.machine.repeats and (is_aimed or (attempt and step.failover is None)):
-            machine.machine.repeats -= 1
-            # The key of a nested step starts with that of the step that the run has called.
-            _discarded.add("-".join(key.split("-")[:2]))
-        return result
-
+@preemptible_passthrough
+def _trace_step(
+    me: Process, step: Step, context: StepContext, arguments: Arguments, call: StepCall
+) -> StepCall:
     from meshrt.process.core.reason import ExitSignal
 
-    real = patches.replace(module, "_invoke", invoke)
+    name = step.name.removeprefix("Main.")
+    incarnation = sim.running
+    machine = incarnation.machine
+    yield from reach_in_process(me, f"before step {name}")
+    run = run_text(context.run) or current_subject()
+    title = f"{name}({show(arguments)})"
+    attempt = f"attempt {context.attempt}, " if context.attempt else ""
+    text = f"step {title} [{attempt}idempotency key {context.idempotency_key}]"
+    start = sim.record_start(machine.name, "step", f"{text} starts", subject=run)
+    try:
+        result = yield from call
+    except (Exception, ExitSignal) as failure:
+        reason = failure.reason.text if isinstance(failure, ExitSignal) else failure
+        sim.record(machine.name, "failure", f"{text} fails: {reason}", subject=run, start=start)
+        raise
+    sim.record(machine.name, "step", f"{text} returns {show((result,))}", subject=run, start=start)
+    if context.attempt:
+        _unrecorded[run] = incarnation, title
+    earlier_repeats = machine.repeats
+    yield from reach_in_process(me, f"after step {name}")
+    # A repeat that was aimed at this event must not wait for a later step.
+    is_aimed = machine.repeats > earlier_repeats
+    if machine.repeats and (is_aimed or (context.attempt and step.failover is None)):
+        machine.repeats -= 1
+        _discarded.add(context.outermost or context)
+    return result
 
 
-@patches.each_copy("meshrt.workflows.attempt")
-def _trace_attempts(module: Any) -> None:
-    def name_of(attempt: Any) -> str:
-        type_, id_ = attempt._address
-        return entity_text(type_, module.encode_key(id_))
+@patches.each_copy("meshrt.workflows.instrument")
+def _observe_runs(_module: object) -> None:
+    from meshrt.workflows.instrument import INSTRUMENTS, WorkflowInstrument
 
-    def adopt(attempt: Any, assignment: object) -> None:
-        plain_adopt(attempt, assignment)
-        run = RUNS[str(attempt.record.uid)] = name_of(attempt)
-        previous, _executors[run] = _executors.get(run, sim.running), sim.running
-        if previous is not sim.running:
-            text = f"resumes {run} from its journal. It last ran on {previous.name}"
-            sim.record(sim.running.name, "run", text, subject=run)
+    class Recorder(WorkflowInstrument):
+        def run_assigned(self, address: Address) -> None:
+            run = run_text(address)
+            previous = _executors.get(run, sim.running)
+            _executors[run] = sim.running
+            if previous is not sim.running:
+                text = f"resumes {run} from its journal. It last ran on {previous.name}"
+                sim.record(sim.running.name, "run", text, subject=run)
 
-    def run_step(attempt: Any, me: Any, step: Any, arguments: Any) -> Generator[Any, Any, Any]:
-        key = f"{attempt.record.uid}-{attempt._position}"
-        _attempts[key] = attempt._failures + attempt._crashes + 1
-        _discarded.discard(key)
-        outcome = yield from plain_run_step(attempt, me, step, arguments)
-        if key in _discarded and step.failover is None and outcome.__class__ is module.Ok:
+        step_called = staticmethod(_trace_step)
+
+        def keeps_result(self, step: Step, context: StepContext, arguments: Arguments) -> bool:
+            if context not in _discarded or step.failover is not None:
+                return True
             sim.coverage.struck["repeat"] += 1
             call = f"{step.name.removeprefix('Main.')}({show(arguments)})"
             text = f"the result of step {call} is lost, so the step will run again"
-            sim.record(sim.running.name, "lost", text, subject=name_of(attempt))
+            sim.record(sim.running.name, "lost", text, subject=run_text(context.run))
             # The runtime does the same if its lease expires just before the step returns.
-            yield from attempt.release(me)
-        return outcome
+            return False
 
-    plain_adopt = patches.replace(module.Attempt, "_adopt", adopt)
-    plain_run_step = patches.replace(module.Attempt, "_run_step", run_step)
+    INSTRUMENTS.append(Recorder())

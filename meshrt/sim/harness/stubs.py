@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
-from typing import Any, Final
+from typing import TYPE_CHECKING, Final
 
 from meshrt.sim import patches
 from meshrt.sim.code.copying import pack_stub
@@ -14,32 +14,41 @@ from meshrt.sim.kernel import Incarnation, mesh_position, sim
 from meshrt.sim.results import Position
 from meshrt.values import Panic
 
+if TYPE_CHECKING:
+    from meshrt.workflows.registry import Step
+
 COPIES: Final[dict[str, Copy]] = {}
 """The serialized fakes, by the name of the step."""
 
 # The fakes that cannot be copied, each with its incarnation, the reason and its position.
-_local: Final[dict[str, tuple[Incarnation, Callable[..., Any], str, Position | None]]] = {}
+_local: Final[dict[str, tuple[Incarnation, Callable[..., object], str, Position | None]]] = {}
 
 
-@patches.each_copy("meshrt.workflows.steps")
-def _share_stubs(module: Any) -> None:
-    def stub(step: Any, fake: Callable[..., Any]) -> None:
+class _SharedFakes:
+    """The `Fakes` of all machines."""
+
+    def add(self, step: Step, fake: Callable[..., object]) -> None:
         _local.pop(step.name, None)
         try:
             COPIES[step.name] = Copy(pack_stub(step.name, fake), IMPORTER.active)
         except Panic as failure:
             _local[step.name] = sim.running, fake, failure.message, mesh_position(sys._getframe())
 
-    def fake_of(step: Any) -> Any:
+    def find(self, step: Step) -> Callable[..., object] | None:
         if step.name not in _local:
             if step.name not in COPIES:
                 return None
             COPIES[step.name].check_step(step)
-            return COPIES[step.name].load()
+            copy: Callable[..., object] = COPIES[step.name].load()
+            return copy
         incarnation, fake, obstacle, position = _local[step.name]
         if incarnation is not sim.running:
             sim.fail("panic", f"panic on {sim.running.name}: {obstacle}", position=position)
         return fake
 
-    patches.replace(module, "stub", stub)
-    patches.replace(module, "_fake_of", fake_of)
+
+@patches.each_copy("meshrt.workflows.steps")
+def _share_fakes(_module: object) -> None:
+    from meshrt.workflows.steps import share_fakes
+
+    share_fakes(_SharedFakes())
