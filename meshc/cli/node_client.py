@@ -1,15 +1,15 @@
-"""Shared code of the commands that query a running node: cookies, polling and output."""
+"""Shared code of the commands that query a running node: cookies and polling."""
 
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import signal
 import sys
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 
+from meshc.cli.output.text import failure, json_text, try_write
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire import names
 from meshrt.node.wire.cookies import (
@@ -21,7 +21,7 @@ from meshrt.node.wire.cookies import (
 )
 from meshrt.node.wire.peer_log import printable
 from meshrt.system.settings import CLUSTER_COOKIE, CLUSTER_COOKIE_FILE
-from meshrt.system.terminal import CLEAR_SCREEN, escape_controls
+from meshrt.system.terminal import CLEAR_SCREEN
 
 
 def cookie_source(options: argparse.Namespace, target: str) -> Callable[[], str]:
@@ -106,33 +106,3 @@ def exit_on_interrupt() -> None:
     """Make Ctrl-C exit immediately with status 130, for a command that needs no cleanup."""
     # A KeyboardInterrupt can be lost while Trio starts or shuts down.
     signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
-
-
-def json_text(response: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
-    """Return a node's response as JSON and a newline."""
-    return json.dumps(response, indent=indent, sort_keys=sort_keys) + "\n"
-
-
-def failure(command: str, text: str) -> int:
-    """Print an error message, and return the exit status."""
-    sys.stderr.write(f"meshc {command}: {printable(text)}\n")
-    return 1
-
-
-def try_write(text: str) -> bool:
-    """Print `text`, and return False if the reader has closed the pipe."""
-    try:
-        sys.stdout.write(text)
-        sys.stdout.flush()
-    except BrokenPipeError:
-        # Prevent a second error when Python exits.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
-        return False
-    return True
-
-
-def table(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Return the rows as lines with aligned columns. Control characters are escaped."""
-    rows = [[escape_controls(cell) for cell in row] for row in rows]
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]

@@ -47,15 +47,6 @@ def disabled_passes(options: argparse.Namespace) -> frozenset[str]:
     return frozenset(options.disable_pass)
 
 
-def arguments_for(disabled: frozenset[str]) -> list[str]:
-    """Return the command-line arguments for which `disabled_passes` returns `disabled`."""
-    from meshc.optimize.pipeline import CHECKED_BUILD
-
-    if disabled == CHECKED_BUILD:
-        return ["--checked"]
-    return [f"--disable-pass={name}" for name in sorted(disabled)]
-
-
 def require_pass(name: str, option: str) -> None:
     """Raise UsageError unless `name`, the argument of `option`, is an optimizer pass."""
     from meshc.optimize.pipeline import ALL_PASSES, PASSES

@@ -231,7 +231,7 @@ def scripted(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Readings, str]]:
     monkeypatch.setattr(observe_client, "query_subject", snapshot)
     watcher = monitor.Monitor(lambda: COOKIE, 60)
     watcher.start("a")
-    with Server(watcher, 0) as server:
+    with Server(watcher, 0, print) as server:
         thread = threading.Thread(target=server.serve_forever, args=(0.01,))
         thread.start()
         yield readings, f"http://127.0.0.1:{server.server_address[1]}/#token={server.token}"

@@ -13,7 +13,8 @@ from meshc.cli.call.requests import RequestFailed, Status, perform
 from meshc.cli.call.targets import READING, Kind, Target, find_target, targets_of
 from meshc.cli.json_results import json_of
 from meshc.cli.json_values import Declarations, declarations_of
-from meshc.cli.node_client import cookie_source, failure, table, try_write
+from meshc.cli.node_client import cookie_source
+from meshc.cli.output.text import failure, table, try_write
 from meshc.cli.parser import UsageError
 from meshc.cli.report import Reporter
 from meshc.cli.signal_types import signal_types_of

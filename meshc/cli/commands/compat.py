@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Final, get_args
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
-from meshc.cli.node_client import try_write
+from meshc.cli.output.text import try_write
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, add_library_entry, discover
 from meshc.tools.compat import contract_of

@@ -8,7 +8,7 @@ import trio
 
 from meshc.cli.commands.compat import load_contract, print_differences
 from meshc.cli.entities.terminal import Meter
-from meshc.cli.node_client import failure
+from meshc.cli.output.text import failure
 from meshc.cli.report import Reporter
 from meshc.discovery import discover
 from meshc.modules.project import package_name

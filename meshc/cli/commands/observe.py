@@ -9,8 +9,9 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from meshc.cli.node_client import json_text, show_replies, table
+from meshc.cli.node_client import show_replies
 from meshc.cli.observe_client import entity_figures, query_process, query_processes, query_snapshot
+from meshc.cli.output.text import json_text, table
 from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0

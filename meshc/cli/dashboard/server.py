@@ -5,11 +5,11 @@ Each access rule lists what is allowed. docs/SECURITY.md has the threat model.
 
 from __future__ import annotations
 
-import argparse
 import json
 import re
 import secrets
 import sys
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from socketserver import ThreadingTCPServer
@@ -17,7 +17,6 @@ from typing import Any
 from urllib.parse import parse_qsl
 
 from meshc.cli.dashboard.monitor import Monitor
-from meshc.cli.node_client import cookie_source, exit_on_interrupt, failure, try_write
 from meshc.cli.observe_client import (
     NoSuchProcess,
     query_process,
@@ -26,7 +25,6 @@ from meshc.cli.observe_client import (
     query_runs,
 )
 from meshrt.node.admin_client import AdminRequestError
-from meshrt.node.wire.cookies import NoCookie
 from meshrt.observe.overview import ORDERS
 
 _PROCESS_LIMIT = 200
@@ -44,26 +42,8 @@ _SECURITY_HEADERS = {
 }
 
 
-def serve(options: argparse.Namespace) -> int:
-    """Run `meshc observe --web` until Ctrl-C. Return the exit status if it cannot start."""
-    exit_on_interrupt()
-    try:
-        monitor = Monitor(cookie_source(options, options.target), max(options.timeout_ms, 1) / 1000)
-        monitor.start(options.target)
-    except (NoCookie, AdminRequestError) as error:
-        return failure("observe", str(error))
-    try:
-        server = Server(monitor, options.port or 0)
-    except OSError as error:
-        return failure("observe", f"cannot listen on port {options.port or 0}: {error.strerror}")
-    with server:
-        try_write(f"http://127.0.0.1:{server.server_address[1]}/#token={server.token}\n")
-        server.serve_forever()
-    return 0
-
-
 class Server(ThreadingTCPServer):
-    """The server on 127.0.0.1. Port 0 selects a free port.
+    """The server on 127.0.0.1. Port 0 selects a free port, and `report` prints an internal error.
 
     Attributes:
         token: The secret that a request for data must present.
@@ -75,7 +55,8 @@ class Server(ThreadingTCPServer):
     # On Windows, this option would let another program take over the port.
     allow_reuse_address = sys.platform != "win32"
 
-    def __init__(self, monitor: Monitor, port: int) -> None:
+    def __init__(self, monitor: Monitor, port: int, report: Callable[[str], object]) -> None:
+        self._report = report
         self.monitor = monitor
         self.token = secrets.token_urlsafe(32)
         self.files = {
@@ -88,7 +69,7 @@ class Server(ThreadingTCPServer):
     def handle_error(self, request: object, client_address: object) -> None:
         """Report a failed request in one line, unless the browser just closed the connection."""
         if not isinstance(error := sys.exception(), OSError):
-            failure("observe", f"internal error in a request: {error!r}")
+            self._report(f"internal error in a request: {error!r}")
 
 
 class _Handler(BaseHTTPRequestHandler):

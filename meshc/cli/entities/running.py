@@ -12,7 +12,7 @@ import trio
 
 from meshc.cli.entities.reports import Rejected, Report, as_text
 from meshc.cli.entities.terminal import Interrupted
-from meshc.cli.node_client import failure, try_write
+from meshc.cli.output.text import failure, try_write
 from meshc.cli.report import Reporter
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store

@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from typing import Final
 
 from meshc.cli.entities.reports import Rejected, Report, as_text
-from meshc.cli.node_client import try_write
+from meshc.cli.output.text import try_write
 from meshrt.entities.admin.pace import Progress
 from meshrt.store.interface import StoreError
 from meshrt.store.tables import SqlStore

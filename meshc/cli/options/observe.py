@@ -55,7 +55,7 @@ def execute(options: argparse.Namespace) -> int:
             raise UsageError(
                 "--web cannot be combined with PROCESS, --by, --limit, --once or --json"
             )
-        from meshc.cli.dashboard.server import serve
+        from meshc.cli.commands.observe_web import serve
 
         return serve(options)
     if options.port:

@@ -11,7 +11,7 @@ import trio
 
 from meshc.cli.entities.reports import Report, counted, key_value
 from meshc.cli.entities.terminal import Meter, all_or_nothing
-from meshc.cli.node_client import try_write
+from meshc.cli.output.text import try_write
 from meshc.cli.store.transfer import rows_text
 from meshc.cli.term_text import value_text
 from meshc.cli.workflows.project import Project, load_project

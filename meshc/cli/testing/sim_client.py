@@ -26,10 +26,10 @@ from typing import Any, Final
 import trio
 
 import meshrt
-from meshc.cli.optimizer_options import arguments_for
 from meshc.cli.testing.sim_builds import compile_build, compiled_build
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, project_root
+from meshc.optimize.pipeline import CHECKED_BUILD
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
 from meshrt.multicore.driver import available
 from meshrt.process import Process
@@ -471,3 +471,10 @@ def _duration(seconds: float) -> str:
     if seconds < 120:
         return f"{seconds:.1f} s"
     return f"{seconds / 60:.1f} min" if seconds < 7200 else f"{seconds / 3600:.1f} h"
+
+
+def arguments_for(disabled: frozenset[str]) -> list[str]:
+    """Return the command-line arguments that disable these optimizer passes."""
+    if disabled == CHECKED_BUILD:
+        return ["--checked"]
+    return [f"--disable-pass={name}" for name in sorted(disabled)]

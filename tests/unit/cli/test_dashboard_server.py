@@ -25,7 +25,7 @@ HOST = "Host: 127.0.0.1:9"
 
 @pytest.fixture(scope="module")
 def server() -> Iterator[Server]:
-    with Server(Monitor(lambda: "cookie", 60), 0) as server:
+    with Server(Monitor(lambda: "cookie", 60), 0, print) as server:
         server.files["/index.html"] = "text/html", b"page"
         thread = threading.Thread(target=server.serve_forever, args=(0.01,))
         thread.start()

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from meshc.cli.optimizer_options import arguments_for
+from meshc.cli.testing.sim_client import arguments_for
 from meshc.effects import analyse
 from meshc.lower import assertions as lowering
 from meshc.optimize.pipeline import ALL_PASSES, CHECKED_BUILD, generate
