@@ -34,7 +34,7 @@ def main(argv: list[str] | None = None) -> int:
     except KeyboardInterrupt:
         return INTERRUPTED
     except InvalidSetting as error:
-        from meshc.cli.report import Reporter
+        from meshc.reporting.reporter import Reporter
 
         return Reporter(no_color=True).failure(str(error))
     except OSError as failure:
@@ -49,7 +49,7 @@ def _write_error(failure: OSError) -> int:
 
     if failure.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EFBIG):
         return _internal_error(failure)
-    from meshc.cli.report import Reporter
+    from meshc.reporting.reporter import Reporter
 
     return Reporter(no_color=True).failure(failure.strerror or str(failure))
 
@@ -60,7 +60,7 @@ def _internal_error(error: Exception) -> int:
 
     if shows_tracebacks():
         raise error
-    from meshc.cli.report import Reporter, internal_error_text
+    from meshc.reporting.reporter import Reporter, internal_error_text
 
     return Reporter(no_color=True).failure(internal_error_text(error))
 

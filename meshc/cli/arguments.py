@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 
 from meshc import __version__
 from meshc.cli.parser import USAGE_ERROR, Parser, UsageError
-from meshc.cli.report import Reporter
+from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
 
 COMMANDS = (

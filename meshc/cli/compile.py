@@ -6,8 +6,8 @@ from meshc.build.incremental import compile_program
 from meshc.build.pipeline import CompilationFailed, render_warnings
 from meshc.build.program import Program
 from meshc.cli.dependency_check import manifest_warnings, missing_packages
-from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError
+from meshc.reporting.reporter import Reporter
 
 
 def compile_or_report(

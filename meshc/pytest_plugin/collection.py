@@ -17,18 +17,18 @@ from typing import Any
 
 import pytest
 
-from meshc.cli.report import Reporter
-from meshc.cli.testing.results import FileResult, TestResult
-from meshc.cli.testing.runner import Options, Runner
-from meshc.cli.testing.targets import project_modules, select
 from meshc.confinement import readable
 from meshc.diagnostics import render
 from meshc.discovery import ProjectError, project_root
 from meshc.modules.desugar_tests import listed_tests
 from meshc.pytest_plugin.isolation import isolated
+from meshc.reporting.reporter import Reporter
 from meshc.sim_options import sim_options
 from meshc.source import Source
 from meshc.syntax import parse
+from meshc.tools.testing.results import FileResult, TestResult
+from meshc.tools.testing.runner import Options, Runner
+from meshc.tools.testing.targets import project_modules, select
 from meshrt.system.terminal import escape_lines
 
 

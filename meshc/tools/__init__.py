@@ -5,6 +5,9 @@ lsp                 the language server
 formatter           the source formatter
 highlighting        syntax highlighting for editors and websites
 repl                the REPL
+testing             the test runner
+dashboard           the dashboard of `meshc observe --web`
+values              Mesh values as the input and the output of commands
 library_index       the public modules and functions of the standard library
 docsite             the HTML documentation generator
 python_signatures   checks and generates `@python` declarations

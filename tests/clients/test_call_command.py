@@ -16,8 +16,8 @@ import pytest
 from meshc.build.cache import key_of
 from meshc.cli import main
 from meshc.cli.commands import call as command
-from meshc.cli.json_results import json_of
-from meshc.cli.json_values import value_of
+from meshc.tools.values.json_results import json_of
+from meshc.tools.values.json_values import value_of
 from meshc.types.terms.print import show_stored
 from meshrt.node.wire.cookie_watcher import CookieWatcher
 from meshrt.workflows import gateway

@@ -13,8 +13,8 @@ import trio
 
 from meshc.cli.commands import cluster
 from meshc.cli.commands.observe import overview_lines
-from meshc.cli.dashboard.monitor import summarize
-from meshc.cli.observe_client import query_processes, query_snapshot
+from meshc.tools.dashboard.monitor import summarize
+from meshc.tools.dashboard.observe_client import query_processes, query_snapshot
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.client_server import ClientStatus
 from meshrt.node.observe_queries import handle_query

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from meshc.cli.testing.targets import select
+from meshc.tools.testing.targets import select
 from tests.simulator.running import Outcome, outcomes, project
 
 BUILDS = "builds/builds.test.mpl"

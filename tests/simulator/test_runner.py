@@ -16,8 +16,8 @@ from xml.etree import ElementTree
 import pytest
 
 from meshc.cli import main
-from meshc.cli.testing import sim_client
 from meshc.sim_options import SimOptions
+from meshc.tools.testing import sim_client
 from meshrt.sim.results import Event, Result, Truncation
 from meshrt.sim.search.protocol import Verdict
 from meshrt.std import test

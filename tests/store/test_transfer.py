@@ -17,7 +17,7 @@ import pytest
 import trio
 
 from meshc.cli import main
-from meshc.cli.entities.terminal import Meter
+from meshc.cli.output.terminal import Meter
 from meshrt.entities.bulk.transfer import snapshot_of
 from meshrt.store.bulk import export_format
 from meshrt.store.bulk.contents import DERIVED, TABLES

@@ -11,7 +11,7 @@ ROOT = Path(__file__).parents[2]
 SETTINGS = "meshrt/system/settings.py"
 
 USERS_OF_THE_ENVIRONMENT = {
-    "meshc/cli/testing/sim_client.py": "passes it to the simulator",
+    "meshc/tools/testing/sim_client.py": "passes it to the simulator",
     "meshc/pytest_plugin/members.py": "passes it to the nodes of a test",
     "meshc/tools/packages/git.py": "passes it to git",
     "meshc/tools/packages/pip.py": "passes it to pip",

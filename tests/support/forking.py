@@ -43,10 +43,15 @@ _FORKABLE_OPTIONS = {
     *("text", "encoding", "errors", "bufsize"),
 }
 _PRELOADED = (
-    *("meshc.cli.arguments", "meshc.cli.commands.run", "meshc.cli.compile", "meshc.cli.report"),
+    *(
+        "meshc.cli.arguments",
+        "meshc.cli.commands.run",
+        "meshc.cli.compile",
+        "meshc.reporting.reporter",
+    ),
     *("meshrt.program.startup", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
     *("meshrt.node.wire.dialling", "meshrt.node.state.cluster", "glob", "resource"),
-    *("meshc.cli.options.run", "meshc.cli.options.test", "meshc.cli.testing.command"),
+    *("meshc.cli.options.run", "meshc.cli.options.test", "meshc.cli.commands.test"),
     *("meshc.manifest.schema", "meshc.manifest.toml_spans", "meshrt.testing.assertions"),
     *("meshrt.store.tables", "meshrt.entities.rules.turn"),
     *("packaging.requirements", "importlib.metadata", "sqlite3", "urllib.request"),

@@ -13,10 +13,9 @@ from typing import Any
 import pytest
 
 import meshc
-from meshc.cli import observe_client
-from meshc.cli.dashboard import monitor
-from meshc.cli.dashboard.leases import LeaseTable
-from meshc.cli.dashboard.server import Server
+from meshc.tools.dashboard import monitor, observe_client
+from meshc.tools.dashboard.leases import LeaseTable
+from meshc.tools.dashboard.server import Server
 from meshrt.observe import runtime_metrics as metrics
 from meshrt.observe.metrics import Metric
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
@@ -25,7 +24,7 @@ from tests.support.free_ports import reserved_ports
 from tests.web.browser import Browser, Page, running_browser
 from tests.web.dashboard import running_dashboard
 
-STATIC = Path(meshc.__file__).parent / "cli" / "dashboard" / "static"
+STATIC = Path(meshc.__file__).parent / "tools" / "dashboard" / "static"
 MARKUP = "<img src=x onerror=alert(1)>"
 
 PROGRAM = f"""\

@@ -18,9 +18,9 @@ import trio
 
 from meshc.cli import main
 from meshc.cli.commands.observe import overview_lines
-from meshc.cli.entities import terminal
-from meshc.cli.json_values import UnknownType, value_of
-from meshc.cli.term_text import term_text
+from meshc.cli.output import terminal
+from meshc.tools.values.json_values import UnknownType, value_of
+from meshc.tools.values.term_text import term_text
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.json.decode import JsonMismatch
 from meshrt.store.opening import existing_store

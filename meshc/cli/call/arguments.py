@@ -7,9 +7,9 @@ import sys
 from typing import Any, Final
 
 from meshc.cli.call.targets import Kind, Target
-from meshc.cli.json_values import Declarations, UnknownType, value_of
 from meshc.cli.parser import UsageError
-from meshc.cli.signal_types import SignalTypes
+from meshc.tools.values.json_values import Declarations, UnknownType, value_of
+from meshc.tools.values.signal_types import SignalTypes
 from meshc.types.terms.print import show, show_stored
 from meshrt.json.decode import JsonMismatch
 from meshrt.json.encode import json_string

@@ -11,10 +11,10 @@ from meshc.build.pipeline import CompilationFailed, analyse_program, lower_progr
 from meshc.cli.commands.explain import print_page
 from meshc.cli.compile import compile_or_report
 from meshc.cli.dependency_check import directory_of
-from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError, discover
 from meshc.modules.naming import python_name
 from meshc.optimize.pipeline import PASSES
+from meshc.reporting.reporter import Reporter
 from meshrt.system.terminal import escape_controls
 
 

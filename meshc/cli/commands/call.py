@@ -11,14 +11,14 @@ from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program, p
 from meshc.cli.call.arguments import argument_values
 from meshc.cli.call.requests import RequestFailed, Status, perform
 from meshc.cli.call.targets import READING, Kind, Target, find_target, targets_of
-from meshc.cli.json_results import json_of
-from meshc.cli.json_values import Declarations, declarations_of
 from meshc.cli.node_client import cookie_source
 from meshc.cli.output.text import failure, table, try_write
 from meshc.cli.parser import UsageError
-from meshc.cli.report import Reporter
-from meshc.cli.signal_types import signal_types_of
 from meshc.discovery import ProjectError, discover, project_root
+from meshc.reporting.reporter import Reporter
+from meshc.tools.values.json_results import json_of
+from meshc.tools.values.json_values import Declarations, declarations_of
+from meshc.tools.values.signal_types import signal_types_of
 from meshc.types.terms.term import TCon, Type, prune
 from meshrt.loading.loader import install
 from meshrt.node.client.target import InvalidTarget, parse_addresses

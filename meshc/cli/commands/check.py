@@ -9,7 +9,6 @@ from __future__ import annotations
 from meshc.build import cache
 from meshc.build.program import Program
 from meshc.cli.dependency_check import directory_of, manifest_warnings, missing_packages
-from meshc.cli.report import Reporter
 from meshc.discovery import (
     Inputs,
     ProjectError,
@@ -18,6 +17,7 @@ from meshc.discovery import (
     is_module,
     project_root,
 )
+from meshc.reporting.reporter import Reporter
 
 
 def check(

@@ -8,8 +8,8 @@ from typing import Any
 
 from meshc.cli.commands import cluster_continuity
 from meshc.cli.node_client import show_replies
-from meshc.cli.observe_client import query_clients
 from meshc.cli.output.text import json_text, table
+from meshc.tools.dashboard.observe_client import query_clients
 from meshrt.node.admin_client import AdminRequestError, query_status
 from meshrt.node.wire.peer_log import printable
 

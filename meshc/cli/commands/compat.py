@@ -9,8 +9,8 @@ from typing import Final, get_args
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.cli.output.text import try_write
-from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, add_library_entry, discover
+from meshc.reporting.reporter import Reporter
 from meshc.tools.compat import contract_of
 from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference, Severity

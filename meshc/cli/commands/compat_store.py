@@ -7,11 +7,11 @@ from contextlib import aclosing
 import trio
 
 from meshc.cli.commands.compat import load_contract, print_differences
-from meshc.cli.entities.terminal import Meter
+from meshc.cli.output.terminal import Meter
 from meshc.cli.output.text import failure
-from meshc.cli.report import Reporter
 from meshc.discovery import discover
 from meshc.modules.project import package_name
+from meshc.reporting.reporter import Reporter
 from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import Check, describe, start_check, taken_view_names
 from meshrt.entities.schemas.search import any_data

@@ -7,12 +7,12 @@ import shutil
 from collections.abc import Mapping
 from contextlib import suppress
 
-from meshc.cli.report import Reporter
 from meshc.confinement import is_within, writable
 from meshc.discovery import MANIFEST, ProjectError
 from meshc.manifest.graph import Requirement, manifest_in, resolve
 from meshc.manifest.installed import checkout_directory, release_directory
 from meshc.manifest.lock import LOCK, Locked, lock_text, read_lock
+from meshc.reporting.reporter import Reporter
 from meshc.tools.packages.contents import InvalidPackage
 from meshc.tools.packages.git import fetch_commit, restore_commit
 from meshc.tools.packages.pip import install_requirements, requirements_of

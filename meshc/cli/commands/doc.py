@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from textwrap import indent, wrap
 
 from meshc.cli.commands.explain import print_page
-from meshc.cli.report import Reporter
 from meshc.diagnostics.suggest import suggest
+from meshc.reporting.reporter import Reporter
 from meshc.tools.library_index import (
     PRELUDE,
     SUMMARIES,

@@ -6,8 +6,8 @@ import os
 from pathlib import Path
 
 from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program
-from meshc.cli.report import Reporter
 from meshc.discovery import MAIN, MANIFEST, ProjectError, discover
+from meshc.reporting.reporter import Reporter
 from meshc.tools.docsite.generate import write_site
 
 

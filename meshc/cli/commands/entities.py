@@ -6,7 +6,7 @@ import argparse
 from typing import Final
 
 from meshc.cli.entities import inspection, repair, schemas
-from meshc.cli.entities.running import run_action
+from meshc.cli.output.running import run_action
 
 _READING: Final = {
     "list": inspection.list_entities,

@@ -5,8 +5,8 @@ from __future__ import annotations
 import os
 import sys
 
-from meshc.cli.report import Reporter, wants_colour
 from meshc.diagnostics import catalogue
+from meshc.reporting.reporter import Reporter, wants_colour
 
 
 def explain(code: str | None, *, no_color: bool = False) -> int:

@@ -11,9 +11,9 @@ from time import monotonic
 from typing import NamedTuple
 
 from meshc.cli.commands.fmt_cache import FormattedSources
-from meshc.cli.report import Reporter
 from meshc.confinement import find_files
 from meshc.discovery import TEST_SUFFIX, ProjectError, project_root
+from meshc.reporting.reporter import Reporter
 from meshrt.system.atomic_files import overwrite
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE, escape_controls, escape_lines
 

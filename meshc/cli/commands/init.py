@@ -8,9 +8,9 @@ import sys
 from json import dumps
 from pathlib import Path
 
-from meshc.cli.report import Reporter
 from meshc.discovery import MANIFEST
 from meshc.manifest.schema import is_name
+from meshc.reporting.reporter import Reporter
 from meshrt.system.terminal import escape_controls
 
 TEMPLATES = Path(__file__).parent.with_name("templates")

@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, Any
 
 from meshc.build.cache import fetch, key_of, store
 from meshc.build.program import ENTRY_MODULE, Program
-from meshc.cli.report import Reporter
 from meshc.confinement import readable, writable
 from meshc.discovery import InputFile, Inputs, ProjectError, discover
+from meshc.reporting.reporter import Reporter
 from meshrt.system.settings import DATABASE_URL
 
 if TYPE_CHECKING:

@@ -10,8 +10,13 @@ from collections.abc import Iterator
 from typing import Any
 
 from meshc.cli.node_client import show_replies
-from meshc.cli.observe_client import entity_figures, query_process, query_processes, query_snapshot
 from meshc.cli.output.text import json_text, table
+from meshc.tools.dashboard.observe_client import (
+    entity_figures,
+    query_process,
+    query_processes,
+    query_snapshot,
+)
 from meshrt.node.wire.peer_log import printable
 
 _REFRESH_SECONDS = 1.0

@@ -5,10 +5,10 @@ from __future__ import annotations
 import argparse
 from functools import partial
 
-from meshc.cli.dashboard.monitor import Monitor
-from meshc.cli.dashboard.server import Server
 from meshc.cli.node_client import cookie_source, exit_on_interrupt
 from meshc.cli.output.text import failure, try_write
+from meshc.tools.dashboard.monitor import Monitor
+from meshc.tools.dashboard.server import Server
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
 

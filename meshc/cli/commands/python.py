@@ -6,9 +6,9 @@ import os
 from importlib.util import find_spec
 
 from meshc.cli.commands.explain import print_page
-from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, discover, project_root
 from meshc.modules.project import python_setup
+from meshc.reporting.reporter import Reporter
 from meshc.tools.python_signatures.generate import Unknown, propose
 from meshrt.system.terminal import escape_lines
 

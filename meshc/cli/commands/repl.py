@@ -19,9 +19,9 @@ from meshc.build.pipeline import package_code
 from meshc.cli.commands.doc import doc
 from meshc.cli.commands.repl_remote import RemoteEvaluator
 from meshc.cli.node_client import cookie_source
-from meshc.cli.report import Reporter
 from meshc.discovery import InputFile, ProjectError, discover, project_root
 from meshc.modules.project import python_setup, written_entry
+from meshc.reporting.reporter import Reporter
 from meshc.tools.repl.commands import command, load
 from meshc.tools.repl.completion import complete
 from meshc.tools.repl.input import Complete, Lines

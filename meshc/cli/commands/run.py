@@ -29,14 +29,14 @@ def run(
     try:
         inputs = discover(path)
     except ProjectError as error:
-        from meshc.cli.report import Reporter
+        from meshc.reporting.reporter import Reporter
 
         return Reporter(json=json, no_color=no_color).project_error(error)
     key = key_of(inputs, disabled=disabled)
     program = fetch(key)
     if program is None or (json and program.warnings[0]):
         # Cached warnings are already rendered as text, so JSON output requires recompiling.
-        from meshc.cli.report import Reporter
+        from meshc.reporting.reporter import Reporter
 
         reporter = Reporter(json=json, no_color=no_color)
         from meshc.cli.compile import compile_or_report
@@ -47,7 +47,7 @@ def run(
         store(key, program)
     elif program.warnings[0] or inputs.manifest is not None:
         from meshc.cli.dependency_check import missing_packages
-        from meshc.cli.report import Reporter
+        from meshc.reporting.reporter import Reporter
 
         reporter = Reporter(json=json, no_color=no_color)
         reporter.stored_warnings(program.warnings)

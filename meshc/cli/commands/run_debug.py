@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 from meshc.cli.commands.run import AROUND
-from meshc.cli.report import Reporter
+from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
 
 _PROFILE_ROWS = 10

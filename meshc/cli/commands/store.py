@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from functools import partial
 
-from meshc.cli.entities.running import reporting_errors
+from meshc.cli.output.running import reporting_errors
 from meshc.cli.store.transfer import export_store, import_store
 
 

@@ -7,10 +7,10 @@ import os
 from meshc.bindings.modules import bindings
 from meshc.bindings.stubs import stub_files
 from meshc.build.pipeline import CompilationFailed, analyse_program
-from meshc.cli.report import Reporter
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, discover
 from meshc.importer import package_name
+from meshc.reporting.reporter import Reporter
 from meshrt.system.atomic_files import overwrite
 
 

@@ -6,11 +6,11 @@ import os
 
 from meshc.cli.commands import fmt
 from meshc.cli.commands.check import check
-from meshc.cli.report import Reporter
-from meshc.cli.testing.command import run_tests
-from meshc.cli.testing.runner import Options
+from meshc.cli.commands.test import run_tests
 from meshc.discovery import ProjectError, discover
+from meshc.reporting.reporter import Reporter
 from meshc.sim_options import SimOptions
+from meshc.tools.testing.runner import Options
 from meshrt.system import settings
 
 

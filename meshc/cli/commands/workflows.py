@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import Final
 
-from meshc.cli.entities.running import run_action
+from meshc.cli.output.running import run_action
 from meshc.cli.workflows import control, inspection, signals
 
 _READING: Final = {"list": inspection.list_runs, "show": inspection.show}

@@ -7,7 +7,7 @@ import re
 from contextlib import aclosing
 from typing import Final
 
-from meshc.cli.entities.reports import (
+from meshc.cli.output.reports import (
     Rejected,
     Report,
     address,
@@ -15,7 +15,7 @@ from meshc.cli.entities.reports import (
     limited_table,
     message_row,
 )
-from meshc.cli.term_text import term_text, value_text
+from meshc.tools.values.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states, views
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.store.interface import INTERNAL_PREFIX, Key, encode_key

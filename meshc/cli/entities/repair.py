@@ -20,8 +20,8 @@ from meshc.cli.entities.inspection import (
     not_found,
     require_type,
 )
-from meshc.cli.entities.reports import Rejected, Report, counted, key_value, message_row
-from meshc.cli.entities.terminal import Meter, changing, confirm, show
+from meshc.cli.output.reports import Rejected, Report, counted, key_value, message_row
+from meshc.cli.output.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages, package
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.settings import Settings

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.entities.reports import Report
+from meshc.cli.output.reports import Report
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import complete
 from meshrt.schema.model import Schema

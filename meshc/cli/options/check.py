@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
-from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, discover
+from meshc.reporting.reporter import Reporter
 
 HELP = "report errors and warnings without building"
 DESCRIPTION = "Type-check a program and report errors and warnings without building it."

@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 
 from meshc.cli.parser import Parser, UsageError
-from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError
+from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
 
 HELP = "publish a package to a registry"

@@ -7,7 +7,7 @@ from importlib.util import find_spec
 
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
-from meshc.cli.report import Reporter
+from meshc.reporting.reporter import Reporter
 from meshc.sim_options import add_sim_options, sim_options
 
 HELP = "run the tests of a project"
@@ -93,8 +93,8 @@ def execute(options: argparse.Namespace) -> int:
         sim = sim_options(options, options.shuffle, options.jobs)
     except ValueError as conflict:
         raise UsageError(str(conflict)) from None
-    from meshc.cli.testing.command import run_tests
-    from meshc.cli.testing.runner import Options
+    from meshc.cli.commands.test import run_tests
+    from meshc.tools.testing.runner import Options
 
     return run_tests(
         options.path,

@@ -12,9 +12,9 @@ from typing import BinaryIO, Final
 
 import trio
 
-from meshc.cli.entities.reports import Rejected, counted
-from meshc.cli.entities.terminal import Interrupted, Meter, all_or_nothing
-from meshc.cli.report import Reporter
+from meshc.cli.output.reports import Rejected, counted
+from meshc.cli.output.terminal import Interrupted, Meter, all_or_nothing
+from meshc.reporting.reporter import Reporter
 from meshrt.entities.bulk.transfer import export_lines, import_rows, members, snapshot_of
 from meshrt.store.bulk.contents import TABLES
 from meshrt.store.bulk.export_format import InvalidExport, Reader, Writer

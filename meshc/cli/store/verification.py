@@ -9,12 +9,12 @@ from typing import Any, Final
 
 import trio
 
-from meshc.cli.entities.reports import Report, counted, key_value
-from meshc.cli.entities.terminal import Meter, all_or_nothing
+from meshc.cli.output.reports import Report, counted, key_value
+from meshc.cli.output.terminal import Meter, all_or_nothing
 from meshc.cli.output.text import try_write
 from meshc.cli.store.transfer import rows_text
-from meshc.cli.term_text import value_text
 from meshc.cli.workflows.project import Project, load_project
+from meshc.tools.values.term_text import value_text
 from meshrt.entities.admin import view_comparison
 from meshrt.entities.admin.verification import Finding, Verifier
 from meshrt.entities.bulk.transfer import snapshot_of

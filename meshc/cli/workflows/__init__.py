@@ -1,4 +1,4 @@
-"""The actions of `meshc workflows`. They share reports and confirmation with `meshc.cli.entities`.
+"""The actions of `meshc workflows`.
 
 selection    the workflow, the run and the filter that the arguments describe
 inspection   `list` and `show`

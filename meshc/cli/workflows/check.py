@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 import json
 
-from meshc.cli.entities.reports import Report, counted
-from meshc.cli.entities.terminal import Meter
+from meshc.cli.output.reports import Report, counted
+from meshc.cli.output.terminal import Meter
 from meshc.cli.workflows.project import load_project
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords

@@ -9,9 +9,9 @@ from typing import Any, Final, NamedTuple
 
 import trio
 
-from meshc.cli.entities import terminal
-from meshc.cli.entities.reports import Rejected, Report, counted
-from meshc.cli.entities.terminal import Meter, changing
+from meshc.cli.output import terminal
+from meshc.cli.output.reports import Rejected, Report, counted
+from meshc.cli.output.terminal import Meter, changing
 from meshc.cli.workflows.inspection import run_row
 from meshc.cli.workflows.selection import named_run, run_filter
 from meshrt.entities.admin.pace import BATCH

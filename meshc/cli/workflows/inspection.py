@@ -7,9 +7,9 @@ import re
 from contextlib import suppress
 from typing import Final
 
-from meshc.cli.entities.reports import Rejected, Report, instant_text, limited_table, message_row
-from meshc.cli.term_text import term_text
+from meshc.cli.output.reports import Rejected, Report, instant_text, limited_table, message_row
 from meshc.cli.workflows.selection import missing, named_run, run_filter
+from meshc.tools.values.term_text import term_text
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import details, runs

@@ -13,11 +13,11 @@ from contextlib import redirect_stderr, redirect_stdout, suppress
 from typing import Final, NamedTuple
 
 from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
-from meshc.cli.entities.reports import Rejected
-from meshc.cli.json_values import Declarations, declarations_of
-from meshc.cli.report import Reporter
-from meshc.cli.signal_types import SignalTypes, signal_types_of
+from meshc.cli.output.reports import Rejected
 from meshc.discovery import ProjectError, discover
+from meshc.reporting.reporter import Reporter
+from meshc.tools.values.json_values import Declarations, declarations_of
+from meshc.tools.values.signal_types import SignalTypes, signal_types_of
 from meshc.types.determinism.state_readers import StateReaders, state_readers
 from meshc.types.determinism.top_level_values import lets_of_workflows
 from meshrt.crash.report import message_of, position_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.entities.reports import Rejected
+from meshc.cli.output.reports import Rejected
 from meshrt.store.interface import Address
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.admin import details, runs

@@ -6,12 +6,12 @@ import argparse
 import os
 from typing import TYPE_CHECKING
 
-from meshc.cli.entities.reports import Rejected, Report
-from meshc.cli.json_values import UnknownType, value_of
-from meshc.cli.term_text import term_text
+from meshc.cli.output.reports import Rejected, Report
 from meshc.cli.workflows.control import deliver
 from meshc.cli.workflows.selection import named_run
 from meshc.discovery import project_root
+from meshc.tools.values.json_values import UnknownType, value_of
+from meshc.tools.values.term_text import term_text
 from meshrt.entities.rules.turn import encode_name, serialize
 from meshrt.json.decode import JsonMismatch
 from meshrt.json.strict_parser import JsonSyntaxError

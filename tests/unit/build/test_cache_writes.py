@@ -15,9 +15,9 @@ from meshc import ProjectError
 from meshc.build import artifact, cache
 from meshc.build.program import Program
 from meshc.cli.commands.fmt_cache import FormattedSources
-from meshc.cli.testing.last_failed import save_failed
 from meshc.syntax import grammar
 from meshc.tools.python_signatures import checking
+from meshc.tools.testing.last_failed import save_failed
 
 PROGRAM = Program({}, False, ("", ""))
 

@@ -9,7 +9,7 @@ import pytest
 
 from meshc.build.incremental import Build
 from meshc.build.module_store import ModuleStore
-from meshc.cli.testing.targets import program_of, project_modules
+from meshc.tools.testing.targets import program_of, project_modules
 from tests.support import forking
 
 SHOP = """pub struct Item do

@@ -14,7 +14,7 @@ import pytest
 
 from meshc import __version__
 from meshc.cli import main
-from meshc.cli.report import wants_colour
+from meshc.reporting.reporter import wants_colour
 from tests.support import forking
 from tests.support.environment import only_variables
 from tests.unit.cli.commands import meshc

@@ -95,10 +95,10 @@ def test_snapshots_are_not_written_through_a_link(app: Path) -> None:
 
 def test_a_coverage_report_is_not_written_through_a_link(app: Path) -> None:
     pytest.importorskip("coverage")
-    from meshc.cli.testing.coverage_plugin import covered_file
-    from meshc.cli.testing.coverage_run import report
     from meshc.source import Source
     from meshc.syntax import parse
+    from meshc.tools.testing.coverage_plugin import covered_file
+    from meshc.tools.testing.coverage_run import report
 
     source = Source("main.mpl", MAIN)
     covered = covered_file(source, parse(source)[0], compile("1", "main.mpl", "exec"), set())

@@ -6,10 +6,9 @@ from typing import Any
 
 import pytest
 
-from meshc.cli import observe_client
-from meshc.cli.dashboard import leases, monitor
-from meshc.cli.dashboard.leases import LeaseTable
-from meshc.cli.dashboard.routes import WINDOW, Counts, RouteHistory, count_routes, merge_routes
+from meshc.tools.dashboard import leases, monitor, observe_client
+from meshc.tools.dashboard.leases import LeaseTable
+from meshc.tools.dashboard.routes import WINDOW, Counts, RouteHistory, count_routes, merge_routes
 from meshrt.observe.metrics import Metric
 from meshrt.observe.runtime_metrics import HTTP_DURATION
 

@@ -13,10 +13,9 @@ from typing import Any
 
 import pytest
 
-from meshc.cli import observe_client
-from meshc.cli.dashboard import monitor
-from meshc.cli.dashboard.monitor import Monitor, summarize
-from meshc.cli.dashboard.server import Server
+from meshc.tools.dashboard import monitor, observe_client
+from meshc.tools.dashboard.monitor import Monitor, summarize
+from meshc.tools.dashboard.server import Server
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.observe import runtime_metrics
 

@@ -11,9 +11,9 @@ import pytest
 import trio
 
 from meshc.cli import main
-from meshc.cli.testing.junit import write_junit
 from meshc.tools.repl import commands
 from meshc.tools.repl.input.history import History
+from meshc.tools.testing.junit import write_junit
 from meshrt.testing.snapshots import Snapshot, Snapshots
 from tests.support.full_disk import file_size_limit
 from tests.support.project_files import write_files

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from meshc.build.pipeline import analyse_program, compile_program
-from meshc.cli.report import internal_error_text
 from meshc.discovery import discover
 from meshc.optimize import pipeline
 from meshc.optimize.pipeline import ALL_PASSES
+from meshc.reporting.reporter import internal_error_text
 from meshc.types.untyped_values import has_untyped_values
 from meshrt.crash.report import message_of
 from meshrt.loading.loader import install

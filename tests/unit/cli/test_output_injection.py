@@ -12,9 +12,9 @@ import pytest
 
 from meshc.build.pipeline import analyse_program
 from meshc.cli import main
-from meshc.cli.github_annotations import annotation_of
 from meshc.diagnostics import Diagnostic, render, render_json
 from meshc.discovery import discover
+from meshc.reporting.github_annotations import annotation_of
 from meshc.source import Source, Span
 from meshc.tools.docsite import generate
 from meshc.tools.lsp.markup import code_block, safe_markdown

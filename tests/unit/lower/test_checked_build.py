@@ -15,12 +15,12 @@ from typing import Any
 
 import pytest
 
-from meshc.cli.testing.sim_client import arguments_for
 from meshc.effects import analyse
 from meshc.lower import assertions as lowering
 from meshc.optimize.pipeline import ALL_PASSES, CHECKED_BUILD, generate
 from meshc.ranges.analysis import Ranges
 from meshc.syntax import tree
+from meshc.tools.testing.sim_client import arguments_for
 from meshc.types.terms.term import INT
 from meshc.types.typed import TypedModule
 from meshrt.testing.assertions import STATUS

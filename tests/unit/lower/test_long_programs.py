@@ -9,8 +9,8 @@ import pytest
 
 from meshc.build.pipeline import compile_program
 from meshc.cli.commands.check import check
-from meshc.cli.report import Reporter
 from meshc.discovery import discover
+from meshc.reporting.reporter import Reporter
 from tests.support.tiers import sampled
 
 

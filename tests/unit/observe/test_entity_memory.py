@@ -9,8 +9,8 @@ from typing import Any, cast
 import pytest
 import trio
 
-from meshc.cli import observe_client
 from meshc.cli.commands.observe import overview_lines, with_backlogs
+from meshc.tools.dashboard import observe_client
 from meshrt.entities.memory import measure_entities
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.turn import Behaviour, State

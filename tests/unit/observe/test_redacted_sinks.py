@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from meshc.cli.entities.reports import message_row
+from meshc.cli.output.reports import message_row
 from meshrt import log
 from meshrt.entities.admin.messages import Pending
 from meshrt.entities.rules.failure_log import entity_name

@@ -13,7 +13,7 @@ import pytest
 import trio
 
 from meshc.cli import main
-from meshc.cli.term_text import term_text
+from meshc.tools.values.term_text import term_text
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.store.interface import (

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from meshc.cli.term_text import term_text
+from meshc.tools.values.term_text import term_text
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.serialization import NotPortable, decode, encode
 from meshrt.observe.value_preview import preview

@@ -7,14 +7,14 @@ from random import Random
 from tempfile import TemporaryDirectory
 from time import monotonic
 
-from meshc.cli.report import Reporter
-from meshc.cli.testing.console import write_stdout
-from meshc.cli.testing.last_failed import ENTIRE_FILE, load_failed, save_failed
-from meshc.cli.testing.pool import in_parallel
-from meshc.cli.testing.results import FileResult
-from meshc.cli.testing.runner import Options, Runner
-from meshc.cli.testing.targets import orphaned_snapshots, project_modules, select
 from meshc.discovery import ProjectError
+from meshc.reporting.reporter import Reporter
+from meshc.tools.testing.console import write_stdout
+from meshc.tools.testing.last_failed import ENTIRE_FILE, load_failed, save_failed
+from meshc.tools.testing.pool import in_parallel
+from meshc.tools.testing.results import FileResult
+from meshc.tools.testing.runner import Options, Runner
+from meshc.tools.testing.targets import orphaned_snapshots, project_modules, select
 from meshrt.system.terminal import escape_controls
 
 NO_FILES = "No *.test.mpl files found."
@@ -70,7 +70,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
     if options.failed:
         files = [file for file in files if os.path.abspath(file) in run.failed]
     if changed is not None:
-        from meshc.cli.testing.watch import depending
+        from meshc.tools.testing.watch import depending
 
         depends = depending(project, changed)
         files = [f for f in files if ENTIRE_FILE in run.failed_in(f) or depends(f)]
@@ -133,7 +133,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     for result in results:
         _annotate(result, reporter)
     if run.coverage_directory:
-        from meshc.cli.testing.coverage_run import covered_files, report
+        from meshc.tools.testing.coverage_run import covered_files, report
 
         covered = covered_files(run.coverage_directory, run.project, files, run.program)
         try:
@@ -152,7 +152,7 @@ def _write_junit(
     """Write the JUnit report if requested. Return 1 if writing fails, otherwise 0."""
     if options.junit is None:
         return 0
-    from meshc.cli.testing.junit import write_junit
+    from meshc.tools.testing.junit import write_junit
 
     try:
         write_junit(options.junit, results, seconds)

@@ -17,12 +17,12 @@ from coverage.exceptions import CoverageException
 
 from meshc.build.pipeline import CompilationFailed
 from meshc.build.program import Program
-from meshc.cli.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
-from meshc.cli.testing.targets import program_of
 from meshc.confinement import writable
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.naming import python_name
+from meshc.tools.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
+from meshc.tools.testing.targets import program_of
 from meshrt.system.terminal import escape_controls
 
 

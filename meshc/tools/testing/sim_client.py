@@ -26,11 +26,11 @@ from typing import Any, Final
 import trio
 
 import meshrt
-from meshc.cli.testing.sim_builds import compile_build, compiled_build
 from meshc.confinement import writable
 from meshc.discovery import ProjectError, project_root
 from meshc.optimize.pipeline import CHECKED_BUILD
 from meshc.sim_options import DEFAULT_LIMIT, SimOptions
+from meshc.tools.testing.sim_builds import compile_build, compiled_build
 from meshrt.multicore.driver import available
 from meshrt.process import Process
 from meshrt.process.core.test_mode import TEST_MODE
@@ -138,7 +138,7 @@ class SimClient:
         if verdict is None:
             return
         if verdict.lines:
-            from meshc.cli.testing.coverage_run import add_lines
+            from meshc.tools.testing.coverage_run import add_lines
 
             # The files of other builds are not part of the project.
             files = {code.co_filename for code in self.codes.values()}

@@ -22,18 +22,18 @@ from meshc.build.incremental import compile_program
 from meshc.build.module_store import ModuleStore
 from meshc.build.pipeline import CompilationFailed
 from meshc.build.program import ENTRY_MODULE, Program
-from meshc.cli.report import Reporter, wants_colour
-from meshc.cli.testing.console import write_stdout
-from meshc.cli.testing.events import Events
-from meshc.cli.testing.last_failed import ENTIRE_FILE, Failed
-from meshc.cli.testing.results import FileResult, TestResult
-from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules.desugar_tests import listed_tests
+from meshc.reporting.reporter import Reporter, wants_colour
 from meshc.sim_options import SimOptions
 from meshc.source import Source
 from meshc.syntax import parse
+from meshc.tools.testing.console import write_stdout
+from meshc.tools.testing.events import Events
+from meshc.tools.testing.last_failed import ENTIRE_FILE, Failed
+from meshc.tools.testing.results import FileResult, TestResult
+from meshc.tools.testing.targets import program_of, snapshots_of
 from meshrt.system.terminal import apply_style, escape_controls, safe_line
 
 
@@ -290,7 +290,7 @@ class Runner:
         """Return a context manager that records coverage in the child, if coverage is on."""
         if not self.coverage_directory:
             return nullcontext()
-        from meshc.cli.testing.coverage_run import record_coverage
+        from meshc.tools.testing.coverage_run import record_coverage
 
         return record_coverage(self.coverage_directory)
 
@@ -304,7 +304,7 @@ class Runner:
 
         @cache
         def client() -> Any:
-            from meshc.cli.testing.sim_client import SimClient
+            from meshc.tools.testing.sim_client import SimClient
 
             created = SimClient(
                 program.codes,

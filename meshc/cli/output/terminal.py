@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Final
 
-from meshc.cli.entities.reports import Rejected, Report, as_text
+from meshc.cli.output.reports import Rejected, Report, as_text
 from meshc.cli.output.text import try_write
 from meshrt.entities.admin.pace import Progress
 from meshrt.store.interface import StoreError

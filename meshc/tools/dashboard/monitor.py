@@ -13,9 +13,14 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from meshc.cli.dashboard.leases import LeaseTable
-from meshc.cli.dashboard.routes import RouteHistory, count_routes, count_server_errors, merge_routes
-from meshc.cli.observe_client import entity_figures, query_snapshot
+from meshc.tools.dashboard.leases import LeaseTable
+from meshc.tools.dashboard.observe_client import entity_figures, query_snapshot
+from meshc.tools.dashboard.routes import (
+    RouteHistory,
+    count_routes,
+    count_server_errors,
+    merge_routes,
+)
 from meshrt.node.admin_client import AdminRequestError, query_status
 from meshrt.observe.runtime_metrics import REFRESH_TIMEOUT
 

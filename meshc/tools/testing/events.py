@@ -10,9 +10,9 @@ import json
 import os
 from tempfile import TemporaryFile
 
-from meshc.cli.testing.console import write_stdout
-from meshc.cli.testing.results import FileResult, TestResult
 from meshc.diagnostics import Diagnostic, render_json
+from meshc.tools.testing.console import write_stdout
+from meshc.tools.testing.results import FileResult, TestResult
 from meshrt.system.terminal import escape_controls
 
 

@@ -16,8 +16,8 @@ from socketserver import ThreadingTCPServer
 from typing import Any
 from urllib.parse import parse_qsl
 
-from meshc.cli.dashboard.monitor import Monitor
-from meshc.cli.observe_client import (
+from meshc.tools.dashboard.monitor import Monitor
+from meshc.tools.dashboard.observe_client import (
     NoSuchProcess,
     query_process,
     query_processes,

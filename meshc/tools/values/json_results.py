@@ -10,8 +10,8 @@ from collections.abc import Iterable, Sequence
 from math import isfinite
 from typing import Any
 
-from meshc.cli.json_values import Declarations
 from meshc.lower.pyast.names import slot_name
+from meshc.tools.values.json_values import Declarations
 from meshc.types.environment.declarations import BUILT_IN_STRUCTS, BUILT_IN_SUMS, StructInfo
 from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import TCon, TTuple, Type, prune, substitute

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, Final
 
 from meshc.cli.output.text import table
-from meshc.cli.term_text import term_text, value_text
+from meshc.tools.values.term_text import term_text, value_text
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
 from meshrt.entities.admin.messages import Pending

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from tempfile import TemporaryFile
 from typing import IO
 
-from meshc.cli.report import Reporter, internal_error_text
-from meshc.cli.testing.results import FileResult
+from meshc.reporting.reporter import Reporter, internal_error_text
+from meshc.tools.testing.results import FileResult
 from meshrt.system.crash_mode import shows_tracebacks
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
-from meshc.cli.testing.results import FileResult
+from meshc.tools.testing.results import FileResult
 from meshrt.system.atomic_files import overwrite
 from meshrt.system.terminal import escape_lines
 

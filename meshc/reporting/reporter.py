@@ -46,14 +46,14 @@ class Reporter:
             self._printed_texts.add(text)
             _write(text + "\n")
             if self.annotates:
-                from meshc.cli.github_annotations import annotation_of
+                from meshc.reporting.github_annotations import annotation_of
 
                 _write(annotation_of(diagnostic))
 
     def annotate(self, path: str, line: int, message: str) -> None:
         """Write a GitHub annotation for an already reported problem, if annotations are on."""
         if self.annotates:
-            from meshc.cli.github_annotations import annotation
+            from meshc.reporting.github_annotations import annotation
 
             _write(annotation(path, line, message))
 

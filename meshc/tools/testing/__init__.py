@@ -1,6 +1,5 @@
-"""The `meshc test` command.
+"""The test runner of `meshc test` and of the pytest plugin.
 
-command           selects and orders the test files, and prints the summary
 targets           finds test files and builds a program for each
 runner            runs one test file in its own OS process
 pool              runs several test files in parallel

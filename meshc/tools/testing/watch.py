@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 
-from meshc.cli.testing.targets import program_of
 from meshc.discovery import MANIFEST, Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.import_paths import ImportPaths
 from meshc.modules.project import Parsed, ProjectModule, imported_modules
+from meshc.tools.testing.targets import program_of
 
 
 def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:

@@ -9,7 +9,7 @@ from contextlib import suppress
 from hashlib import sha256
 
 from meshc.cache_directory import cache_directory
-from meshc.cli.testing.results import FileResult
+from meshc.tools.testing.results import FileResult
 from meshrt.system.atomic_files import write_atomically
 
 Failed = dict[str, list[str]]

@@ -10,10 +10,10 @@ from functools import partial
 
 import trio
 
-from meshc.cli.entities.reports import Rejected, Report, as_text
-from meshc.cli.entities.terminal import Interrupted
+from meshc.cli.output.reports import Rejected, Report, as_text
+from meshc.cli.output.terminal import Interrupted
 from meshc.cli.output.text import failure, try_write
-from meshc.cli.report import Reporter
+from meshc.reporting.reporter import Reporter
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store
 from meshrt.store.tables import SqlStore
