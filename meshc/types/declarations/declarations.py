@@ -26,7 +26,6 @@ from meshc.types.declarations.annotations import (
 from meshc.types.declarations.derived import check_conversions
 from meshc.types.declarations.duplicates import check_duplicates
 from meshc.types.declarations.services import declare_services
-from meshc.types.declarations.stored_members import check_stored_members
 from meshc.types.environment.declarations import (
     BUILT_IN_SUMS,
     LIBRARY_SUMS,
@@ -57,7 +56,6 @@ def declare(cx: Context) -> None:
     _declare_types(cx)
     _declare_values(cx)
     check_duplicates(cx)
-    check_stored_members(cx)
 
 
 # ---------------------------------------------------------------- types

@@ -14,7 +14,7 @@ from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.views import declare_view
+from meshc.types.declarations.view_clauses import declare_view
 from meshc.types.environment.declarations import (
     ClientInfo,
     EntityInfo,

@@ -1,4 +1,4 @@
-"""The declaration of an entity's view, and the rules for its relation (E0086).
+"""The rules for the relation of an entity's view (E0086).
 
 The rules are those of the stricter database, so a view that compiles works on both stores.
 """
@@ -14,11 +14,10 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.derived import column_type
+from meshc.types.declarations.view_clauses import SIGNATURE, report
 from meshc.types.environment.declarations import ServiceInfo, StructInfo, ViewInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, Type, option_of, prune
-
-_SIGNATURE: Final = "write `fn view(state) -> Summary? = …`, where the struct `Summary` derives Row"
 
 # PostgreSQL truncates longer identifiers.
 _MAX_NAME_BYTES: Final = 63
@@ -37,23 +36,6 @@ def relation_name(stored_name: str) -> str:
     return _WORD_BOUNDARY.sub("_", stored_name.rpartition(".")[2]).lower()
 
 
-def declare_view(cx: Context, item: tree.ServiceDef) -> ViewInfo | None:
-    """Return the view of an entity, or None if it has no valid clause of `view`."""
-    clauses: list[tree.FunctionDef] = []
-    for function in item.functions:
-        if function.name != "view":
-            continue
-        if len(function.clause.params) != 1:
-            message = "`view` must have one parameter"
-            _report(cx, message, function.name_span, "its parameter is the state", _SIGNATURE)
-        elif function.type_params:
-            message = "`view` cannot have type parameters"
-            _report(cx, message, function.name_span, "the columns have fixed types", _SIGNATURE)
-        else:
-            clauses.append(function)
-    return ViewInfo(tuple(clauses), ERROR) if clauses else None
-
-
 def check_index_placement(cx: Context) -> None:
     """Report `@index` on a function that is called `view`, but is not a member of a service."""
     if not _INDEX.search(cx.source.text):
@@ -63,7 +45,7 @@ def check_index_placement(cx: Context) -> None:
         if isinstance(node, tree.ServiceDef):
             members.update(node.functions)
         elif isinstance(node, tree.FunctionDef) and node.indexes and node not in members:
-            _report(
+            report(
                 cx,
                 "`@index` is allowed only on the `view` function of an entity",
                 node.indexes[0].span,
@@ -101,13 +83,13 @@ def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo) -> None:
         if (earlier := indexes.setdefault(names, index.span)) != index.span:
             message = f"`@index({', '.join(names)})` is repeated"
             label = Label(earlier, "first definition")
-            _report(cx, message, index.span, "defined again here", "remove one of them", label)
+            report(cx, message, index.span, "defined again here", "remove one of them", label)
     view.indexes = tuple(sorted(indexes))
 
 
 def _report_result(cx: Context, view: ViewInfo, span: Span) -> None:
     if (info := view.row) is not None:
-        _report(
+        report(
             cx,
             f"`{info.name}` must derive `Row` to be the result of `view`",
             span,
@@ -117,7 +99,7 @@ def _report_result(cx: Context, view: ViewInfo, span: Span) -> None:
         )
     elif view.result not in (ERROR, option_of(ERROR)):
         message = "`view` must return a struct that derives `Row`, or an Option of it"
-        _report(cx, message, span, f"the result has type {show(view.result)}", _SIGNATURE)
+        report(cx, message, span, f"the result has type {show(view.result)}", SIGNATURE)
 
 
 def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, span: Span) -> None:
@@ -127,11 +109,11 @@ def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, s
             problem = f"{owner} reserves the names that start with `{prefix}`"
     if problem:
         help_ = f"rename `{row.name}`" + " in its `@stored`" * row.has_stored_name
-        _report(cx, f"a view cannot have the name `{name}`", span, problem, help_)
+        report(cx, f"a view cannot have the name `{name}`", span, problem, help_)
         return
     for module in (*cx.world.others.values(), cx.world.current):
         if (other := module.view_names.get(name)) is not None:
-            _report(
+            report(
                 cx,
                 f"two views have the name `{name}`",
                 span,
@@ -146,7 +128,7 @@ def _check_columns(cx: Context, row: StructInfo, span: Span) -> None:
     if not 0 < len(row.fields) <= _MAX_COLUMNS:
         message = f"a view must have 1 to {_MAX_COLUMNS} columns besides `key`"
         label = f"`{row.name}` has {len(row.fields)} fields"
-        _report(cx, message, span, label, "declare the fields that the queries need")
+        report(cx, message, span, label, "declare the fields that the queries need")
     # SQLite compares the names of columns without regard to case.
     first_names: dict[str, str] = {}
     for name in row.fields:
@@ -160,7 +142,7 @@ def _check_columns(cx: Context, row: StructInfo, span: Span) -> None:
         elif (earlier := first_names.setdefault(folded, name)) != name:
             problem = f"SQLite cannot distinguish this name from `{earlier}`"
         if problem:
-            _report(
+            report(
                 cx,
                 f"a view cannot have the column `{name}`",
                 span,
@@ -181,23 +163,19 @@ def _check_index(cx: Context, service: ServiceInfo, row: StructInfo, index: tree
     if len(index.fields) > _MAX_INDEX_COLUMNS:
         message = f"an index can have at most {_MAX_INDEX_COLUMNS} columns"
         label = f"this has {len(index.fields)}"
-        _report(cx, message, index.span, label, "keep the columns that select the fewest rows")
+        report(cx, message, index.span, label, "keep the columns that select the fewest rows")
     seen: set[str] = set()
     for name, span in index.fields:
         if name == "key" and service.is_keyless:
             message = f"the view of `{service.name}` has no column `key`"
-            _report(cx, message, span, "this entity has no key", "remove `key`")
+            report(cx, message, span, "this entity has no key", "remove `key`")
         elif name == "key" and not seen:
             help_ = "put it after the columns that the query sorts by, as in `@index(placed, key)`"
-            _report(cx, "an index cannot start with `key`", span, "it always has an index", help_)
+            report(cx, "an index cannot start with `key`", span, "it always has an index", help_)
         elif name != "key" and name not in row.fields:
             help_ = f"the fields are {', '.join(f'`{field}`' for field in row.fields)}"
-            _report(cx, f"`{row.name}` has no field `{name}`", span, "not a column", help_)
+            report(cx, f"`{row.name}` has no field `{name}`", span, "not a column", help_)
         elif name in seen:
             message = f"the index lists `{name}` twice"
-            _report(cx, message, span, "listed again here", "remove one of them")
+            report(cx, message, span, "listed again here", "remove one of them")
         seen.add(name)
-
-
-def _report(cx: Context, message: str, span: Span, label: str, help_: str, *labels: Label) -> None:
-    cx.error("E0086", message, span, label=label, labels=list(labels), helps=[help_])
