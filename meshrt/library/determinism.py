@@ -1,7 +1,7 @@
 """The classification of standard library functions for workflows.
 
 A workflow's body is executed again after a restart, so the compiler checks what it calls
-(`meshc.types.determinism`). Each allowed function is listed here by name. A new function is
+(`meshc.types.durable.determinism`). Each allowed function is listed here by name. A new function is
 therefore non-deterministic until it has been reviewed and added. Compiled programs do not import
 this module.
 

@@ -18,8 +18,8 @@ from meshc.discovery import ProjectError, discover
 from meshc.reporting.reporter import Reporter
 from meshc.tools.values.json_values import Declarations, declarations_of
 from meshc.tools.values.signal_types import SignalTypes, signal_types_of
-from meshc.types.determinism.state_readers import StateReaders, state_readers
-from meshc.types.determinism.top_level_values import lets_of_workflows
+from meshc.types.durable.determinism.state_readers import StateReaders, state_readers
+from meshc.types.durable.determinism.top_level_values import lets_of_workflows
 from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import read_retired_fields

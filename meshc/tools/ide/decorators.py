@@ -7,7 +7,7 @@ import json
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import CODE
 from meshc.tools.ide.token_index import TokenIndex
-from meshc.types.declarations.durable_options import OPTIONS
+from meshc.types.durable.options import OPTIONS
 from meshc.types.typed import DurableFunction, OptionValue, TypedModule
 
 _OPEN, _CLOSE, _COLON, _NL = CODE["("], CODE[")"], CODE[":"], CODE["NL"]

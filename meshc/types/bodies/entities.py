@@ -13,7 +13,7 @@ from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.views import check_relation, row_struct
+from meshc.types.durable.views import check_relation, row_struct
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, Upgrade, ViewInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import tail_span

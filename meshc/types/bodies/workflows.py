@@ -9,7 +9,7 @@ from meshc.syntax.tail_calls import final_statements, results_of, tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.durable_options import check_options
+from meshc.types.durable.options import check_options
 from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef, LibraryRef, target_of
 from meshc.types.resolution.sendable import find_unstorable

@@ -8,7 +8,7 @@ import pytest
 
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics import render
-from meshc.types.declarations.views import relation_name
+from meshc.types.durable.views import relation_name
 from tests.support.builds import inputs_of
 from tests.support.emitted_code import emitted_module
 from tests.unit.types.entity_sources import GET, PUT, entity

@@ -25,7 +25,7 @@ from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
-from meshc.types.declarations.durable_options import OPTIONS
+from meshc.types.durable.options import OPTIONS
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshc.types.terms.print import show
 from meshrt.library.functions import LIBRARY

@@ -12,7 +12,7 @@ from meshc.tools.ide.supervision import render_tree
 from meshc.tools.ide.symbol_info import describe
 from meshc.tools.lsp.markup import code_block, safe_markdown
 from meshc.tools.lsp.projects import View
-from meshc.types.declarations.durable_options import OPTIONS
+from meshc.types.durable.options import OPTIONS
 
 
 def hover(view: View, offset: int) -> dict[str, Any] | None:

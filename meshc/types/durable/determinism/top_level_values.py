@@ -11,8 +11,13 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from meshc.syntax import tree
 from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
-from meshc.types.determinism.effects import Effect, class_of, name_of
-from meshc.types.determinism.possible_code import PossibleCode, initializers, is_checked, parts_of
+from meshc.types.durable.determinism.effects import Effect, class_of, name_of
+from meshc.types.durable.determinism.possible_code import (
+    PossibleCode,
+    initializers,
+    is_checked,
+    parts_of,
+)
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import (
     ClientRef,

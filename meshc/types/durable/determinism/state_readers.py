@@ -7,9 +7,13 @@ from typing import NamedTuple
 
 from meshc.syntax import tree
 from meshc.types.declarations.reachable_code import Use, definitions_of
-from meshc.types.determinism.effects import class_of, effect_of, name_of
-from meshc.types.determinism.possible_code import PossibleCode
-from meshc.types.determinism.top_level_values import lets_read_by, program_world, recorded_operation
+from meshc.types.durable.determinism.effects import class_of, effect_of, name_of
+from meshc.types.durable.determinism.possible_code import PossibleCode
+from meshc.types.durable.determinism.top_level_values import (
+    lets_read_by,
+    program_world,
+    recorded_operation,
+)
 from meshc.types.terms.print import show_stored
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism

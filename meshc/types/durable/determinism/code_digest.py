@@ -20,7 +20,7 @@ from typing import Final
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.declarations.reachable_code import Modules, definitions_of
-from meshc.types.determinism.possible_code import (
+from meshc.types.durable.determinism.possible_code import (
     PossibleCode,
     bounds_of,
     initializers,

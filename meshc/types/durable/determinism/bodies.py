@@ -8,10 +8,10 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use
-from meshc.types.determinism.effects import Effect, class_of, effect_of, name_of
-from meshc.types.determinism.placement import report_misplaced
-from meshc.types.determinism.possible_code import PossibleCode, initializers, is_checked
-from meshc.types.determinism.top_level_values import startup_effects
+from meshc.types.durable.determinism.effects import Effect, class_of, effect_of, name_of
+from meshc.types.durable.determinism.placement import report_misplaced
+from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
+from meshc.types.durable.determinism.top_level_values import startup_effects
 from meshc.types.environment.refs import GlobalRef, LibraryRef
 from meshc.types.typed import Function, TypedModule
 from meshrt.library.determinism import Determinism

@@ -16,7 +16,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_cycles import shortest_cycle, synchronous_calls
 from meshc.types.declarations.handler_results import find_new_state
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
-from meshc.types.declarations.views import check_index_placement
+from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef
 from meshc.types.typed import TypedModule
@@ -40,7 +40,7 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
     for service in entities:
         _check_members(cx, service)
         for function in service.definition.functions:
-            # `meshc.types.determinism.views` has a stricter rule for `view`.
+            # `meshc.types.durable.determinism.views` has a stricter rule for `view`.
             if function.name != "view":
                 _check_never_waits(cx, function, modules)
     check_index_placement(cx)

@@ -12,11 +12,11 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use, definitions_of
-from meshc.types.determinism.bodies import chain_notes
-from meshc.types.determinism.code_digest import code_digest
-from meshc.types.determinism.effects import Effect, class_of, effect_of, name_of
-from meshc.types.determinism.possible_code import PossibleCode, initializers, is_checked
-from meshc.types.determinism.top_level_values import shared_iterators
+from meshc.types.durable.determinism.bodies import chain_notes
+from meshc.types.durable.determinism.code_digest import code_digest
+from meshc.types.durable.determinism.effects import Effect, class_of, effect_of, name_of
+from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
+from meshc.types.durable.determinism.top_level_values import shared_iterators
 from meshc.types.environment.declarations import EntityInfo, ViewInfo
 from meshc.types.environment.refs import ClientRef, FunctionRef, GlobalRef
 from meshc.types.terms.print import show_stored

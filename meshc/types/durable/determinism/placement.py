@@ -15,7 +15,7 @@ from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
-from meshc.types.determinism.effects import class_of, name_of
+from meshc.types.durable.determinism.effects import class_of, name_of
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
@@ -101,7 +101,7 @@ def _entry_points(module: TypedModule) -> Iterator[tuple[str, list[tree.Node], b
     for item in module.tree.items:
         roots: list[tree.Node] = [item]
         if isinstance(item, tree.ServiceDef):
-            # `meshc.types.determinism.views` has a stricter rule for `view`.
+            # `meshc.types.durable.determinism.views` has a stricter rule for `view`.
             roots += (function.clause for function in item.functions if function.name != "view")
         if isinstance(item, tree.ActorDef | tree.ServiceDef | tree.SupervisorDef):
             yield f"`{item.name}`", roots + _callbacks(module, [item]), False
