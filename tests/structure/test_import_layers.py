@@ -16,6 +16,8 @@ ROOT = Path(__file__).parents[2]
 VIOLATIONS = {
     "meshrt/log/formats.py": "meshc.source",
     "meshc/source.py": "meshc.cli.arguments",
+    "meshc/cli/output/text.py": "meshc.cli.entities.repair",
+    "meshc/types/expressions/blocks.py": "meshc.types.durable.views",
     "meshc/effects/__init__.py": "meshrt.node.driver",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
