@@ -14,13 +14,14 @@ from weakref import WeakKeyDictionary
 
 from meshrt.entities.rules.protocol import INCOMPATIBLE, UNAVAILABLE
 from meshrt.entities.runtime import TYPES
-from meshrt.entities.schemas.records import member_digests, read_schema
+from meshrt.entities.schemas.records import read_schema
 from meshrt.node.client_operations import RequestFailed, malformed
 from meshrt.node.wire.statuses import MATCH_BUILDS
 from meshrt.schema.call_schema import CallSchema, Conflict, conflict
 from meshrt.schema.model import InvalidSchema, Schema
 from meshrt.schema.registry import current_schema
 from meshrt.store.interface import Member, StoreUnavailable
+from meshrt.store.queries.schema_table import member_digests
 
 if TYPE_CHECKING:
     from meshrt.entities.driver import Driver

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 Row = tuple[Any, ...]
@@ -17,3 +17,11 @@ class Parameters(list[Any]):
         first = len(self) + 1
         self.extend(values)
         return ", ".join(f"${number}" for number in range(first, len(self) + 1))
+
+
+def literals(names: Iterable[str]) -> str:
+    """Return some of the runtime's own names as strings of SQL, separated by commas.
+
+    The names must need no escaping. Pass anything that comes from a user as a parameter.
+    """
+    return ", ".join(map(repr, names))

@@ -33,6 +33,7 @@ from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.store.interface import decode_key, encode_key
+from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import redact
 from meshrt.values import NONE, Err, Ok, Some
@@ -488,7 +489,7 @@ class Attempt:
 
     def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
         """Cancel the unfinished runs that this one has started."""
-        find, after = partial(queries.children, uid=self.record.uid), ("", b"")
+        find, after = partial(run_index.children, uid=self.record.uid), ("", b"")
         while page := (yield from client.query(me, self._driver, partial(find, after=after))):
             children = tuple((run.type, decode_key(run.key)) for run in page)
             yield from self._advance(me, "cancel_children", children)

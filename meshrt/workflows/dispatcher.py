@@ -34,6 +34,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store import opening
 from meshrt.store.interface import decode_key
+from meshrt.store.queries import run_index
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
 from meshrt.workflows import client, queries
@@ -97,7 +98,7 @@ class Dispatcher:
         # and the number of its runs at that time.
         self._evicted: dict[int, tuple[float, int]] = {}
         # The offers that this node has already tried.
-        self._offers: set[queries.IndexedRun] = set()
+        self._offers: set[run_index.IndexedRun] = set()
         # Whether a run continues by itself, or None if that is unknown. See `is_busy`.
         self._has_active_runs: bool | None = None
         self._wants_census = False
@@ -222,10 +223,10 @@ class Dispatcher:
             self.claim((lane[0], id_), self._slots.take(lane))
         elif (after := backlog.cursor) is not None:
             backlog.cursor, member = None, self.driver.host.membership.me.id
-            find = partial(queries.waiting_runs, member=member, lane=lane, after=after)
+            find = partial(run_index.waiting_runs, member=member, lane=lane, after=after)
             runs = yield from client.query(me, self.driver, find)
             backlog.ids.update(dict.fromkeys(map(_id_of, runs)))
-            if len(runs) == queries.PAGE_SIZE:
+            if len(runs) == run_index.PAGE_SIZE:
                 backlog.rewind((runs[-1].since, runs[-1].key))
         if not backlog.ids and backlog.cursor is None:
             del self._backlogs[lane]
@@ -351,7 +352,7 @@ def _is_limited(type: str) -> bool:
     return WORKFLOWS[type].is_limited
 
 
-def _id_of(run: queries.IndexedRun) -> str:
+def _id_of(run: run_index.IndexedRun) -> str:
     return str(decode_key(run.key))
 
 

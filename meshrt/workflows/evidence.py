@@ -12,22 +12,13 @@ from typing import Final
 
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.schemas.facts import Fact
-from meshrt.entities.schemas.search import MESSAGE_TABLES, SOURCES, STATES, Contents, Source, Table
+from meshrt.entities.schemas.search import SOURCES, Contents, Source
 from meshrt.schema.evidence import RUN, SIGNAL, STEP, VALUE_KINDS
 from meshrt.store.interface import JournalRow, Message, StateRow
-from meshrt.store.tables import JOURNAL_COLUMNS
+from meshrt.store.queries import row_pages
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import FINISHED, Record, split_signal_name
-
-_JOURNAL: Final = Table(
-    "_mesh_store_journal", JournalRow, JOURNAL_COLUMNS, "data", "key, stream, position"
-)
-
-_IS_REQUEST: Final = "handler IN ('start', 'signal')"
-_IS_UNFINISHED: Final = f"""(
-    SELECT run.state FROM _mesh_store_runs AS run
-    WHERE run.type = candidate.type AND run.key = candidate.key) NOT IN {FINISHED}"""
 
 
 def _read_cast(row: Message) -> Contents:
@@ -78,14 +69,15 @@ def _facts_of(operation: Operation | None) -> list[Fact]:
     return [(STEP, operation.target[0], operation.types)] if operation.target else []
 
 
+_RECORDS, _JOURNALS = row_pages.runs_except(FINISHED)
 _source: Final = partial(Source, has_runs=True)
 _SOURCES: Final = (
     *(
-        _source(table, _IS_REQUEST, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
-        for table in MESSAGE_TABLES
+        _source(rows, VALUE_KINDS | {RUN, SIGNAL}, _read_cast)
+        for rows in row_pages.messages_of("start", "signal")
     ),
-    _source(STATES, _IS_UNFINISHED, frozenset({RUN, STEP, SIGNAL}), _read_record),
-    _source(_JOURNAL, _IS_UNFINISHED, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
+    _source(_RECORDS, frozenset({RUN, STEP, SIGNAL}), _read_record),
+    _source(_JOURNALS, VALUE_KINDS | {STEP, SIGNAL}, _read_journal),
 )
 
 

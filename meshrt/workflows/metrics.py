@@ -11,8 +11,8 @@ from meshrt.entities.backlog import Census
 from meshrt.entities.driver import Driver
 from meshrt.observe import runtime_metrics as metrics
 from meshrt.store.interface import Store
+from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
-from meshrt.workflows import queries
 from meshrt.workflows.registry import WORKFLOWS
 from meshrt.workflows.rules.record import (
     FINISHED,
@@ -42,12 +42,12 @@ class RunCensus(Census):
         self._partial_runs: Counter[tuple[str, str]] = Counter()
         self._partial_oldest: dict[str, float] = {}
         self._states = list(_STATES)
-        self._after: queries.Position | None = None
+        self._after: run_index.Position | None = None
 
     async def _count_page(self, store: Store) -> bool:
         assert isinstance(store, SqlStore)
         status, oldest = PUBLIC_STATES[self._states[-1]], self._partial_oldest
-        counts, self._after = await queries.count_page(store, self._states[-1], self._after)
+        counts, self._after = await run_index.count_page(store, self._states[-1], self._after)
         for type_, shard, runs, since in counts:
             if self._should_count(shard):
                 self._partial_runs[type_, status] += runs

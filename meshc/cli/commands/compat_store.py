@@ -12,7 +12,6 @@ from meshc.cli.output.text import failure
 from meshc.discovery import discover
 from meshc.modules.project import package_name
 from meshc.reporting.reporter import Reporter
-from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import Check, describe, start_check, taken_view_names
 from meshrt.entities.schemas.search import any_data
 from meshrt.entities.schemas.tasks import Task, complete
@@ -24,6 +23,7 @@ from meshrt.schema.model import Schema
 from meshrt.schema.record import Record
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store
+from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.evidence import add_sources
 

@@ -19,6 +19,8 @@ from meshc.tools.values.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states, views
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.store.interface import INTERNAL_PREFIX, Key, encode_key
+from meshrt.store.queries import message_table, state_table
+from meshrt.store.queries.message_table import MessageFilter, Pending
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.rules.record import TYPE_PREFIX
@@ -36,7 +38,7 @@ def is_internal(type: str) -> bool:
 async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
     """Count the entities of each type, or list the keys of one type."""
     if options.type is None:
-        counts = await states.count_states(store)
+        counts = await state_table.count_states(store)
         rows = [count._asdict() for count in counts if not is_internal(count.type)]
         return {"types": rows} | (_WORKFLOWS_NOTE if len(rows) < len(counts) else {})
     first = await store.keys(options.type, None, 1)
@@ -48,7 +50,7 @@ async def list_entities(store: SqlStore, options: argparse.Namespace) -> Report:
         after = next((key for key in encoded_keys(options.after) if key[:1] == first[0][:1]), None)
         if after is None:
             raise Rejected(f"{value_text(options.after)} is not a valid key of {options.type}")
-    page = await states.list_states(store, options.type, after, options.limit + 1)
+    page = await state_table.list_states(store, options.type, after, options.limit + 1)
     entities = [
         {"key": key_value(row.key), "state_type": row.state_type, "bytes": row.size} for row in page
     ]
@@ -62,7 +64,7 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
         if rows and not is_intact(rows[0]):
             raise Rejected(f"the stored state cannot be read: {MISMATCH}")
         row = rows[0] if rows and rows[0].state is not None else None
-        pending = await messages.messages_for(store, (options.type, key), options.limit + 1)
+        pending = await message_table.messages_for(store, (options.type, key), options.limit + 1)
         if row or pending:
             report: Report = {
                 "type": options.type,
@@ -141,7 +143,7 @@ async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
     """Make the owners rewrite the states that have an old type, or all states of a type."""
     counts = [
         row
-        for row in await states.count_states(store)
+        for row in await state_table.count_states(store)
         if row.type == options.type or (options.type is None and not is_internal(row.type))
     ]
     if options.type is not None and not counts:
@@ -165,13 +167,13 @@ async def upgrade(store: SqlStore, options: argparse.Namespace) -> Report:
     return report
 
 
-def _failure_rows(failures: list[messages.Pending]) -> list[Report]:
+def _failure_rows(failures: list[Pending]) -> list[Report]:
     return [address(row) | {"error": hide_passwords(row.error)} for row in failures]
 
 
 async def not_found(store: SqlStore, type: str, text: str) -> Rejected:
     """Return the error `text`, with advice that depends on whether the store has `type`."""
-    types = sorted({count.type for count in await states.count_states(store)})
+    types = sorted({count.type for count in await state_table.count_states(store)})
     if type in types:
         return Rejected(f"{text}. `meshc entities list {type}` lists the keys")
     if {TYPE_PREFIX + type, f"{TYPE_PREFIX}Main.{type}"}.intersection(types):
@@ -188,9 +190,9 @@ def encoded_keys(text: str | None) -> list[bytes]:
     return list(map(encode_key, keys))
 
 
-def message_filter(options: argparse.Namespace) -> messages.Filter:
+def message_filter(options: argparse.Namespace) -> MessageFilter:
     """Return the filter that the options of `failed`, `retry` or `discard` describe."""
-    return messages.Filter(
+    return MessageFilter(
         status=options.status,
         type=options.type or "",
         keys=() if options.key is None else encoded_keys(options.key),

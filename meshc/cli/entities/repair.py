@@ -22,10 +22,11 @@ from meshc.cli.entities.inspection import (
 )
 from meshc.cli.output.reports import Rejected, Report, counted, key_value, message_row
 from meshc.cli.output.terminal import Meter, changing, confirm, show
-from meshrt.entities.admin import deletion, messages, package
+from meshrt.entities.admin import deletion, messages
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.settings import Settings
 from meshrt.store.interface import encode_key
+from meshrt.store.queries import header
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 
@@ -172,7 +173,7 @@ async def _select_entities(store: SqlStore, options: argparse.Namespace) -> dele
 
 async def set_package(store: SqlStore, options: argparse.Namespace) -> Report:
     """Replace the package name that the store records."""
-    old, members = await package.recorded_package(store), (await store.view(None)).members
+    old, members = await header.recorded_package(store), (await store.view(None)).members
     preview: Report = {"old_package": old or None, "new_package": options.name}
     is_needed = old != options.name
     if members and is_needed:
@@ -184,6 +185,6 @@ async def set_package(store: SqlStore, options: argparse.Namespace) -> Report:
     if not is_needed or options.dry_run:
         return report | {"changed": False}
     await confirm(store, preview, f"Assign the store to {options.name}?", options)
-    if not await package.replace_package(store, old, options.name):
+    if not await header.replace_package(store, old, options.name):
         raise Rejected("the store's package has changed in the meantime. Run the command again")
     return report | {"changed": True}

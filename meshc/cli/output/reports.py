@@ -8,8 +8,8 @@ from meshc.cli.output.text import table
 from meshc.tools.values.term_text import term_text, value_text
 from meshrt.calendar.civil import from_microseconds
 from meshrt.calendar.iso8601 import format_instant
-from meshrt.entities.admin.messages import Pending
 from meshrt.store.interface import Key, decode_key
+from meshrt.store.queries.message_table import Pending
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.workflows.admin.details import arguments_of

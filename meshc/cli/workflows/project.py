@@ -21,12 +21,12 @@ from meshc.tools.values.signal_types import SignalTypes, signal_types_of
 from meshc.types.durable.determinism.state_readers import StateReaders, state_readers
 from meshc.types.durable.determinism.top_level_values import lets_of_workflows
 from meshrt.crash.report import message_of, position_of
-from meshrt.entities.admin.package import recorded_package
 from meshrt.entities.schemas.check import read_retired_fields
 from meshrt.entities.schemas.tasks import complete
 from meshrt.loading.loader import install
 from meshrt.schema.registry import current_schema
 from meshrt.store.interface import StoreFailure
+from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.terms.codec import RETIRED_FIELDS

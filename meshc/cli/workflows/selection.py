@@ -6,6 +6,7 @@ import argparse
 
 from meshc.cli.output.reports import Rejected
 from meshrt.store.interface import Address
+from meshrt.store.queries import header
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import StoredRun
@@ -56,7 +57,7 @@ def missing(workflow: str, id: str) -> Rejected:
 
 async def run_filter(store: SqlStore, options: argparse.Namespace) -> runs.Filter:
     """Return the filter that the options of `list`, `cancel` or `resume` describe."""
-    ((now,),) = await store.select(f"SELECT {store.NOW}")
+    now = await header.current_time(store)
     return runs.Filter(
         workflow=await stored_name(store, options.workflow) if options.workflow else "",
         statuses=options.status or (),

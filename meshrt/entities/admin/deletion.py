@@ -7,9 +7,6 @@ An owner may have the entity in memory, so the way depends on the claim of the e
 | an owner that commits | stores a `DELETE` message, and withdraws it unless the owner handles it |
 | a silent owner | waits for the time of a lease, and evicts the owner |
 | no owner | changes the rows itself, unless a previous owner still pins the entity |
-
-The last case must not race with a member that claims the shard. Every claim first updates the row
-of `_mesh_store`, so the write locks that row and requires the `claims_version` of its view.
 """
 
 from __future__ import annotations
@@ -31,25 +28,10 @@ from meshrt.entities.rules.placement import is_pinned, shard_of
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.settings import Settings
-from meshrt.store import view_tables
 from meshrt.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
-from meshrt.store.queries import view_catalogue
-from meshrt.store.statements import Parameters, Statement
-from meshrt.store.tables import CASTS_OF, CLEARED_TABLES, LIFE, MESSAGE_COLUMNS, SqlStore
-
-_UNCHANGED_CLAIMS: Final = """
-UPDATE _mesh_store SET claims_version = claims_version
-WHERE claims_version = $1 AND {guard} RETURNING 1"""
-
-_FIRST_CAST: Final = f"""
-SELECT id {CASTS_OF.format(type="$1", shard="$2", key="$3", guard="")} LIMIT 1"""
-
-_ENTITIES: Final = """
-SELECT key, state_type, length(state) AS size, checksum FROM _mesh_store_states
-WHERE type = $1 AND state IS NOT NULL"""
-
-_HAS_NO_STATE: Final = """NOT EXISTS (
-SELECT 1 FROM _mesh_store_states WHERE type = $1 AND key = request.key AND state IS NOT NULL)"""
+from meshrt.store.queries import entity_removal, message_table, state_table
+from meshrt.store.queries.message_table import MessageFilter
+from meshrt.store.tables import SqlStore
 
 _CHANGED: Final = "it has changed since it was selected"
 _BACKLOG: Final = "older casts are waiting for it. Discard them, or raise --timeout-ms"
@@ -69,15 +51,6 @@ class Filter(NamedTuple):
     state_type: str = ""
 
 
-class Entity(NamedTuple):
-    """A stored entity without its state. `size` is the size of the state in bytes."""
-
-    key: bytes
-    state_type: str
-    size: int
-    checksum: int
-
-
 class Selection:
     """The entities that matched `criteria` when they were read.
 
@@ -92,7 +65,7 @@ class Selection:
     def __init__(self, criteria: Filter) -> None:
         self.criteria = criteria
         self.checksums: dict[bytes, int] = {}
-        self.first: list[Entity] = []
+        self.first: list[state_table.Entity] = []
         self.timers = self.casts = 0
         self.leftovers = array("q")
 
@@ -101,14 +74,9 @@ async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progre
     """Find the matching entities, and keep the details of the first `limit`."""
     selection, start = Selection(criteria), criteria.prefix
     while True:
-        parameters = Parameters([criteria.type])
-        sql = f"{_ENTITIES} AND key >= {parameters.add(start)}"
-        if criteria.keys:
-            sql += f" AND key IN ({parameters.add(*criteria.keys)})"
-        if criteria.prefix:
-            # The byte 255 does not occur in UTF-8.
-            sql += f" AND key < {parameters.add(criteria.prefix + bytes([255]))}"
-        page = await store.select_records(Entity, f"{sql} ORDER BY key LIMIT {PAGE}", *parameters)
+        page = await state_table.list_entities(
+            store, criteria.type, start, PAGE, criteria.keys, criteria.prefix
+        )
         entities = [entity for entity in page if criteria.state_type in ("", entity.state_type)]
         selection.checksums.update((entity.key, entity.checksum) for entity in entities)
         selection.first += entities[: limit - len(selection.first)]
@@ -117,7 +85,7 @@ async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progre
             break
         start = page[-1].key + b"\0"
     async for matches in messages.scan(
-        store, messages.Filter(type=criteria.type, keys=criteria.keys)
+        store, MessageFilter(type=criteria.type, keys=criteria.keys)
     ):
         for message in matches:
             if message.key not in selection.checksums:
@@ -139,13 +107,7 @@ async def forget_ids(store: SqlStore, criteria: Filter, keys: Sequence[bytes]) -
     """
     scopes = [keys[start : start + BATCH] for start in range(0, len(keys), BATCH)]
     for scope in [()] if criteria == Filter(criteria.type) else scopes:
-        parameters = Parameters([criteria.type])
-        condition = f"key IN ({parameters.add(*scope)})" if scope else _HAS_NO_STATE
-        sql = f"""
-            DELETE FROM _mesh_store_requests WHERE {{guard}} AND type = $1 AND (key, id) IN (
-                SELECT key, id FROM _mesh_store_requests AS request
-                WHERE type = $1 AND {condition} LIMIT {BATCH}) RETURNING 1"""
-        while await store.write(sql, *parameters):
+        while await entity_removal.delete_requests(store, criteria.type, scope, BATCH):
             await yield_lock()
 
 
@@ -190,7 +152,7 @@ class Deletion:
 
     async def run(self, progress: Progress) -> None:
         """Delete the entities. Raises `StoreUnavailable` if a whole batch times out."""
-        await messages.discard(self._store, self._selection.leftovers, messages.Filter())
+        await messages.discard(self._store, self._selection.leftovers, MessageFilter())
         keys = iter(self._selection.checksums)
         batch = list(islice(keys, BATCH))
         try:
@@ -221,10 +183,9 @@ class Deletion:
         requests = dict(self._open)
         await self._withdraw(requests)
         for key in self._open:
-            first = await self._store.select(_FIRST_CAST, self._type, self._shard(key), key)
-            self.skip_reasons[key] = (
-                _BACKLOG if first and first[0][0] < requests[key] else _NO_ANSWER
-            )
+            first = await message_table.first_cast(self._store, self._type, self._shard(key), key)
+            has_backlog = first is not None and first < requests[key]
+            self.skip_reasons[key] = _BACKLOG if has_backlog else _NO_ANSWER
         self._may_have_requests = False
         return len(self._open) < len(keys)
 
@@ -254,10 +215,8 @@ class Deletion:
         """Return the keys that are still to be deleted, and close the others."""
         if not keys:
             return []
-        parameters = Parameters([self._type])
-        sql = f"{_ENTITIES} AND key IN ({parameters.add(*keys)})"
         selected = []
-        for entity in await self._store.select_records(Entity, sql, *parameters):
+        for entity in await state_table.find_entities(self._store, self._type, keys):
             has_changed = entity.checksum != self._selection.checksums[entity.key]
             is_match = self._selection.criteria.state_type in ("", entity.state_type)
             if is_match and not (has_changed and self._keeps_changed):
@@ -299,14 +258,11 @@ class Deletion:
         # A running turn may upgrade the state first, so the owner checks the type again.
         state_type = self._selection.criteria.state_type
         arguments = encode_term((state_type,) if state_type else ())
-        parameters = Parameters([self._type, DELETE, self._token, arguments])
-        rows = ", ".join(f"({parameters.add(key, self._shard(key))})" for key in keys)
-        sql = f"""
-            INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
-            SELECT $1, column1, column2, 0, NULL, $2, $3, $4, 0, 0, {self._store.NOW}, 0, ''
-            FROM (VALUES {rows}) AS requests WHERE {{guard}} RETURNING key, id"""
+        shards = {key: self._shard(key) for key in keys}
         self._may_have_requests = True
-        self._open.update(await self._store.write(sql, *parameters))
+        self._open |= await message_table.insert_deletions(
+            self._store, self._type, shards, self._token, arguments
+        )
 
     async def _check_requests(self) -> None:
         """Close the keys whose requests have been handled or have failed."""
@@ -323,17 +279,16 @@ class Deletion:
     async def _withdraw(self, keys: Collection[bytes]) -> None:
         """Remove the requests of `keys`. A request that no longer exists has been handled."""
         requests = {key: id for key in keys if (id := self._open[key])}
-        removed = await messages.discard(self._store, list(requests.values()), messages.Filter())
+        removed = await messages.discard(self._store, list(requests.values()), MessageFilter())
         self._open.update(dict.fromkeys(requests, 0))
         self._count_deleted([key for key, id in requests.items() if id not in removed])
 
     async def _clean_up(self) -> None:
         """Withdraw all requests after an error or an interruption."""
-        sql = "SELECT id FROM _mesh_store_messages WHERE handler = $1 AND signature = $2"
         try:
             await self._withdraw(list(self._open))
-            ids = [id for (id,) in await self._store.select(sql, DELETE, self._token)]
-            await messages.discard(self._store, ids, messages.Filter())
+            ids = await message_table.deletion_ids(self._store, self._token)
+            await messages.discard(self._store, ids, MessageFilter())
         except StoreError as error:
             raise StoreUnavailable(
                 f"{error}. Requests to delete entities may remain. Remove them with `meshc "
@@ -345,16 +300,10 @@ class Deletion:
     async def _delete_rows(self, keys: Sequence[bytes]) -> None:
         tombstones, skipped = await self._tombstones(keys)
         keys = [key for key in keys if key not in skipped]
-        statements = [self._removal("messages", "timer IS NOT NULL", keys)]
-        statements += [self._removal(table, "true", keys) for table in CLEARED_TABLES]
-        for view in await view_catalogue.read(self._store):
-            if view.type == self._type and view.has_table:
-                statements += view_tables.removal(view.id, view.key_type, keys)
-        if rest := [key for key in keys if key not in tombstones]:
-            statements.append(self._removal("states", "true", rest))
-        if tombstones:
-            statements.append(self._replacement(tombstones.values()))
-        if await self._store.write_if((_UNCHANGED_CLAIMS, [self._membership.version]), *statements):
+        age = round(self._membership.age * 1000)
+        if await entity_removal.delete_entities(
+            self._store, self._type, keys, tombstones, age, self._membership.version
+        ):
             self._count_deleted(keys)
 
     async def _tombstones(self, keys: Sequence[bytes]) -> tuple[dict[bytes, StateRow], set[bytes]]:
@@ -377,19 +326,3 @@ class Deletion:
                 if len(replies := Replies(row.replies).encode(self._membership)) > 1:
                     tombstones[row.key] = with_checksum(row._replace(state=None, replies=replies))
         return tombstones, {address[1] for address in loaded.skipped}
-
-    def _removal(self, table: str, condition: str, keys: Sequence[bytes]) -> Statement:
-        parameters = Parameters([self._type])
-        sql = f"""
-            DELETE FROM _mesh_store_{table}
-            WHERE {{guard}} AND type = $1 AND key IN ({parameters.add(*keys)}) AND {condition}"""
-        return sql, parameters
-
-    def _replacement(self, tombstones: Collection[StateRow]) -> Statement:
-        parameters = Parameters([self._type, round(self._membership.age * 1000)])
-        rows = ", ".join(f"({parameters.add(t.key, t.replies, t.checksum)})" for t in tombstones)
-        sql = f"""
-            UPDATE _mesh_store_states SET state = NULL, deleted = 1, replies = column2,
-                checksum = column3, life = {LIFE}, age = $2
-            FROM (VALUES {rows}) AS tombstones WHERE {{guard}} AND type = $1 AND key = column1"""
-        return sql, parameters

@@ -5,7 +5,7 @@ Nodes wait only briefly for a lock, so a large operation is a series of short st
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Final
 
 import trio
@@ -27,11 +27,6 @@ Progress = Callable[[int], None]
 
 It may raise an exception to stop the operation.
 """
-
-
-def has_id(ids: Iterable[int]) -> str:
-    """Return the condition that selects messages by id. `ids` must not be empty."""
-    return f"id IN ({', '.join(map(str, ids))})"
 
 
 async def yield_lock() -> None:

@@ -1,67 +1,29 @@
-"""Counts, lists and upgrades of stored states."""
+"""The known entity types, and upgrades of their stored states."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final, NamedTuple
+from typing import Final
 
 import trio
 
-from meshrt.entities.admin.messages import NO_ARGUMENTS, PENDING, Pending
+from meshrt.entities.admin.messages import NO_ARGUMENTS
 from meshrt.entities.admin.pace import POLL_INTERVAL
 from meshrt.entities.rules.placement import shards_of
-from meshrt.store.interface import REWRITE, StoreUnavailable
-from meshrt.store.tables import MESSAGE_COLUMNS, SqlStore
+from meshrt.store.interface import StoreUnavailable
+from meshrt.store.queries import header, message_table
+from meshrt.store.queries.message_table import Pending
+from meshrt.store.queries.state_table import has_rows, list_states
+from meshrt.store.tables import SqlStore
 
 # The number of rows that an upgrade queues at a time.
 _BATCH: Final = 500
 
 
-class StateCount(NamedTuple):
-    """The number of stored entities of one type that have one state type."""
-
-    type: str
-    state_type: str
-    entities: int
-
-
-class Summary(NamedTuple):
-    """A stored entity without its state. `size` is the size of the state in bytes."""
-
-    key: bytes
-    state_type: str
-    size: int
-
-
-async def count_states(store: SqlStore) -> list[StateCount]:
-    """Return the numbers of stored entities, sorted. This reads the whole table."""
-    sql = """
-        SELECT type, state_type, count(*) FROM _mesh_store_states WHERE state IS NOT NULL
-        GROUP BY type, state_type"""
-    return sorted(store.records(StateCount, await store.select(sql)))
-
-
 async def is_known(store: SqlStore, type: str) -> bool:
     """Return whether a program has hosted `type`, or the store has a state or message of it."""
-    # `view` needs the current schema, and a command also reads the previous one.
-    claims = await store.select("SELECT name FROM _mesh_store_claims")
-    if not set(shards_of(type)).isdisjoint(name for (name,) in claims):
-        return True
-    sql = """
-        SELECT 1 WHERE EXISTS (SELECT 1 FROM _mesh_store_states WHERE type = $1)
-        OR EXISTS (SELECT 1 FROM _mesh_store_messages WHERE type = $1)"""
-    return bool(await store.select(sql, type))
-
-
-async def list_states(
-    store: SqlStore, type: str, after: bytes | None, limit: int, state_type: str = ""
-) -> list[Summary]:
-    """Return the first `limit` entities with a key above `after`, optionally of one state type."""
-    sql = f"""
-        SELECT key, state_type, length(state) FROM _mesh_store_states
-        WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
-        AND $3 IN ('', state_type) ORDER BY key LIMIT $4"""
-    return store.records(Summary, await store.select(sql, type, after or b"", state_type, limit))
+    was_hosted = not set(shards_of(type)).isdisjoint(await header.claim_names(store))
+    return was_hosted or await has_rows(store, type)
 
 
 async def upgrade_states(
@@ -107,21 +69,12 @@ async def _rewrite(
     store: SqlStore, type: str, state_type: str, keys: Sequence[bytes], timeout: float
 ) -> list[Pending]:
     """Queue a request for each row in the range of `keys`, and return those that fail."""
-    ours = "WHERE type = $1 AND handler = $2 AND key BETWEEN $3 AND $4"
-    parameters = type, REWRITE, keys[0], keys[-1]
+    key_range = type, keys[0], keys[-1]
     try:
-        await store.write(
-            f"""INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
-            SELECT type, key, shard, 0, NULL, $2, '', $6, 0, 0, {store.NOW}, 0, ''
-            FROM _mesh_store_states WHERE type = $1 AND key BETWEEN $3 AND $4
-            AND $5 IN ('', state_type) AND state IS NOT NULL AND {{guard}}""",
-            *parameters,
-            state_type,
-            NO_ARGUMENTS,
-        )
+        await message_table.insert_rewrites(store, *key_range, state_type, NO_ARGUMENTS)
         waiting, due = -1, 0.0
         while True:
-            pending = store.records(Pending, await store.select(f"{PENDING} {ours}", *parameters))
+            pending = await message_table.read_rewrites(store, *key_range)
             before, waiting = waiting, sum(request.attempts == 0 for request in pending)
             if not waiting:
                 return sorted(pending, key=lambda request: request.key)
@@ -136,4 +89,4 @@ async def _rewrite(
     finally:
         with trio.move_on_after(timeout) as scope:
             scope.shield = True
-            await store.write(f"DELETE FROM _mesh_store_messages {ours} AND {{guard}}", *parameters)
+            await message_table.delete_rewrites(store, *key_range)

@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from meshrt.entities.rules.failure_log import key_text
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import Entry, History
-from meshrt.entities.schemas.search import MESSAGE_TABLES, SOURCES, Search, limited_to, types_of
+from meshrt.entities.schemas.search import SOURCES, Search, limited_to, types_of
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import check_owner, check_unrecorded, hosted_types
 from meshrt.schema.difference import Difference
@@ -132,7 +132,7 @@ class Check:
         }
         places: dict[Location, list[Evidence]] = {}
         for is_message in (True, False):
-            sources = [item for item in SOURCES if (item.table in MESSAGE_TABLES) == is_message]
+            sources = [item for item in SOURCES if item.rows.has_messages == is_message]
             results = yield from self.search.find(items, sources)
             for item in sorted(results):
                 if example := results[item]:

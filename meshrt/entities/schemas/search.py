@@ -25,58 +25,8 @@ from meshrt.store.interface import (
     StateRow,
     StoreFailure,
 )
-from meshrt.store.statements import Parameters
-from meshrt.store.tables import STATE_COLUMNS, SqlStore
-
-# The size of a page. Reading it stalls the node's processes for a few dozen milliseconds.
-_PAGE_ROWS: Final = 2000
-_PAGE_BYTES: Final = 256 << 10
-
-# With more evidence than this, the database returns every row.
-_MAX_CONDITIONS: Final = 32
-
-_END_OF_PAGE: Final = f"""
-SELECT number, {{order}} FROM (
-    SELECT {{order}}, count(*) OVER earlier AS number, sum(size) OVER earlier - size AS start
-    FROM (
-        SELECT {{order}}, coalesce(length({{data}}), 0) AS size FROM {{table}} WHERE {{scope}}
-        ORDER BY {{order}} LIMIT {_PAGE_ROWS}
-    ) AS page WINDOW earlier AS (ORDER BY {{order}} ROWS UNBOUNDED PRECEDING)
-) AS summed WHERE start < {_PAGE_BYTES} ORDER BY number DESC LIMIT 1"""
-
-
-class Table(NamedTuple):
-    """A table whose rows have a checksum.
-
-    Attributes:
-        row: The class of the rows, whose fields `columns` selects.
-        data: The column with the serialized values.
-        order: The columns that follow `type` in an index, and that identify a row.
-        scope: The condition of that index.
-    """
-
-    name: str
-    row: type[Any]
-    columns: str
-    data: str
-    order: str
-    scope: str = "true"
-
-
-STATES: Final = Table("_mesh_store_states", StateRow, STATE_COLUMNS, "state", "key")
-
-# `meshc compat` also reads the earlier schemas of the store, which lack three columns.
-_MESSAGES: Final = (
-    "_mesh_store_messages",
-    Message,
-    f"{', '.join(Message._fields[:-4])}, 0 AS sent, 0 AS crashes, '' AS trace, id",
-    "arguments",
-)
-MESSAGE_TABLES: Final = (
-    Table(*_MESSAGES, "shard, key, id", "due <= 0"),
-    Table(*_MESSAGES, "key, due, id", "due > 0"),
-)
-"""The casts and the timers. A cast that fails becomes a timer, so the casts come first."""
+from meshrt.store.queries import row_pages
+from meshrt.store.tables import SqlStore
 
 Contents = tuple[Sequence[Fact], Sequence[bytes]]
 """The facts of a row that are not inside of a term, and its serialized terms."""
@@ -86,18 +36,15 @@ class Source(NamedTuple):
     """The rows of a table in which evidence can occur.
 
     Attributes:
-        condition: The SQL condition that selects them.
+        rows: If they have names, those equal `Evidence.name` unless its kind is a value.
         kinds: The kinds of evidence that they can have.
         read: A function that returns the contents of an intact row.
-        name_column: The column that equals `Evidence.name` unless the kind is a value, or "".
         has_runs: Whether the source applies to the types of workflows instead of the others.
     """
 
-    table: Table
-    condition: str
+    rows: row_pages.RowSet
     kinds: frozenset[str]
     read: Callable[[Any], Contents]
-    name_column: str = ""
     has_runs: bool = False
 
 
@@ -109,14 +56,12 @@ def _read_state(row: StateRow) -> Contents:
     return [(ENTITY, "", ""), (STATE, row.state_type, "")], [row.state or b""]
 
 
-_IS_CAST: Final = f"handler NOT IN ('{REWRITE}', '{DELETE}')"
-
 SOURCES: Final = [
     *(
-        Source(table, _IS_CAST, VALUE_KINDS | {ENTITY, MESSAGE}, _read_message, "handler")
-        for table in MESSAGE_TABLES
+        Source(rows, VALUE_KINDS | {ENTITY, MESSAGE}, _read_message)
+        for rows in row_pages.messages_except(REWRITE, DELETE)
     ),
-    Source(STATES, "state IS NOT NULL", VALUE_KINDS | {ENTITY, STATE}, _read_state, "state_type"),
+    Source(row_pages.states(), VALUE_KINDS | {ENTITY, STATE}, _read_state),
 ]
 """All sources. Values move from messages into states, so the search follows that order.
 
@@ -199,61 +144,34 @@ class Search:
         for source in sources:
             if source.has_runs != type_.startswith(WORKFLOW_PREFIX):
                 continue
-            after: Sequence[Any] = ()
+            page = row_pages.Page()
             while relevant := [item for item in evidence if item.kind in source.kinds]:
-                rows, after = yield partial(self._read_page, source, type_, relevant, after)
+                page = yield partial(self._read_page, source, type_, relevant, page.end)
+                self._rows += page.scanned
                 examples: dict[frozenset[Fact], bytes] = {}
-                for row in filter(is_intact, rows):
+                for row in filter(is_intact, page.rows):
                     facts, terms = source.read(row)
                     row_facts = frozenset(facts).union(*map(reader.facts_of, terms))
                     examples.setdefault(row_facts, row.key)
                 for row_facts, key in examples.items():
                     for fact in sorted(row_facts, key=repr):
                         visit(fact, (type_, key))
-                if not after:
+                if not page.end:
                     break
                 self._progress(type_, self._rows)
 
     async def _read_page(
-        self, source: Source, type_: str, evidence: Sequence[Evidence], after: Sequence[Any]
-    ) -> tuple[list[Any], Sequence[Any]]:
-        """Return the candidate rows of a page, and the end of that page or `()` if it is empty."""
-        store, table, parameters = self._store, source.table, Parameters([type_])
-        scope = f"type = $1 AND {table.scope}"
-        if after:
-            scope += f" AND ({table.order}) > ({parameters.add(*after)})"
-        sql = _END_OF_PAGE.format(table=table.name, order=table.order, data=table.data, scope=scope)
+        self, source: Source, type_: str, evidence: Sequence[Evidence], after: Sequence[object]
+    ) -> row_pages.Page:
+        """Return the next page of the rows that may have any of `evidence`."""
+        parts = {_part_of(item) for item in evidence if item.kind in VALUE_KINDS}
+        names = {item.name for item in evidence if item.kind not in VALUE_KINDS}
         try:
-            if not (ends := await store.select(sql, *parameters)):
-                return [], ()
-            count, *end = ends[0]
-            sql = f"""
-                SELECT {table.columns} FROM {table.name} AS candidate
-                WHERE {scope} AND ({table.order}) <= ({parameters.add(*end)})
-                AND ({self._may_match(source, evidence, parameters)}) AND {source.condition}"""
-            rows = await store.select_records(table.row, sql, *parameters)
+            return await row_pages.read_page(self._store, source.rows, type_, after, names, parts)
         except StoreFailure as error:
             # Another attempt would fail too, and `MESH_SCHEMA_CHECK=warn` must get past it.
             self.failures[type_] = str(error)
-            return [], ()
-        self._rows += count
-        return rows, end
-
-    def _may_match(
-        self, source: Source, evidence: Sequence[Evidence], parameters: Parameters
-    ) -> str:
-        """Return a condition that every row with any of `evidence` meets."""
-        parts = {_part_of(item) for item in evidence if item.kind in VALUE_KINDS}
-        names = {item.name for item in evidence if item.kind not in VALUE_KINDS}
-        is_selective = "" not in parts | names and (source.name_column or not names)
-        if not is_selective or len(parts) + len(names) > _MAX_CONDITIONS:
-            return "true"
-        conditions = [f"{source.name_column} = {parameters.add(name)}" for name in sorted(names)]
-        conditions += [
-            self._store.CONTAINS.format(data=source.table.data, part=parameters.add(part.encode()))
-            for part in sorted(parts)
-        ]
-        return " OR ".join(conditions)
+            return row_pages.Page()
 
 
 def _part_of(evidence: Evidence) -> str:

@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Final
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import hosted_types, stored_types
 from meshrt.schema.model import Schema
+from meshrt.store.queries import state_table
 from meshrt.store.tables import SqlStore
-
-# The limit bounds the time if there are many tombstones.
-_HAS_STATE: Final = """
-SELECT 1 FROM (SELECT deleted FROM _mesh_store_states WHERE type = $1 LIMIT 1000) AS first_rows
-WHERE deleted = 0 LIMIT 1"""
 
 
 def unhosted_types(store: SqlStore, history: History, build: Schema) -> Task[list[str]]:
@@ -29,7 +24,7 @@ def abandoned_types(store: SqlStore, history: History, build: Schema) -> Task[li
     previous = next((schema for schema in schemas if _names(schema) & _names(build)), build)
     abandoned = []
     for type_ in sorted(hosted_types(previous).keys() - _hosted(history, build)):
-        if (yield partial(store.select, _HAS_STATE, type_)):
+        if (yield partial(state_table.has_state, store, type_)):
             abandoned.append(type_.removeprefix(WORKFLOW_PREFIX))
     return abandoned
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from functools import partial
-from typing import Final, NamedTuple
+from typing import Final
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader
@@ -19,21 +19,10 @@ from meshrt.schema.evidence import MESSAGE, RUN, STATE, STRUCT, VARIANT, Evidenc
 from meshrt.schema.model import Definition, Endpoint, Entity, Schema
 from meshrt.schema.renames import rename_advice, short_name
 from meshrt.store.interface import INTERNAL_PREFIX, NEVER, Address
+from meshrt.store.queries import state_table
 from meshrt.store.tables import SqlStore
 
-# A loose index scan, as in `store.tables`.
-_STATE_TYPES: Final = """
-WITH RECURSIVE types (type) AS (
-    SELECT min(type) FROM _mesh_store_states UNION ALL
-    SELECT (SELECT min(type) FROM _mesh_store_states WHERE type > types.type) FROM types
-    WHERE type IS NOT NULL)
-SELECT type FROM types WHERE type IS NOT NULL"""
-
 _EVERYTHING: Final = [Evidence(kind) for kind in (STATE, MESSAGE, RUN, STRUCT, VARIANT)]
-
-
-class _TypeRow(NamedTuple):
-    type: str
 
 
 def hosted_types(schema: Schema) -> dict[str, Entity | Endpoint]:
@@ -44,7 +33,7 @@ def hosted_types(schema: Schema) -> dict[str, Entity | Endpoint]:
 
 def stored_types(store: SqlStore) -> Task[set[str]]:
     """Return the programs' types that have states or stored messages. This reads only indexes."""
-    stored = {row.type for row in (yield partial(store.select_records, _TypeRow, _STATE_TYPES))}
+    stored: set[str] = yield partial(state_table.entity_types, store)
     stored.update(queue.type for queue in (yield partial(store.due_queues, NEVER)))
     # The runtime defines its own types, among them a workflow for each clustered function.
     return {

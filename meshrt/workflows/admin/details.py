@@ -5,10 +5,11 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.admin import messages
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.interface import Address, JournalRow, Message, StoreUnavailable
+from meshrt.store.queries import message_table, run_index
+from meshrt.store.queries.message_table import Pending
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin.runs import StoredRun, find_run
@@ -47,7 +48,7 @@ class Details(NamedTuple):
     entries: dict[int, Entry | None]
     length: int
     signals: list[UnreadSignal]
-    children: list[queries.IndexedRun]
+    children: list[run_index.IndexedRun]
     has_more_children: bool = False
 
 
@@ -97,13 +98,10 @@ async def unread_signals(
     return [UnreadSignal(name, _data(row)) for row, name in rows]
 
 
-async def casts(store: SqlStore, address: Address, limit: int = 100) -> list[messages.Pending]:
+async def casts(store: SqlStore, address: Address, limit: int = 100) -> list[Pending]:
     """Return the first stored requests that a program or an operator has sent to a run."""
-    sql = f"""
-        {messages.PENDING} WHERE due <= 0 AND type = $1 AND shard = $2 AND key = $3
-        AND handler IN ('start', 'signal', 'cancel', 'resume') ORDER BY id LIMIT $4"""
-    parameters = address[0], shard_of(*address), address[1], limit
-    return await store.select_records(messages.Pending, sql, *parameters)
+    handlers = "start", "signal", "cancel", "resume"
+    return await message_table.casts_for(store, address, shard_of(*address), handlers, limit)
 
 
 def error_of(entry: Entry) -> str:
@@ -117,7 +115,7 @@ def error_of(entry: Entry) -> str:
     return "the reason cannot be read"
 
 
-def arguments_of(cast: messages.Pending | Message) -> tuple[Any, ...] | None:
+def arguments_of(cast: Pending | Message) -> tuple[Any, ...] | None:
     """Invert `client.message_to`, or return None if the arguments are damaged."""
     with suppress(UnreadableState):
         match decode_term(cast.arguments):
@@ -157,10 +155,10 @@ def _data(row: JournalRow) -> bytes | None:
         return None
 
 
-async def _children(store: SqlStore, record: Record, limit: int) -> list[queries.IndexedRun]:
-    children: list[queries.IndexedRun] = []
+async def _children(store: SqlStore, record: Record, limit: int) -> list[run_index.IndexedRun]:
+    children: list[run_index.IndexedRun] = []
     after = "", b""
-    while len(children) < limit and (page := await queries.children(store, record.uid, after)):
+    while len(children) < limit and (page := await run_index.children(store, record.uid, after)):
         children += page
         after = page[-1].type, page[-1].key
     return children[:limit]

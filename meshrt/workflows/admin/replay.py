@@ -14,6 +14,7 @@ from meshrt.entities.admin import messages
 from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.entities.admin.pace import BATCH
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.store.queries.message_table import MessageFilter, Pending
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
@@ -69,7 +70,7 @@ class Checker:
     async def verdicts(self) -> AsyncGenerator[Verdict, None]:
         """Check each stored start and signal, and each unfinished run."""
         # The casts come first, so that the scan of the runs sees any that is handled in between.
-        async for page in messages.scan(self._store, messages.Filter()):
+        async for page in messages.scan(self._store, MessageFilter()):
             ids = [
                 match.id
                 for match in page
@@ -85,7 +86,7 @@ class Checker:
                 self.runs += 1
                 yield Verdict(run.workflow, run.id, await self._check_advancing(run))
 
-    def _check_cast(self, cast: messages.Pending) -> list[Problem]:
+    def _check_cast(self, cast: Pending) -> list[Problem]:
         if (workflow := WORKFLOWS.get(cast.type)) is None:
             return [_unknown_workflow(cast.type)]
         match cast.handler, details.arguments_of(cast):

@@ -15,8 +15,9 @@ from meshrt.entities.admin import messages
 from meshrt.entities.admin.pace import BATCH, POLL_INTERVAL, Progress, yield_lock
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.store.interface import Address
-from meshrt.store.statements import Parameters
-from meshrt.store.tables import MESSAGE_COLUMNS, SqlStore
+from meshrt.store.queries import message_table
+from meshrt.store.queries.message_table import MessageFilter
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.runs import StoredRun, find_runs, id_of
 from meshrt.workflows.rules.record import LANES, OFFERED, RUNNING
@@ -50,17 +51,11 @@ async def send(
     """Store a request for each of at most `BATCH` runs at once. Return the runs by message id."""
     if not addresses:
         return {}
-    parameters, rows = Parameters(), []
-    for type_, key in addresses:
-        cast = with_checksum(client.message_to((type_, id_of(key)), handler, arguments))
-        fields = parameters.add(cast.type, cast.key, cast.shard, cast.arguments)
-        rows.append(f"({fields}, {cast.checksum})")
-    sql = f"""
-        INSERT INTO _mesh_store_messages ({MESSAGE_COLUMNS})
-        SELECT column1, column2, column3, 0, NULL, {parameters.add(handler)}, '', column4, 0,
-            column5, {store.NOW}, 0, ''
-        FROM (VALUES {", ".join(rows)}) AS requests WHERE {{guard}} RETURNING id, type, key"""
-    requests = {id_: (type_, key) for id_, type_, key in await store.write(sql, *parameters)}
+    casts = [
+        with_checksum(client.message_to((type_, id_of(key)), handler, arguments))
+        for type_, key in addresses
+    ]
+    requests = await message_table.insert_casts(store, handler, casts)
     await yield_lock()
     return requests
 
@@ -80,7 +75,7 @@ async def await_outcomes(
             pending = await messages.read(store, left)
             errors = {message.id: message.error for message in pending if message.attempts}
             # A request that is retried could take effect at a time that surprises the operator.
-            removed = await messages.discard(store, list(errors), messages.Filter())
+            removed = await messages.discard(store, list(errors), MessageFilter())
             outcomes.errors.update((requests[id_], errors[id_]) for id_ in sorted(removed))
             waiting = {message.id for message in pending if not message.attempts}
             done = [id_ for id_ in left if id_ not in waiting]

@@ -17,7 +17,7 @@ from meshrt.entities.admin.pace import BATCH, PAGE
 from meshrt.entities.rules.checksums import MISMATCH, is_intact
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.interface import Address, StateRow, encode_key
-from meshrt.store.statements import Parameters
+from meshrt.store.queries import header, run_lists
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.rules.record import FINISHED, PUBLIC_STATES, TYPE_PREFIX, Record
 
@@ -25,11 +25,6 @@ STATUSES: Final = ("queued", "running", "waiting", "blocked", "completed", "canc
 """The values of `PUBLIC_STATES`, in the order in which a run passes them."""
 
 UNFINISHED: Final = tuple(status for status in STATUSES if status not in FINISHED)
-
-# The first schema that has runs. A command also reads the earlier ones.
-_FIRST_SCHEMA: Final = 3
-
-_SELECT: Final = "SELECT since, type, key, state FROM _mesh_store_runs AS run"
 
 
 class Count(NamedTuple):
@@ -125,40 +120,21 @@ class Filter(NamedTuple):
     after: int | None = None
     error: str = ""
 
-    def condition(self, store: SqlStore, parameters: Parameters) -> str:
-        """Return the SQL condition for the candidates, and add its values to `parameters`."""
-        add, parts = parameters.add, ["true"]
-        if self.workflow:
-            parts.append(f"type = {add(TYPE_PREFIX + self.workflow)}")
-        if self.statuses:
-            states = [state for state, status in PUBLIC_STATES.items() if status in self.statuses]
-            parts.append(f"state IN ({', '.join(map(repr, states))})")
-        if self.prefix:
-            # The byte 255 does not occur in UTF-8.
-            start = encode_key(self.prefix)
-            parts.append(f"key >= {add(start)} AND key < {add(start + bytes([255]))}")
-        if self.before is not None:
-            parts.append(f"since < {add(self.before)}")
-        if self.after is not None:
-            parts.append(f"since >= {add(self.after)}")
-        if self.error:
-            has_text = store.CONTAINS.format(data="entity.state", part=add(self.error.encode()))
-            parts.append(
-                f"""(SELECT {has_text} FROM _mesh_store_states AS entity
-                WHERE entity.type = run.type AND entity.key = run.key)"""
-            )
-        return " AND ".join(parts)
+    def for_index(self) -> run_lists.RunFilter:
+        """Return the conditions that select the candidates."""
+        states = [state for state, status in PUBLIC_STATES.items() if status in self.statuses]
+        return run_lists.RunFilter(
+            type=TYPE_PREFIX + self.workflow if self.workflow else "",
+            states=states if self.statuses else None,
+            prefix=encode_key(self.prefix) if self.prefix else b"",
+            before=self.before,
+            after=self.after,
+            content=self.error,
+        )
 
     def accepts(self, run: StoredRun) -> bool:
         """Return whether a candidate matches, now that its record has been read."""
         return self.error in run.error and (not self.statuses or run.status in self.statuses)
-
-
-class _IndexRow(NamedTuple):
-    since: int
-    type: str
-    key: bytes
-    state: str
 
 
 def id_of(key: bytes) -> str:
@@ -173,32 +149,24 @@ def address_of(workflow: str, id: str) -> Address:
 
 async def workflow_names(store: SqlStore) -> list[str]:
     """Return the workflows that a program has hosted, or that have a run or a stored request."""
-    if store.version < _FIRST_SCHEMA:
+    if not run_lists.has_run_index(store):
         return []
-    claims = await store.select("SELECT name FROM _mesh_store_claims")
-    types = {str(name).partition(":")[2].rpartition(":")[0] for (name,) in claims}
+    types = {name.partition(":")[2].rpartition(":")[0] for name in await header.claim_names(store)}
     types.update(queue.type for queue in await store.due_queues(0))
-    after = ""
-    # This skips from one type to the next, instead of reading the whole index.
-    sql = f"{_SELECT} WHERE type > $1 ORDER BY type, key LIMIT 1"
-    while rows := await _candidates(store, sql, after):
-        types.add(after := rows[0].type)
+    types.update(await run_lists.run_types(store))
     names = sorted(types)
     return [name.removeprefix(TYPE_PREFIX) for name in names if name.startswith(TYPE_PREFIX)]
 
 
 async def count_runs(store: SqlStore, criteria: Filter | None = None) -> list[Count]:
     """Return the numbers of runs by workflow and status. This reads all entries that match."""
-    criteria, parameters = criteria or Filter(), Parameters()
+    criteria = criteria or Filter()
     counts: Counter[tuple[str, str]] = Counter()
     if criteria.error:
         async for page in scan(store, criteria):
             counts.update((run.workflow, run.status) for run in page)
-    elif store.version >= _FIRST_SCHEMA:
-        sql = f"""
-            SELECT type, state, count(*) FROM _mesh_store_runs
-            WHERE {criteria.condition(store, parameters)} GROUP BY state, type"""
-        for type_, state, runs in store.records(Count, await store.select(sql, *parameters)):
+    else:
+        for type_, state, runs in await run_lists.count(store, criteria.for_index()):
             counts[type_.removeprefix(TYPE_PREFIX), PUBLIC_STATES.get(state, state)] += runs
     return [Count(*group, runs) for group, runs in sorted(counts.items())]
 
@@ -214,12 +182,7 @@ async def list_runs(
     # A string that many records have outside of their errors must not cause many small pages.
     size = max(limit, PAGE) if criteria.error else limit
     while len(runs) < limit:
-        parameters = Parameters()
-        sql = f"{_SELECT} WHERE {criteria.condition(store, parameters)}"
-        if after is not None:
-            sql += f" AND (since, type, key) < ({parameters.add(*after)})"
-        sql += f" ORDER BY since DESC, type DESC, key DESC LIMIT {size}"
-        rows = await _candidates(store, sql, *parameters)
+        rows = await run_lists.latest_first(store, criteria.for_index(), after, size)
         for start in range(0, len(rows), BATCH):
             if len(runs) < limit:
                 runs += filter(criteria.accepts, await _load(store, rows[start : start + BATCH]))
@@ -237,9 +200,7 @@ async def scan(store: SqlStore, criteria: Filter) -> AsyncGenerator[list[StoredR
     after: Address = ("", b"")
     size = PAGE
     while True:
-        parameters = Parameters(after)
-        sql = f"{_SELECT} WHERE (type, key) > ($1, $2) AND {criteria.condition(store, parameters)}"
-        rows = await _candidates(store, f"{sql} ORDER BY type, key LIMIT {size}", *parameters)
+        rows = await run_lists.by_address(store, criteria.for_index(), after, size)
         for start in range(0, len(rows), BATCH):
             yield [*filter(criteria.accepts, await _load(store, rows[start : start + BATCH]))]
         if len(rows) < size:
@@ -254,22 +215,10 @@ async def find_run(store: SqlStore, address: Address) -> StoredRun | None:
 
 async def find_runs(store: SqlStore, addresses: Sequence[Address]) -> list[StoredRun]:
     """Return those of a few hundred runs that exist."""
-    rows: list[_IndexRow] = []
-    for type_ in dict.fromkeys(type_ for type_, _ in addresses):
-        parameters = Parameters([type_])
-        keys = parameters.add(*(key for other, key in addresses if other == type_))
-        sql = f"{_SELECT} WHERE type = $1 AND key IN ({keys})"
-        rows += await _candidates(store, sql, *parameters)
-    return await _load(store, rows)
+    return await _load(store, await run_lists.find(store, addresses))
 
 
-async def _candidates(store: SqlStore, sql: str, *parameters: object) -> list[_IndexRow]:
-    if store.version < _FIRST_SCHEMA:
-        return []
-    return await store.select_records(_IndexRow, sql, *parameters)
-
-
-async def _load(store: SqlStore, rows: Sequence[_IndexRow]) -> list[StoredRun]:
+async def _load(store: SqlStore, rows: Sequence[run_lists.ListedRun]) -> list[StoredRun]:
     """Return the runs that still exist, in the order of `rows`."""
     states: dict[Address, StateRow] = {}
     addresses = [(row.type, row.key) for row in rows]
@@ -281,7 +230,7 @@ async def _load(store: SqlStore, rows: Sequence[_IndexRow]) -> list[StoredRun]:
     return [_run(row, state) for row, state in pairs if state and state.state is not None]
 
 
-def _run(row: _IndexRow, state: StateRow) -> StoredRun:
+def _run(row: run_lists.ListedRun, state: StateRow) -> StoredRun:
     try:
         if not is_intact(state):
             raise UnreadableState(MISMATCH)

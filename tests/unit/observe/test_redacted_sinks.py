@@ -10,7 +10,6 @@ import pytest
 
 from meshc.cli.output.reports import message_row
 from meshrt import log
-from meshrt.entities.admin.messages import Pending
 from meshrt.entities.rules.failure_log import entity_name
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.serialization import encode_term
@@ -25,6 +24,7 @@ from meshrt.process.core.run_state import clear_run_state
 from meshrt.program.startup import run
 from meshrt.python.convert import Mismatch, wrong
 from meshrt.store.interface import encode_key
+from meshrt.store.queries.message_table import Pending
 from meshrt.system.redaction import abbreviate, redact
 from meshrt.terms.primitives import PidTriple
 from meshrt.testing.diff import difference

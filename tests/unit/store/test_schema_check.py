@@ -18,7 +18,7 @@ from meshrt.entities.admission import BuildRefused, Candidate, Round
 from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import encode_term
-from meshrt.entities.schemas import search, step
+from meshrt.entities.schemas import step
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.schemas.tasks import Rounds, Task, complete
@@ -37,6 +37,7 @@ from meshrt.store.interface import (
     encode_key,
 )
 from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import row_pages
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.terms.codec import LIST, RETIRED_FIELDS, STRUCT, VARIANT
@@ -179,7 +180,7 @@ def site(
     request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[Site]:
     """Provide an empty store whose searches take several pages."""
-    monkeypatch.setattr(search, "_END_OF_PAGE", search._END_OF_PAGE.replace("2000", "2"))
+    monkeypatch.setattr(row_pages, "_END_OF_PAGE", row_pages._END_OF_PAGE.replace("2000", "2"))
     add_sources()
     is_sqlite = request.param == "sqlite"
     url = f"sqlite:{tmp_path}/s.db" if is_sqlite else request.getfixturevalue("postgres")

@@ -21,9 +21,10 @@ from meshrt.observe.tracing.spans import CLIENT, CURRENT, FINISHED, Span, parse_
 from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.std import entity
+from meshrt.store.queries import run_index
 from meshrt.values import Err, Panic
 from meshrt.values.structs.workflows import Signal
-from meshrt.workflows import api, instrument, logs, queries, spans
+from meshrt.workflows import api, instrument, logs, spans
 from meshrt.workflows.admin.dashboard import reply_to
 from meshrt.workflows.definition import TailCall, define_step, define_workflow
 from meshrt.workflows.registry import Workflow
@@ -177,7 +178,7 @@ def test_metrics_count_runs_steps_and_mismatches(monkeypatch: pytest.MonkeyPatch
         while not await census._count_page(runtime.sandbox().store):
             pass
 
-    monkeypatch.setattr(queries, "_COUNT_PAGE_SIZE", 2)
+    monkeypatch.setattr(run_index, "_COUNT_PAGE_SIZE", 2)
     mailing = workflow("mailing", step("mail", lambda _me: None, rate=1))
     failing = workflow("failing", step("crash", crash, retries=0))
     waiting = workflow("waiting", lambda me: api.receive(me, GO, DAY))

@@ -1,0 +1,118 @@
+"""The queries with which a member finds and counts runs. A state is a `RunRow.state`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from meshrt.store.statements import literals
+from meshrt.store.tables import SqlStore
+
+PAGE_SIZE: Final = 256
+"""The maximum number of runs that a paged query returns."""
+
+# The number of rows of the index that one query counts.
+_COUNT_PAGE_SIZE: Final = 2000
+
+
+_SELECT: Final = "SELECT type, key, since, member FROM _mesh_store_runs"
+
+_IS_OWNER: Final = "(SELECT owner FROM _mesh_store_claims WHERE name = shard) = $1"
+
+
+class IndexedRun(NamedTuple):
+    """A run, with the fields of `RunRow`."""
+
+    type: str
+    key: bytes
+    since: int
+    member: int
+
+
+class RunCount(NamedTuple):
+    """The number of runs in a shard, and their earliest `since`."""
+
+    type: str
+    shard: str
+    runs: int
+    since: int
+
+
+class Position(NamedTuple):
+    """The fields of `RunRow` by which the runs with one state are ordered."""
+
+    type: str
+    since: int
+    key: bytes
+
+
+class Lane(NamedTuple):
+    """The runs of one entity type that have one state."""
+
+    type: str
+    state: str
+
+
+def _one_of(states: Sequence[str]) -> str:
+    return f"state IN ({literals(states)})"
+
+
+async def lanes(store: SqlStore, states: Sequence[str]) -> list[Lane]:
+    """Return the lanes of `states` that have a run, on any member."""
+    sql = f"SELECT type, state FROM _mesh_store_runs WHERE {_one_of(states)} GROUP BY state, type"
+    return await store.select_records(Lane, sql)
+
+
+async def waiting_runs(
+    store: SqlStore, member: int, lane: tuple[str, str], after: tuple[int, bytes]
+) -> list[IndexedRun]:
+    """Return the next page of a lane in the member's shards, ordered by `since` and `key`."""
+    sql = f"""
+        {_SELECT} WHERE type = $2 AND state = $3 AND (since, key) > ($4, $5) AND {_IS_OWNER}
+        ORDER BY since, key LIMIT {PAGE_SIZE}"""
+    runs = await store.select_records(IndexedRun, sql, member, *lane, *after)
+    return sorted(runs, key=lambda run: (run.since, run.key))
+
+
+async def first_runs(store: SqlStore, state: str) -> list[IndexedRun]:
+    """Return the first page of the runs in a state, on any member."""
+    sql = f"{_SELECT} WHERE {_one_of([state])} ORDER BY type, since, key LIMIT {PAGE_SIZE}"
+    return await store.select_records(IndexedRun, sql)
+
+
+async def runs_without_member(store: SqlStore, state: str) -> list[IndexedRun]:
+    """Return all runs in a state whose `member` does not exist."""
+    is_lost = "member NOT IN (SELECT id FROM _mesh_store_members)"
+    sql = f"{_SELECT} WHERE {_one_of([state])} AND {is_lost}"
+    return await store.select_records(IndexedRun, sql)
+
+
+async def owns_run(store: SqlStore, member: int, states: Sequence[str]) -> bool:
+    """Return whether the member's shards have a run in one of `states`."""
+    sql = f"SELECT 1 FROM _mesh_store_runs WHERE {_one_of(states)} AND {_IS_OWNER} LIMIT 1"
+    return bool(await store.select(sql, member))
+
+
+async def count_page(
+    store: SqlStore, state: str, after: Position | None
+) -> tuple[list[RunCount], Position | None]:
+    """Count a page of the runs in a state. Also return the next page's `after`, or None."""
+    order = "ORDER BY type, since, key"
+    rest = f"WHERE state = $1 AND (type, since, key) > ($2, $3, $4) {order}"
+    parameters = state, *(after or ("", 0, b""))
+    page = f"SELECT type, shard, since FROM _mesh_store_runs {rest} LIMIT {_COUNT_PAGE_SIZE}"
+    sql = f"SELECT type, shard, count(*), min(since) FROM ({page}) AS page GROUP BY type, shard"
+    counts = store.records(RunCount, await store.select(sql, *parameters))
+    if sum(count.runs for count in counts) < _COUNT_PAGE_SIZE:
+        return counts, None
+    sql = f"{_SELECT} {rest} LIMIT 1 OFFSET {_COUNT_PAGE_SIZE - 1}"
+    last = await store.select_records(IndexedRun, sql, *parameters)
+    return counts, next((Position(run.type, run.since, run.key) for run in last), None)
+
+
+async def children(store: SqlStore, uid: str, after: tuple[str, bytes]) -> list[IndexedRun]:
+    """Return the next page of the unfinished runs that a run has started, by type and key."""
+    sql = f"""
+        {_SELECT} WHERE parent <> '' AND parent = $1 AND (type, key) > ($2, $3)
+        ORDER BY type, key LIMIT {PAGE_SIZE}"""
+    return await store.select_records(IndexedRun, sql, uid, *after)

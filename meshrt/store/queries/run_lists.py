@@ -1,0 +1,134 @@
+"""The queries with which an operator selects runs. They also accept a schema without runs."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from meshrt.store.interface import Address
+from meshrt.store.statements import Parameters, literals
+from meshrt.store.tables import SqlStore
+
+# The first schema that has runs. A command also reads the earlier ones.
+_FIRST_SCHEMA: Final = 3
+
+_SELECT: Final = "SELECT since, type, key, state FROM _mesh_store_runs AS run"
+
+
+class ListedRun(NamedTuple):
+    """A run, with the fields of `RunRow`."""
+
+    since: int
+    type: str
+    key: bytes
+    state: str
+
+
+class RunTotal(NamedTuple):
+    """The number of runs of one entity type that have one state."""
+
+    type: str
+    state: str
+    runs: int
+
+
+class RunFilter(NamedTuple):
+    """The conditions that a `RunRow` must all meet. Each default matches every run.
+
+    Attributes:
+        prefix: The start of an encoded string key.
+        before, after: Bounds of `since`. Only `after` is inclusive.
+        content: A string that occurs in the serialized state of the run's entity.
+    """
+
+    type: str = ""
+    states: Sequence[str] | None = None
+    prefix: bytes = b""
+    before: int | None = None
+    after: int | None = None
+    content: str = ""
+
+
+def has_run_index(store: SqlStore) -> bool:
+    """Return whether the schema of an open store can hold runs."""
+    return store.version >= _FIRST_SCHEMA
+
+
+async def run_types(store: SqlStore) -> list[str]:
+    """Return the entity types that have a run, with one statement for each."""
+    types: list[str] = []
+    # This skips from one type to the next, instead of reading the whole index.
+    sql = f"{_SELECT} WHERE type > $1 ORDER BY type, key LIMIT 1"
+    while rows := await _select(store, sql, types[-1] if types else ""):
+        types.append(rows[0].type)
+    return types
+
+
+async def count(store: SqlStore, criteria: RunFilter) -> list[RunTotal]:
+    """Count the matching runs by reading their index entries. `criteria` must have no `content`."""
+    if not has_run_index(store):
+        return []
+    parameters = Parameters()
+    sql = f"""
+        SELECT type, state, count(*) FROM _mesh_store_runs
+        WHERE {_condition(store, criteria, parameters)} GROUP BY state, type"""
+    return store.records(RunTotal, await store.select(sql, *parameters))
+
+
+async def latest_first(
+    store: SqlStore, criteria: RunFilter, after: tuple[int, str, bytes] | None, limit: int
+) -> list[ListedRun]:
+    """Return `limit` matching runs that follow `after`, by descending `since`, type and key."""
+    parameters = Parameters()
+    sql = f"{_SELECT} WHERE {_condition(store, criteria, parameters)}"
+    if after is not None:
+        sql += f" AND (since, type, key) < ({parameters.add(*after)})"
+    sql += f" ORDER BY since DESC, type DESC, key DESC LIMIT {limit}"
+    return await _select(store, sql, *parameters)
+
+
+async def by_address(
+    store: SqlStore, criteria: RunFilter, after: Address, limit: int
+) -> list[ListedRun]:
+    """Return `limit` matching runs that follow `after`, by type and key."""
+    parameters = Parameters(after)
+    sql = f"{_SELECT} WHERE (type, key) > ($1, $2) AND {_condition(store, criteria, parameters)}"
+    return await _select(store, f"{sql} ORDER BY type, key LIMIT {limit}", *parameters)
+
+
+async def find(store: SqlStore, addresses: Sequence[Address]) -> list[ListedRun]:
+    """Return those of a few hundred runs that exist."""
+    rows: list[ListedRun] = []
+    for type_ in dict.fromkeys(type_ for type_, _ in addresses):
+        parameters = Parameters([type_])
+        keys = parameters.add(*(key for other, key in addresses if other == type_))
+        sql = f"{_SELECT} WHERE type = $1 AND key IN ({keys})"
+        rows += await _select(store, sql, *parameters)
+    return rows
+
+
+async def _select(store: SqlStore, sql: str, *parameters: object) -> list[ListedRun]:
+    return await store.select_records(ListedRun, sql, *parameters) if has_run_index(store) else []
+
+
+def _condition(store: SqlStore, criteria: RunFilter, parameters: Parameters) -> str:
+    add = parameters.add
+    parts = ["true"]
+    if criteria.type:
+        parts.append(f"type = {add(criteria.type)}")
+    if criteria.states is not None:
+        parts.append(f"state IN ({literals(criteria.states)})")
+    if prefix := criteria.prefix:
+        # The byte 255 does not occur in UTF-8.
+        parts.append(f"key >= {add(prefix)} AND key < {add(prefix + bytes([255]))}")
+    if criteria.before is not None:
+        parts.append(f"since < {add(criteria.before)}")
+    if criteria.after is not None:
+        parts.append(f"since >= {add(criteria.after)}")
+    if criteria.content:
+        has_text = store.CONTAINS.format(data="entity.state", part=add(criteria.content.encode()))
+        parts.append(
+            f"""(SELECT {has_text} FROM _mesh_store_states AS entity
+            WHERE entity.type = run.type AND entity.key = run.key)"""
+        )
+    return " AND ".join(parts)

@@ -1,0 +1,118 @@
+"""Counts and lists of stored states. None of these queries returns the states themselves."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from meshrt.store.statements import Parameters
+from meshrt.store.tables import SqlStore
+
+_ENTITIES: Final = """
+SELECT key, state_type, length(state) AS size, checksum FROM _mesh_store_states
+WHERE type = $1 AND state IS NOT NULL"""
+
+
+# A loose index scan, as in `store.tables`.
+_STATE_TYPES: Final = """
+WITH RECURSIVE types (type) AS (
+    SELECT min(type) FROM _mesh_store_states UNION ALL
+    SELECT (SELECT min(type) FROM _mesh_store_states WHERE type > types.type) FROM types
+    WHERE type IS NOT NULL)
+SELECT type FROM types WHERE type IS NOT NULL"""
+
+
+# The limit bounds the time if there are many tombstones.
+_HAS_STATE: Final = """
+SELECT 1 FROM (SELECT deleted FROM _mesh_store_states WHERE type = $1 LIMIT 1000) AS first_rows
+WHERE deleted = 0 LIMIT 1"""
+
+
+class StateCount(NamedTuple):
+    """The number of stored entities of one type that have one state type."""
+
+    type: str
+    state_type: str
+    entities: int
+
+
+class Summary(NamedTuple):
+    """A stored entity without its state. `size` is the size of the state in bytes."""
+
+    key: bytes
+    state_type: str
+    size: int
+
+
+class Entity(NamedTuple):
+    """The fields of `Summary`, and the checksum, which shows whether the row has changed."""
+
+    key: bytes
+    state_type: str
+    size: int
+    checksum: int
+
+
+class _TypeRow(NamedTuple):
+    type: str
+
+
+async def count_states(store: SqlStore) -> list[StateCount]:
+    """Return the numbers of stored entities, sorted. This reads the whole table."""
+    sql = """
+        SELECT type, state_type, count(*) FROM _mesh_store_states WHERE state IS NOT NULL
+        GROUP BY type, state_type"""
+    return sorted(store.records(StateCount, await store.select(sql)))
+
+
+async def list_states(
+    store: SqlStore, type: str, after: bytes | None, limit: int, state_type: str = ""
+) -> list[Summary]:
+    """Return the first `limit` entities with a key above `after`, optionally of one state type."""
+    sql = f"""
+        SELECT key, state_type, length(state) FROM _mesh_store_states
+        WHERE type = $1 AND key {">=" if after is None else ">"} $2 AND state IS NOT NULL
+        AND $3 IN ('', state_type) ORDER BY key LIMIT $4"""
+    return store.records(Summary, await store.select(sql, type, after or b"", state_type, limit))
+
+
+async def list_entities(
+    store: SqlStore, type: str, start: bytes, limit: int, keys: Sequence[bytes], prefix: bytes
+) -> list[Entity]:
+    """Return the first `limit` entities from the key `start` on, which begins with `prefix`.
+
+    Unless they are empty, `keys` and the start of a string key, `prefix`, restrict the result.
+    """
+    parameters = Parameters([type])
+    sql = f"{_ENTITIES} AND key >= {parameters.add(start)}"
+    if keys:
+        sql += f" AND key IN ({parameters.add(*keys)})"
+    if prefix:
+        # The byte 255 does not occur in UTF-8.
+        sql += f" AND key < {parameters.add(prefix + bytes([255]))}"
+    return await store.select_records(Entity, f"{sql} ORDER BY key LIMIT {limit}", *parameters)
+
+
+async def find_entities(store: SqlStore, type: str, keys: Sequence[bytes]) -> list[Entity]:
+    """Return those of one to a few hundred entities that have a state."""
+    parameters = Parameters([type])
+    sql = f"{_ENTITIES} AND key IN ({parameters.add(*keys)})"
+    return await store.select_records(Entity, sql, *parameters)
+
+
+async def entity_types(store: SqlStore) -> set[str]:
+    """Return the entity types that have a state or a tombstone. This reads only an index."""
+    return {row.type for row in await store.select_records(_TypeRow, _STATE_TYPES)}
+
+
+async def has_state(store: SqlStore, type: str) -> bool:
+    """Return whether any of the first thousand rows of a type is not a tombstone."""
+    return bool(await store.select(_HAS_STATE, type))
+
+
+async def has_rows(store: SqlStore, type: str) -> bool:
+    """Return whether a type has a state, a tombstone or a stored message."""
+    sql = """
+        SELECT 1 WHERE EXISTS (SELECT 1 FROM _mesh_store_states WHERE type = $1)
+        OR EXISTS (SELECT 1 FROM _mesh_store_messages WHERE type = $1)"""
+    return bool(await store.select(sql, type))
