@@ -134,6 +134,13 @@ def test_digest_ignores_a_field_that_no_function_uses() -> None:
     assert digest(with_field) == digest(edited(*without_upgrade))
 
 
+def test_digest_covers_the_field_names_of_a_struct_in_a_json_literal() -> None:
+    in_json = ("inspect(order.tag)", "json { tag: order.tag }")
+    in_json += ('"new"\nend', '"new"\nend deriving(Json)')
+    renamed = edited(*in_json, "text ::", '@stored("text") word ::')
+    assert digest(renamed) != digest(edited(*in_json))
+
+
 def test_digest_changes_if_a_column_shows_another_stored_field() -> None:
     source = """\
 struct Order do
