@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 
 import pytest
 
 from meshrt.entities import runtime
+from meshrt.entities.rules import placement
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.workflows.registry import WORKFLOWS
+from tests.unit.workflows.program import Program
 
 
 @pytest.fixture
@@ -19,3 +21,31 @@ def empty_program(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     WORKFLOWS.clear()
     yield
     WORKFLOWS.clear()
+
+
+@pytest.fixture
+def program(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[Program]:
+    """Return a program in virtual time. It has few shards, so that it starts quickly."""
+
+    def clear_caches() -> None:
+        placement.shards_of.cache_clear()
+        placement._homes.cache_clear()
+
+    monkeypatch.setattr(placement, "SHARDS", 4)
+    clear_caches()
+    yield Program(monkeypatch)
+    clear_caches()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> Generator[None, object, object]:
+    # The runtime wraps the standard streams, which pytest replaces before a fixture's teardown.
+    program = pyfuncitem.funcargs.get("program")
+    if not isinstance(program, Program):
+        return (yield)
+    try:
+        result = yield
+        program.check()
+        return result
+    finally:
+        program.close()

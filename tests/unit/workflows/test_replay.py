@@ -1,0 +1,189 @@
+"""Replays: the identity of operations, and the executors that outlast a wait to avoid a replay."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+import pytest
+
+from meshrt.entities.rules import protocol
+from meshrt.process.core.suspending import Suspending
+from meshrt.values import Ok, Some
+from meshrt.values.structs.workflows import Run, Signal
+from meshrt.workflows import api, executor, queries
+from meshrt.workflows.registry import TailCall
+from tests.unit.workflows.program import (
+    GO,
+    HOUR,
+    NOT_FOUND,
+    Program,
+    await_run,
+    cancel,
+    now,
+    patched,
+    receive,
+    signal,
+    sleep,
+    start,
+    status,
+)
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "key",
+        "argument",
+        "child id",
+        "child argument",
+        "child type",
+        "signal name",
+        "signal value",
+        "status",
+        "await",
+        "await type",
+        "cancel",
+        "receive name",
+        "receive type",
+    ],
+)
+def test_replay_rejects_the_outcome_of_another_operation(program: Program, change: str) -> None:
+    add = program.counter()
+    child = program.workflow(lambda *_: None, name="child")
+    operation = {
+        "key": lambda n: add(n),
+        "argument": lambda n: add(0, n),
+        "child id": lambda n: start(str(n), child),
+        "child argument": lambda n: start("a", child, n),
+        "child type": lambda n: start("a", child._replace(result_type=str(n))),
+        "signal name": lambda n: signal(start("a", child), Signal(str(n), "Int"), 0),
+        "signal value": lambda n: signal(start("a", child), GO, n),
+        "status": lambda n: status(api.handle(str(n), child)),
+        "await": lambda n: await_run(api.handle(str(n), child), 0),
+        "await type": lambda n: await_run(Run("Main.child", "a", str(n)), 0),
+        "cancel": lambda n: [start("1", child), cancel(api.handle(str(n), child))],
+        "receive name": lambda n: Suspending(api.receive)(Signal(str(n), "Int"), 0),
+        "receive type": lambda n: Suspending(api.receive)(Signal("go", str(n)), 0),
+    }[change]
+    run = program.run(partial(operation, 1), receive)
+    program.workflow(partial(operation, 2), receive)
+    run.signal()
+    assert run.state == "blocked"
+    assert "but this build" in run.record.error
+
+
+def test_replay_keeps_the_recorded_time(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(queries, "JOURNAL_PAGE_SIZE", 2)
+    run = program.run(lambda: (now(), sleep(HOUR), now(), sleep(1)))
+    created = run.record.created
+    program.advance(HOUR)
+    program.advance(1)
+    assert run.result == Ok((created, None, created + HOUR, None))
+
+
+def test_tail_call_decides_a_patch_again(program: Program) -> None:
+    run = program.run(receive)
+    program.workflow(lambda: "new" if patched("fix") else [receive(), TailCall(())][-1])
+    run.signal()
+    assert run.result == Ok("new")
+
+
+@pytest.mark.parametrize("size", [1, 1000])
+def test_replay_after_a_tail_call_has_the_new_arguments(program: Program, size: int) -> None:
+    run = program.run(lambda text="": (text, receive()) if text else TailCall(("x" * size,)))
+    run.signal()
+    assert run.result == Ok(("x" * size, Some(0)))
+
+
+def test_missing_entry_blocks_the_run(program: Program) -> None:
+    run = program.run(program.step("pay"), program.step("pay"), receive)
+    program.sql("DELETE FROM _mesh_store_journal WHERE position = 1")
+    run.signal()
+    assert "an entry is missing" in run.result._0._0
+    assert program.effects == ["pay", "pay"]
+
+
+@pytest.mark.parametrize(
+    ("has_workflow", "is_leaving", "state"),
+    [(True, False, "offered"), (True, True, "completed"), (False, False, "completed")],
+)
+def test_only_the_last_host_skips_an_unknown_patch(
+    program: Program, has_workflow: bool, is_leaving: bool, state: str
+) -> None:
+    run = program.run(partial(patched, "fix"), receive)
+    flow = program.workflow(receive)
+    program.add_peer(7, *[flow] * has_workflow, is_leaving=is_leaving)
+    run.signal()
+    assert run.state == state
+    program.wait(2000)
+    assert run.state == "completed"
+
+
+@pytest.mark.parametrize("is_leaving", [False, True])
+def test_run_is_not_offered_to_a_member_that_cannot_take_it(
+    program: Program, is_leaving: bool
+) -> None:
+    run = program.run(receive)
+    flow = program.workflow(now)
+    program.add_peer(7, *[flow] * is_leaving, is_leaving=is_leaving)
+    run.signal()
+    assert run.state == "blocked"
+
+
+def long_history(program: Program) -> Callable[[], None]:
+    """Return a part of a body that has the effect `pass`, and makes its executor outlast waits."""
+
+    def part() -> None:
+        program.effects.append("pass")
+        for _ in range(16):
+            now()
+
+    return part
+
+
+def test_long_run_continues_without_a_replay(program: Program) -> None:
+    program.fail("add", protocol.UNAVAILABLE)
+    program.fail("status", protocol.UNAVAILABLE)
+    pay = program.step("pay", failures=1, concurrency=1)
+    add = program.counter()
+    run = program.run(
+        long_history(program), pay, lambda: (add(), status(Run("Main.flow", "b", "()")), receive())
+    )
+    for _ in range(3):
+        program.advance(1000)
+    run.signal()
+    assert (run.result, program.effects) == (
+        Ok((1, NOT_FOUND, Some(0))),
+        ["pass", "pay", "pay", "add"],
+    )
+    assert program.processes == []
+
+
+def test_executor_exits_during_a_long_wait(program: Program) -> None:
+    run = program.run(long_history(program), receive)
+    program.wait(1000)
+    assert program.processes == []
+    run.signal()
+    assert (run.result, program.effects) == (Ok(Some(0)), ["pass", "pass"])
+
+
+def test_number_of_waiting_executors_is_limited(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(executor, "_MAX_LINGERING", 2)
+    flow = program.workflow(long_history(program), receive)
+    for id_ in "abcd":
+        program.start(flow, id_)
+    assert len(program.processes) == 2
+    program.leave()
+    assert program.processes == []
+
+
+def test_waiting_executor_does_not_continue_a_new_run_with_the_same_id(program: Program) -> None:
+    history = long_history(program)
+    flow = program.workflow(lambda number: (history(), receive(), number)[-1])
+    run = program.start(flow, "a", 1)
+    run.request("expire", run.record.uid)
+    program.start(flow, "a", 2).signal()
+    assert run.result == Ok(2)

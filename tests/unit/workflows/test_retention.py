@@ -1,0 +1,111 @@
+"""The expiry of finished runs, and the messages that arrive after it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+import pytest
+
+from meshrt.values import Ok
+from meshrt.workflows.registry import TailCall
+from tests.unit.workflows.program import (
+    HOUR,
+    NOT_FOUND,
+    WEEK,
+    Program,
+    panic,
+    receive,
+    sleep,
+    start,
+)
+
+
+def test_finished_run_expires_with_all_its_rows(program: Program) -> None:
+    run = program.run(program.step("pay"), partial(sleep, 1))
+    run.signal()
+    program.advance(1)
+    program.advance(WEEK - 1)
+    assert run.result == Ok(None)
+    program.advance(1)
+    assert run.result == NOT_FOUND
+    for table in "journal", "runs", "messages":
+        assert not program.sql(f"SELECT 1 FROM _mesh_store_{table}")
+
+
+def test_late_expiry_spares_a_new_run_with_the_same_id(program: Program) -> None:
+    flow = program.workflow(lambda: 7)
+    old = program.start(flow).record.uid
+    program.advance(WEEK)
+    run = program.start(flow)
+    run.request("expire", old)
+    assert run.result == Ok(7)
+
+
+def test_late_messages_to_an_expired_run_are_ignored(program: Program) -> None:
+    run = program.handle(program.workflow(receive))
+    for message in [
+        ("wake",),
+        ("notify",),
+        ("notify_page", 1),
+        ("forget_crashes",),
+        ("await_cancellation",),
+        ("expire", "uid"),
+        ("cancel", False, "parent"),
+        ("lose", 1, False),
+        ("claim", 1, "peer", 1),
+    ]:
+        assert not run.request(*message)
+    assert (run.result, program.crashes) == (NOT_FOUND, [])
+
+
+def test_executor_of_a_deleted_run_stops(program: Program) -> None:
+    pay = program.step("pay", is_slow=True)
+    run = program.run(pay, program.step("ship"))
+    run.request("expire", run.record.uid)
+    pay.finish()
+    assert (program.effects, program.processes) == (["pay"], [])
+
+
+def test_child_is_kept_until_its_parent_makes_a_tail_call(program: Program) -> None:
+    child = program.workflow(lambda: 7, name="child")
+
+    def body(round_: int = 1) -> Any:
+        start(str(round_), child)
+        return TailCall((2,)) if round_ == 1 else receive()
+
+    run = program.run(body)
+    program.advance(WEEK)
+    assert [program.handle(child, id_).result for id_ in "12"] == [NOT_FOUND, Ok(7)]
+    program.advance(HOUR)
+    run.signal()
+    program.advance(WEEK - HOUR)
+    assert (run.state, program.handle(child, "2").result) == ("completed", NOT_FOUND)
+
+
+@pytest.mark.parametrize("is_reused", [False, True])
+def test_child_expires_after_its_parent(program: Program, is_reused: bool) -> None:
+    child = program.workflow(receive, name="child")
+    program.run(partial(start, "a", child))
+    program.advance(WEEK)
+    if is_reused:
+        program.run(receive)
+    program.handle(child).signal()
+    program.advance(WEEK)
+    assert program.handle(child).result == NOT_FOUND
+
+
+@pytest.mark.parametrize(("last", "state"), [(int, "completed"), (panic, "blocked")])
+def test_run_of_clustered_work_hands_over_its_outcome_and_is_deleted(
+    program: Program, last: Callable[[], Any], state: str
+) -> None:
+    run = program.run(receive, last, on_settled=lambda record: program.effects.append(record.state))
+    run.signal()
+    assert (program.effects, run.result) == ([state], NOT_FOUND)
+
+
+def test_waiting_run_uses_no_memory(program: Program) -> None:
+    program.run(receive)
+    program.wait(300)
+    assert (program.processes, len(program.driver.host.owner.entities)) == ([], 0)
