@@ -102,6 +102,8 @@ _reader: Final[RunLocal[_Reader]] = RunLocal()
 
 def _current_reader() -> _Reader:
     """Return the reader of the run or of the test. Panics if a setting is invalid."""
+    if TEST_MODE.cluster is not None:
+        TEST_MODE.cluster.check_access("`Entity.database()`")
     sandbox = runtime.sandbox() if TEST_MODE.is_active else None
     reader = _reader.value
     if reader is None or reader.sandbox is not sandbox:

@@ -140,6 +140,8 @@ def require_store() -> None:
 
 def current_driver() -> Driver:
     """Return the driver, and start it if necessary. Panics without a store or valid settings."""
+    if TEST_MODE.cluster is not None:
+        TEST_MODE.cluster.check_access("an entity or a lease")
     driver = _driver.value
     if driver is not None and not driver.is_stopped:
         return driver
@@ -336,9 +338,12 @@ class _Runtime:
     """The implementation of `EntityRuntime`."""
 
     will_host = staticmethod(_will_host)
-    program_started = staticmethod(_start_later)
     node_started = staticmethod(start_hosting)
     node_stopping = staticmethod(_leave)
+
+    def program_started(self) -> None:
+        if not RUN_MODE.hosts_on_demand:
+            _start_later()
 
     def is_hosting(self) -> bool:
         return running_driver() is not None

@@ -27,6 +27,8 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
     Panics if a stored message has failed since the last call, because it has no caller that could
     notice. Also panics after `MAX_ROUNDS`.
     """
+    if TEST_MODE.cluster is not None and (yield from TEST_MODE.cluster.advance(me, ms)):
+        return
     _require_test(me, "Entity.advance")
     store = runtime.sandbox().store
     target = wall_clock.now() + ms
@@ -79,6 +81,8 @@ async def _run_until(driver: Driver, store: MemoryStore, target: int, stops: Cou
 
 def restart(me: Process) -> Generator[Any, Any, None]:
     """Stop the test's runtime. The next call starts a new one on the same store."""
+    if TEST_MODE.cluster is not None:
+        TEST_MODE.cluster.check_restart()
     _require_test(me, "Entity.restart")
     if driver := runtime.running_driver():
         yield from me.trio(driver.leave)

@@ -82,6 +82,9 @@ def new_isolate(build: Build) -> Isolate:
             from meshrt.node.preload import preload, preload_library
 
             preload_library()
+            if "meshrt.sql.pool" in sys.modules:
+                # A simulated pool can open no other database, and an import in each run is slow.
+                import_module("meshrt.sql.sqlite.session")
             if "meshrt.node.driver" in sys.modules:
                 preload()
             build.preloaded = [name for name in isolate.imported if name in isolate.modules]

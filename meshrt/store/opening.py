@@ -24,6 +24,7 @@ from meshrt.store.sqlite.database import MEMORY
 from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.system.ownership import is_planted
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT, DISCOVERY_SEED, PEERS, STORE, Setting
 
 _SQLITE: Final = "sqlite:"
@@ -46,7 +47,7 @@ def configured_store() -> SqlStore:
 
     store.package = package_name()
     store.on_migration = note(f"migrating {store.name} to schema {SCHEMA_VERSION}")
-    if setting is not None:
+    if setting is not None and not RUN_MODE.expects_new_store:
         store.on_created = note(f"created {store.name}. If it should have data, check {STORE}")
     return store
 

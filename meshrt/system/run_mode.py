@@ -17,6 +17,9 @@ class RunMode:
         can_serve: Whether the loaded program has code that starts a server or a node.
         is_supervised: Whether the OS process is a node of the launcher, which handles a second
             signal.
+        hosts_on_demand: Whether the entity runtime waits for a call or a node before it starts.
+        runs_schedules: Whether the program starts the runs of its cron schedules.
+        expects_new_store: Whether the creation of the store is no reason for a warning.
         forbid_restart: A function that tells the launcher, if there is one, that a restart of this
             node would fail in the same way.
         report_can_serve: A function that tells the launcher, if there is one, about `can_serve`.
@@ -32,12 +35,15 @@ class RunMode:
         "can_serve",
         "can_start_client",
         "disable_watchdog",
+        "expects_new_store",
         "forbid_restart",
+        "hosts_on_demand",
         "is_hosted",
         "is_standalone",
         "is_supervised",
         "report_can_serve",
         "report_serving",
+        "runs_schedules",
         "start_heartbeats",
     )
 
@@ -46,6 +52,9 @@ class RunMode:
         self.is_hosted = False
         self.can_serve = self.can_start_client = False
         self.is_supervised = False
+        self.hosts_on_demand = False
+        self.runs_schedules = True
+        self.expects_new_store = False
         self.forbid_restart = self.report_can_serve = self.report_serving = _do_nothing
         self.start_heartbeats = self.disable_watchdog = _do_nothing
 

@@ -149,6 +149,8 @@ _alarms: Final[RunLocal[tuple[Driver, list[Workflow]]]] = RunLocal()
 
 
 def _scheduled_workflows() -> list[Workflow]:
+    if not RUN_MODE.runs_schedules:
+        return []
     # A test that advances its clock must not run the real steps of unrelated modules.
     ignored = untested_modules() if TEST_MODE.is_active else ()
     return [

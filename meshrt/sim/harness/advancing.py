@@ -1,4 +1,4 @@
-"""`Entity.advance` for the machines of a simulation.
+"""`Entity.advance` for the machines of a simulation, and the limits on the test's own store.
 
 A node polls its store several times per virtual second, so it would take too long to simulate a
 day. Instead, the wall clocks of all machines and of the store jump from one stored timer to the
@@ -35,7 +35,10 @@ _isolates: Final[dict[Incarnation, Isolate]] = {}
 
 
 @patches.on_start
-def _remember_isolate(incarnation: Incarnation) -> None:
+def _join_cluster(incarnation: Incarnation) -> None:
+    from meshrt.process.core.test_mode import TEST_MODE
+
+    TEST_MODE.cluster = _Cluster()
     _isolates[incarnation] = IMPORTER.active
 
 
@@ -141,19 +144,22 @@ def _advance(me: Process, ms: int) -> Generator[Any, Any, None]:
         yield from me.sleep(1)
 
 
-@patches.each_copy("meshrt.entities.testing")
-def _patch_test_clock(module: Any) -> None:
-    def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
-        if not sim.has_own_machines:
-            return plain_advance(me, ms)  # type: ignore[no-any-return]
-        if sim.running.name != TEST:
-            guard.reject("`Entity.advance` on a machine", "Call it in the function of `Sim.run`")
-        return _advance(me, ms)
+class _Cluster:
+    """The `SimulatedCluster` of every machine."""
 
-    def restart(me: Process) -> Any:
+    def check_access(self, subject: str) -> None:
+        # An assertion would otherwise read an empty store, and might pass.
+        if sim.running.name == TEST and sim.has_own_machines:
+            guard.reject(f"{subject} outside the machines", "Use it through `Sim.on`")
+
+    def check_restart(self) -> None:
         if sim.has_own_machines:
             guard.reject("`Entity.restart`", "Use `Sim.restart`")
-        return plain_restart(me)
 
-    plain_advance = patches.replace(module, "advance", advance)
-    plain_restart = patches.replace(module, "restart", restart)
+    def advance(self, me: Process, ms: int) -> Generator[Any, Any, bool]:
+        if not sim.has_own_machines:
+            return False
+        if sim.running.name != TEST:
+            guard.reject("`Entity.advance` on a machine", "Call it in the function of `Sim.run`")
+        yield from _advance(me, ms)
+        return True

@@ -61,18 +61,11 @@ def front(name: str, address: str, port: int) -> network.Listener | None:
 
 
 @patches.on_start
-def _host_entities_on_demand(incarnation: Incarnation) -> None:
-    from meshrt.process.core.entity_runtime import ENTITIES
+def _set_run_mode(incarnation: Incarnation) -> None:
+    from meshrt.system.run_mode import RUN_MODE
 
-    # A new store has no work, and polling it would only cost time.
-    if incarnation.machine.is_external and not incarnation.number and ENTITIES.runtime:
-        ENTITIES.runtime.program_started = lambda: None  # type: ignore[method-assign]
-
-
-@patches.each_copy("meshrt.workflows.schedules")
-def _run_no_schedules(module: Any) -> None:
-    # With its own store, an external machine would repeat each scheduled run of the cluster.
-    def scheduled_workflows() -> Any:
-        return [] if sim.current is not None and sim.current.machine.is_external else real()
-
-    real = patches.replace(module, "_scheduled_workflows", scheduled_workflows)
+    if incarnation.machine.is_external:
+        # A new store has no work, and polling it would only cost time.
+        RUN_MODE.hosts_on_demand = not incarnation.number
+        # With its own store, the machine would repeat each scheduled run of the cluster.
+        RUN_MODE.runs_schedules = False

@@ -25,7 +25,6 @@ import trio
 from meshrt.sim import outages, patches, scheduling
 from meshrt.sim.events import commit_events, sql_events
 from meshrt.sim.kernel import mesh_position, sim
-from meshrt.sim.results import TEST
 from meshrt.sim.world import files, guard, trio_loop
 from meshrt.sim.world.threads import delay
 
@@ -227,12 +226,6 @@ def _patch_database(module: Any) -> None:
     real = patches.replace(module.Database, "select_inline", select_inline)
 
 
-@patches.each_copy("meshrt.sql.pool")
-def _preload_session(module: Any) -> None:
-    # A simulated pool can open no other database, and an import in each run would be slow.
-    module.__mesh_preload__ += ("meshrt.sql.sqlite.session",)
-
-
 @patches.each_copy("meshrt.sql.sqlite.session")
 def _patch_session(module: Any) -> None:
     class Worker(module._Worker):  # type: ignore[misc]
@@ -386,32 +379,8 @@ def _patch_store(module: Any) -> None:
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
 
 
-@patches.each_copy("meshrt.store.opening")
-def _expect_new_store(module: Any) -> None:
-    def configured_store() -> Any:
-        store = real()
-        # Every run starts with an empty store, so its creation is no reason for a warning.
-        store.on_created = lambda: None
-        return store
+@patches.on_start
+def _expect_new_store(_incarnation: object) -> None:
+    from meshrt.system.run_mode import RUN_MODE
 
-    real = patches.replace(module, "configured_store", configured_store)
-
-
-@patches.each_copy("meshrt.entities.runtime")
-def _reject_private_store(module: Any) -> None:
-    _reject_outside_machines(module, "current_driver", "an entity or a lease")
-
-
-@patches.each_copy("meshrt.entities.database")
-def _reject_private_database(module: Any) -> None:
-    _reject_outside_machines(module, "_current_reader", "`Entity.database()`")
-
-
-def _reject_outside_machines(module: Any, function: str, subject: str) -> None:
-    def checked() -> Any:
-        # An assertion would otherwise read an empty store, and might pass.
-        if sim.running.name == TEST and sim.has_own_machines:
-            guard.reject(f"{subject} outside the machines", "Use it through `Sim.on`")
-        return real()
-
-    real = patches.replace(module, function, checked)
+    RUN_MODE.expects_new_store = True
