@@ -192,6 +192,10 @@ class Driver:
                     await self._store.aclose()
 
     async def _rest(self, seconds: float) -> None:
+        if (shortcuts := self.writer.shortcuts) is not None:
+            if (left := shortcuts.wait(seconds)) is None:
+                return
+            seconds = left
         with trio.move_on_after(seconds) as self._sleep:
             await trio.sleep_forever()
         self._sleep = None

@@ -58,6 +58,16 @@ class Clock(Protocol):
         """Return the milliseconds since the Unix epoch, rounded down."""
 
 
+class Shortcuts(Protocol):
+    """Savings for an idle member, which need knowledge that only a simulation has."""
+
+    def skip_poll(self) -> bool:
+        """Return whether no poll can find a message. A poll that is due then counts as done."""
+
+    def wait(self, seconds: float) -> float | None:
+        """Wait while the program has no other work. Return the seconds left, or None if done."""
+
+
 Query = Callable[[Store], Awaitable[bool]]
 """A read-only operation. It is called until it returns true."""
 
@@ -112,6 +122,7 @@ class Writer:
         has_left: Whether the member has deleted its row after the host was closed or refused.
         clock_offset: The seconds by which the wall clock was last ahead of the store's.
         queries: The queries to run, which take turns.
+        shortcuts: The savings of a simulation, or None.
     """
 
     def __init__(
@@ -133,6 +144,7 @@ class Writer:
         self.has_left = False
         self.clock_offset = 0.0
         self.queries: dict[Query, None] = {}
+        self.shortcuts: Shortcuts | None = None
         self._id = new_id()
         self._row = host.membership.me
         self._pending: _Pending | None = None
@@ -387,6 +399,9 @@ class Writer:
             raise
         if receipt is not None:
             await self._on_committed(pending, row, receipt.ids)
+        if is_renewal_due and self.shortcuts is not None:
+            # An idle member then wakes up once for its heartbeat and its view.
+            self._viewed_at = -inf
 
     async def _resolve(self) -> None:
         host, pending = self._host, self._pending
@@ -474,7 +489,7 @@ class Writer:
 
     def _scan_due(self) -> float:
         inbox = self._host.inbox
-        if not inbox.is_open:
+        if not inbox.is_open or (self.shortcuts is not None and self.shortcuts.skip_poll()):
             return inf
         return 0.0 if inbox.scanner.next_page(inbox.can_scan) else inbox.scanner.poll_at
 

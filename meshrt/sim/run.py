@@ -48,6 +48,7 @@ _SUBJECTS: Final = (
     "harness.http_dispatch",
     "world.external",
     "world.sqlite",
+    "world.store",
     "harness.entity_costs",
     "harness.advancing",
     "harness.stubs",

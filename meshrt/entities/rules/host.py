@@ -18,7 +18,7 @@ from meshrt.entities.rules.inbox import FETCH_LIMIT, Inbox
 from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.owner import Owner
-from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
+from meshrt.entities.rules.placement import SHARDING, shards_to_claim, shards_to_release
 from meshrt.entities.rules.protocol import Acknowledgement, Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.source_names import handler_name
@@ -33,8 +33,7 @@ from meshrt.store.interface import (
     ViewChanges,
 )
 
-# A rebalancing member closes at most this many shards in each interval of this many seconds.
-_HANDOVER_SHARDS: Final = 32
+# The seconds after which a rebalancing member closes further shards.
 _HANDOVER_INTERVAL: Final = 0.1
 
 
@@ -340,7 +339,7 @@ class Host:
             self.wants_snapshot = True
             if now >= self._handover_at:
                 self._handover_at = now + _HANDOVER_INTERVAL
-                owner.close(shards[:_HANDOVER_SHARDS])
+                owner.close(shards[: SHARDING.handover])
 
     @property
     def commit_at(self) -> float:

@@ -15,8 +15,20 @@ from meshrt.entities.rules.membership import Membership
 from meshrt.node.placement import rank_nodes
 from meshrt.store.interface import Address
 
-SHARDS: Final = 256
-"""The number of shards of each entity type. Stored rows depend on it."""
+
+class _Sharding:
+    """The numbers of shards. A simulation reduces them before the first use.
+
+    Attributes:
+        count: The shards of each entity type. Stored rows depend on it.
+        handover: The shards that a rebalancing member closes at a time.
+    """
+
+    count = 256
+    handover = 32
+
+
+SHARDING: Final = _Sharding()
 
 WORKFLOW_PREFIX: Final = "@workflow "
 """The start of the name of the entity type that has the runs of a workflow.
@@ -29,7 +41,7 @@ reads all claims whenever one changes.
 @cache
 def shards_of(type_name: str) -> tuple[str, ...]:
     """Return the names of the claims of an entity type."""
-    count = SHARDS // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDS
+    count = SHARDING.count // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDING.count
     return tuple(shard_name(type_name, number) for number in range(count))
 
 

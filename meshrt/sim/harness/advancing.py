@@ -7,7 +7,6 @@ next. The monotonic clocks do not jump, so no lease expires and no call times ou
 
 from __future__ import annotations
 
-import sqlite3
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -19,10 +18,11 @@ from meshrt.sim import patches
 from meshrt.sim.code.isolates import IMPORTER, Isolate
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.sim.results import TEST
-from meshrt.sim.world import guard
+from meshrt.sim.world import guard, store
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
+    from meshrt.entities.driver import Driver
     from meshrt.process import Process
 
 # The virtual seconds for which the clock waits at a stop. A failover takes up to 10 by default.
@@ -56,9 +56,9 @@ def _runtime(incarnation: Incarnation) -> Any:
     return _isolates[incarnation].modules.get("meshrt.entities.runtime")
 
 
-def _drivers() -> dict[Incarnation, Any]:
+def _drivers() -> dict[Incarnation, Driver | None]:
     """Return the drivers of the running machines. It is None for a machine that is starting."""
-    drivers: dict[Incarnation, Any] = {}
+    drivers: dict[Incarnation, Driver | None] = {}
     for incarnation in _running_machines():
         if incarnation not in _isolates:
             drivers[incarnation] = None
@@ -80,7 +80,7 @@ def _clock_of(incarnation: Incarnation) -> Iterator[None]:
         sim.current = previous
 
 
-def _next_work(incarnation: Incarnation, driver: Any, after: float) -> float:
+def _next_work(incarnation: Incarnation, driver: Driver, after: float) -> float:
     """Return the store's time at which a member has work, ignoring the work before `after`."""
     from meshrt.workflows.rules.record import LANES, RUNNING
 
@@ -89,7 +89,7 @@ def _next_work(incarnation: Incarnation, driver: Any, after: float) -> float:
         is_idle = host.inbox.is_idle and all(check() for check in driver.idle_checks)
         times = [due_time() - incarnation.machine.skew * 1000 for _, due_time in driver.due_times]
     # The machines run between two transactions of each other, so the store is consistent now.
-    connection: sqlite3.Connection | None = driver._store._database._connection
+    connection = store.connection_of(incarnation)
     if connection is None or not is_idle or host.owner.uncommitted:
         times.append(0)
     if connection is not None:
@@ -116,7 +116,7 @@ def _next_stop(after: float) -> float:
     )
 
 
-def _poll(driver: Any) -> None:
+def _poll(driver: Driver) -> None:
     driver.host.inbox.scanner.restart()
     driver.wake()
 

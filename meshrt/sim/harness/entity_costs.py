@@ -5,123 +5,71 @@ The intervals of heartbeats and all timeouts are those of production.
 
 from __future__ import annotations
 
-import sqlite3
-from collections.abc import Sequence
 from math import inf
-from typing import Any, Final
+from typing import TYPE_CHECKING, Final
 
-from meshrt.sim import outages, patches
+from meshrt.sim import patches
 from meshrt.sim.kernel import sim
-from meshrt.sim.world import trio_loop
-from meshrt.sim.world.threads import delay
+from meshrt.sim.world import store, trio_loop
+
+if TYPE_CHECKING:
+    from meshrt.entities.driver import Driver
 
 # The number of shards is divided by this. That leaves 32 for an entity type and 8 for a workflow.
 _SHARD_DIVISOR: Final = 8
 
-_MESSAGES: Final = "_mesh_store_messages"
 
-# For each store's file, the due time of its first message. A write of messages empties this.
-_first_due_times: Final[dict[str, float]] = {}
+class _Shortcuts:
+    """The `Shortcuts` of one member."""
+
+    def __init__(self, driver: Driver) -> None:
+        self._driver = driver
+
+    def skip_poll(self) -> bool:
+        driver = self._driver
+        scanner = driver.host.inbox.scanner
+        if not scanner.is_idle or driver.writer.error:
+            return False
+        # The writer asks again within a heartbeat, so it polls for a new message in time.
+        heartbeat = driver.host.settings.heartbeat
+        first = store.first_due_time()
+        if first < inf and first <= driver.clock.wall() + heartbeat * 1000:
+            return False
+        if scanner.poll_at <= sim.now:
+            scanner.begin_poll(sim.now, heartbeat)
+            scanner.on_polled((), sim.now)
+        return True
+
+    def wait(self, seconds: float) -> float | None:
+        due = sim.now + seconds
+        return None if trio_loop.wait_in_place(due) else max(due - sim.now, 0)
+
+
+@patches.each_copy("meshrt.entities.runtime")
+def _take_shortcuts(_module: object) -> None:
+    from meshrt.entities.runtime import ON_START, running_driver
+
+    def on_start() -> None:
+        if driver := running_driver():
+            driver.writer.shortcuts = _Shortcuts(driver)
+
+    ON_START.append(on_start)
 
 
 @patches.each_copy("meshrt.entities.rules.placement")
-def _use_fewer_shards(module: Any) -> None:
-    module.SHARDS //= _SHARD_DIVISOR
+def _use_fewer_shards(_module: object) -> None:
+    from meshrt.entities.rules.placement import SHARDING
 
-
-@patches.each_copy("meshrt.entities.rules.host")
-def _keep_handover_steps(module: Any) -> None:
+    SHARDING.count //= _SHARD_DIVISOR
     # A handover must take as many steps as in production, so that a fault can interrupt it.
-    module._HANDOVER_SHARDS //= _SHARD_DIVISOR
+    SHARDING.handover //= _SHARD_DIVISOR
 
 
 @patches.each_copy("meshrt.store.tables")
-def _evaluate_annotations(module: Any) -> None:
+def _evaluate_annotations(module: object) -> None:
+    from meshrt.store.tables import field_types
+
     # Each machine would otherwise do this in each run.
     for value in [*vars(module).values()]:
         if isinstance(value, type) and issubclass(value, tuple):
-            module.field_types(value)
-
-
-@patches.each_copy("meshrt.entities.driver")
-def _rest_in_place(module: Any) -> None:
-    async def rest(driver: Any, seconds: float) -> None:
-        due = sim.now + seconds
-        if not trio_loop.wait_in_place(due):
-            await real(driver, max(due - sim.now, 0))
-
-    real = patches.replace(module.Driver, "_rest", rest)
-
-
-@patches.each_copy("meshrt.entities.writer")
-def _view_after_heartbeat(module: Any) -> None:
-    async def commit(writer: Any) -> None:
-        is_heartbeat = sim.now >= writer.confirmed_at + writer._host.settings.heartbeat
-        await real(writer)
-        # An idle machine then wakes up once for both, which saves a switch between isolates.
-        if is_heartbeat:
-            writer._viewed_at = -inf
-
-    real = patches.replace(module.Writer, "_commit", commit)
-
-
-@patches.each_copy("meshrt.store.sqlite.store")
-def _shorten_polls(module: Any) -> None:
-    # A heartbeat has only the statement that starts every commit.
-    templates = module.tables.FENCE, module.tables.MEMBERS
-    polls = [module.number_parameters(t.format(guard="true", now=module._NOW)) for t in templates]
-
-    async def transact(store: Any, request: Any, allowance: float) -> Any:
-        steps = request[1]
-        # After a timeout, the queue may still have an earlier request.
-        if len(steps) > 1 or steps[0][0] not in polls or outages.ACTIVE or store._timeout_factors:
-            return await real(store, request, allowance)
-        reply = store._database.run(*request)
-        if isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY:
-            return await real(store, request, allowance)
-        await trio_loop.sleep_until(sim.now + delay(sim.running))
-        return reply
-
-    real = patches.replace(module.SqliteProcessStore, "_transact", transact)
-
-
-@patches.each_copy("meshrt.store.sqlite.database")
-def _watch_messages(module: Any) -> None:
-    def run(database: Any, writes: bool, steps: Sequence[Any], *arguments: Any) -> Any:
-        if writes and any(_MESSAGES in sql for sql, _ in steps):
-            _first_due_times.clear()
-        return real(database, writes, steps, *arguments)
-
-    real = patches.replace(module.Database, "run", run)
-
-
-def _first_due_time(connection: Any) -> float:
-    """Return the time in milliseconds at which a store first has a due message, or -inf."""
-    if connection is None or connection.file is None:
-        return -inf
-    if connection.file not in _first_due_times:
-        try:
-            (due,) = connection.execute(f"SELECT min(due) FROM {_MESSAGES}").fetchone()
-        except sqlite3.Error:
-            return -inf
-        _first_due_times[connection.file] = inf if due is None else due
-    return _first_due_times[connection.file]
-
-
-@patches.each_copy("meshrt.entities.writer")
-def _skip_empty_polls(module: Any) -> None:
-    def scan_due(writer: Any) -> float:
-        due: float = real(writer)
-        scanner, heartbeat = writer._host.inbox.scanner, writer._host.settings.heartbeat
-        if due == inf or not scanner.is_idle or writer.error:
-            return due
-        # The writer asks again within a heartbeat, so it polls for a new message in time.
-        first = _first_due_time(writer._store._database.connection)
-        if first < inf and first <= writer._clock.wall() + heartbeat * 1000:
-            return due
-        if due <= sim.now:
-            scanner.begin_poll(sim.now, heartbeat)
-            scanner.on_polled((), sim.now)
-        return inf
-
-    real = patches.replace(module.Writer, "_scan_due", scan_due)
+            field_types(value)

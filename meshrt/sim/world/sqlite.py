@@ -8,7 +8,6 @@ answer of a request that has run with an error.
 
 from __future__ import annotations
 
-import os
 import sqlite3
 import sys
 from collections import deque
@@ -20,10 +19,9 @@ from typing import Any, Final
 from urllib.parse import unquote, urlsplit
 
 import outcome
-import trio
 
 from meshrt.sim import outages, patches, scheduling
-from meshrt.sim.events import commit_events, sql_events
+from meshrt.sim.events import sql_events
 from meshrt.sim.kernel import mesh_position, sim
 from meshrt.sim.world import files, guard, trio_loop
 from meshrt.sim.world.threads import delay
@@ -43,10 +41,8 @@ _MAX_RETRY_INTERVAL: Final = 0.1
 # A program sets up its schema when it starts, and can always give up a transaction.
 _UNAFFECTED_BY_OUTAGES: Final = ("CREATE", "ALTER", "DROP", "PRAGMA", "ROLLBACK")
 
-_STORE_OUTAGE: Final = sqlite3.SQLITE_BUSY, outages.ERROR
 
-
-class _Connection(sqlite3.Connection):
+class Connection(sqlite3.Connection):
     """A connection with the machine's clock and random numbers, which never waits for a lock.
 
     Attributes:
@@ -115,10 +111,10 @@ def _at_virtual_time(name: str, *arguments: object) -> Any:
     return _evaluate(f"{name}({','.join('?' * len(values))})", *values)
 
 
-_SQLITE3: Final = SimpleNamespace(**{**vars(sqlite3), "connect": _Connection})
+SQLITE3: Final = SimpleNamespace(**{**vars(sqlite3), "connect": Connection})
 
 
-class _Queue:
+class RequestQueue:
     """The requests of one connection, which run in FIFO order.
 
     `lock_timeout(result)` returns the seconds for which to retry a request with this result.
@@ -131,7 +127,7 @@ class _Queue:
     """
 
     def __init__(
-        self, lock_timeout: Callable[[Any], float], connection: Callable[[], _Connection | None]
+        self, lock_timeout: Callable[[Any], float], connection: Callable[[], Connection | None]
     ) -> None:
         self._lock_timeout, self._connection = lock_timeout, connection
         self._owner = sim.running
@@ -205,7 +201,7 @@ def _reject_other_connections() -> None:
 
 @patches.each_copy("meshrt.sql.sqlite.database")
 def _patch_database(module: Any) -> None:
-    patches.replace(module, "sqlite3", _SQLITE3)
+    patches.replace(module, "sqlite3", SQLITE3)
 
     def select_inline(database: Any, sql: str, parameters: Sequence[str]) -> Any:
         connection = database._connection
@@ -235,7 +231,7 @@ def _patch_session(module: Any) -> None:
 
         def __init__(self, _token: object) -> None:
             self.database, self.waiting, self._has_lock = None, 0, False
-            self._queue = _Queue(self._lock_timeout, self._connection)
+            self._queue = RequestQueue(self._lock_timeout, self._connection)
             self._unanswered: deque[Any] = deque()
 
         def _connection(self) -> Any:
@@ -315,72 +311,3 @@ def _patch_session(module: Any) -> None:
             self.post(lambda: self.database and self.database.close())
 
     patches.replace(module, "_Worker", Worker)
-
-
-@patches.each_copy("meshrt.store.sqlite.database")
-def _patch_store_database(module: Any) -> None:
-    patches.replace(module, "sqlite3", _SQLITE3)
-    # Each transaction checks that the file has not been replaced.
-    patches.replace(module, "os", SimpleNamespace(**{**vars(os), "stat": files.identity}))
-    module.Database.lock_timeout = patches.replace(module, "_LOCK_TIMEOUT", 0)
-
-    def store_time() -> int:
-        # The store stands for a database server, whose clock `Sim.skew` does not move.
-        machine = sim.running.machine
-        return int((sim.wall_time(machine) - (machine.skew if machine else 0)) * 1000)
-
-    def connect(*arguments: Any, **options: Any) -> Any:
-        connection = real_connect(*arguments, **options)
-        # The store has set its pragmas and attaches no file, so the callbacks would only cost time.
-        connection.set_authorizer(None)
-        return connection
-
-    patches.replace(module, "_system_time", store_time)
-    real_connect = patches.replace(module, "connect", connect)
-
-
-@patches.each_copy("meshrt.store.sqlite.store")
-def _patch_store(module: Any) -> None:
-    queues: dict[object, _Queue] = {}
-
-    def lock_timeout(reply: Any) -> float:
-        is_locked = isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY
-        return float(module.Database.lock_timeout) if is_locked and reply != _STORE_OUTAGE else 0
-
-    async def exchange(store: Any, request: tuple[Any, ...]) -> Any:
-        database = store._database
-        if database not in queues:
-            queues[database] = _Queue(lock_timeout, lambda: database._connection)
-        sim.running.machine.uses_database = sim.running.machine.is_external
-        reply_event, results = trio.Event(), []
-        name, on_commit = sim.running.name, commit_events.take_commit() if request[0] else None
-
-        def call() -> Any:
-            if outages.fails_request(name):
-                return _STORE_OUTAGE
-            reply = database.run(*request)
-            # The first step of a write is its guard, which returns no row for an evicted member.
-            if isinstance(reply, list) and on_commit and reply[0]:
-                queues[database].after_run = on_commit
-            return reply
-
-        def deliver_result(result: Any) -> None:
-            results.append(result)
-            reply_event.set()
-
-        # Like the child process, the queue runs the request even if the caller is cancelled.
-        queues[database].submit(call, deliver_result, in_place=True)
-        if results:
-            trio_loop.note_wait()
-        else:
-            await reply_event.wait()
-        return _STORE_OUTAGE if outages.fails_request(name) else results[0].unwrap()
-
-    patches.replace(module.SqliteProcessStore, "_exchange", exchange)
-
-
-@patches.on_start
-def _expect_new_store(_incarnation: object) -> None:
-    from meshrt.system.run_mode import RUN_MODE
-
-    RUN_MODE.expects_new_store = True

@@ -21,7 +21,7 @@ from statistics import median
 
 import psycopg
 
-from meshrt.entities.rules.placement import SHARDS, shard_of, shards_of
+from meshrt.entities.rules.placement import SHARDING, shard_of, shards_of
 from meshrt.node.placement import rank_nodes
 from meshrt.store.interface import encode_key
 from scripts.benchmarks.entities.__main__ import DURABLE
@@ -166,7 +166,7 @@ def main(arguments: list[str]) -> int:
     # Start each node as a user would, and not from the fork server of the tests.
     os.environ["MESH_TEST_FORK"] = "0"
     print(setting(options.rounds))
-    print(f"{CALLERS} callers in total, {KEYS:,} keys, {SHARDS} shards")
+    print(f"{CALLERS} callers in total, {KEYS:,} keys, {SHARDING.count} shards")
     seconds, columns, status = SECONDS / (5 if options.quick else 1), {}, 0
     try:
         for size in options.nodes:

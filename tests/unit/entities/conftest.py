@@ -30,7 +30,7 @@ def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
         placement.shards_of.cache_clear()
         placement._homes.cache_clear()
 
-    monkeypatch.setattr(placement, "SHARDS", 8)
+    monkeypatch.setattr(placement.SHARDING, "count", 8)
     clear_caches()
     yield
     clear_caches()

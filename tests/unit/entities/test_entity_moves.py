@@ -8,6 +8,7 @@ import pytest
 
 from meshrt.entities.rules import host
 from meshrt.entities.rules.caller import Call
+from meshrt.entities.rules.placement import SHARDING
 from meshrt.entities.rules.protocol import OK, PANICKED
 from tests.unit.entities.entity_box import (
     BOX,
@@ -176,7 +177,7 @@ def test_handover_does_not_wait_for_heartbeats(cluster: Cluster, pair: tuple[Nod
 def test_rebalance_closes_a_few_shards_at_a_time(
     cluster: Cluster, node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(host, "_HANDOVER_SHARDS", 1)
+    monkeypatch.setattr(SHARDING, "handover", 1)
     monkeypatch.setattr(host, "_HANDOVER_INTERVAL", 0.5)
     newcomer = cluster.start("n2")
     cluster.until(lambda: newcomer.host.held)
