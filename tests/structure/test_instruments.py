@@ -1,0 +1,41 @@
+"""Each listener overrides only declared events, and the runtime emits each declared event.
+
+An event has a default, so mypy would accept a listener whose method is never called.
+"""
+
+from __future__ import annotations
+
+import ast
+from pathlib import Path
+
+import pytest
+
+from meshrt.entities.rules.instrument import EntityInstrument
+from meshrt.workflows.instrument import WorkflowInstrument
+
+RUNTIME = Path(__file__).parents[2] / "meshrt"
+
+
+def public_members(cls: ast.ClassDef) -> set[str]:
+    names = [node.name for node in cls.body if isinstance(node, ast.FunctionDef)]
+    names += [ast.unparse(node.targets[0]) for node in cls.body if isinstance(node, ast.Assign)]
+    return {name for name in names if not name.startswith("_")}
+
+
+@pytest.mark.parametrize(
+    ("package", "base"), [("entities", EntityInstrument), ("workflows", WorkflowInstrument)]
+)
+def test_declared_emitted_and_handled_events_are_the_same(package: str, base: type) -> None:
+    paths = [path for name in (package, "sim") for path in (RUNTIME / name).rglob("*.py")]
+    sources = [path.read_text() for path in paths]
+    handled = {
+        name
+        for source in sources
+        if f"({base.__name__}):" in source
+        for node in ast.walk(ast.parse(source))
+        if isinstance(node, ast.ClassDef) and base.__name__ in map(ast.unparse, node.bases)
+        for name in public_members(node)
+    }
+    assert handled == {name for name in vars(base) if not name.startswith("_")}
+    text = "".join(sources)
+    assert {name for name in handled if f"instrument.{name}" not in text} == set()
