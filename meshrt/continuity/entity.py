@@ -28,7 +28,9 @@ from meshrt.store.interface import Message
 from meshrt.system.settings import CLUSTER_RETENTION_MS
 from meshrt.values import entity_error
 from meshrt.workflows import client
-from meshrt.workflows.rules.record import TYPE_PREFIX
+from meshrt.workflows.rules.positional import Term
+from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent
+from meshrt.workflows.rules.requests import ForgetCrashes, Request, StartRun
 
 if TYPE_CHECKING:
     from meshrt.entities.driver import Driver
@@ -58,6 +60,13 @@ Reply = tuple[str, Record | None, str]
 """The outcome of the request or "", the record or None, and the node that owns the record."""
 
 
+class Settle(Request[None], tag="settle"):
+    """Record the outcome of the run with this `Record.run_uid`. `error` is "" for a success."""
+
+    run_uid: str
+    error: str
+
+
 class Records:
     """The client for the records. Creating it makes this node host their entity type `type`."""
 
@@ -70,7 +79,7 @@ class Records:
         self._clients = {
             name: records.call(name, handler, inline=True) for name, handler in _HANDLERS.items()
         }
-        records.cast("settle", _settle, inline=True)
+        records.cast(Settle.TAG, _settle, inline=True)
         records.cast("check", _check, inline=True)
         driver.host.on_snapshot.append(self._note_departures)
 
@@ -127,9 +136,9 @@ def _record(state: State) -> Record | None:
     return Record(*state) if state else None
 
 
-def _run_address(key: str, record: Record) -> client.Address:
+def _run_address(key: str, record: Record) -> Address:
     name = workflow_name(record.work, bool(record.life))
-    return TYPE_PREFIX + name, f"{key[:_KEY_IN_ID]}/{record.run_uid}"
+    return Address(TYPE_PREFIX + name, f"{key[:_KEY_IN_ID]}/{record.run_uid}")
 
 
 def _is_hosted(record: Record) -> bool:
@@ -149,7 +158,7 @@ def _submit(_me: object, state: State, fields: State, is_startup: bool) -> tuple
         return _reply(state, "undefined")
     if is_startup and outcome == "duplicate" and record.runs and not record.is_finished:
         turn = current_turn("submit")
-        client.cast(turn, _run_address(str(turn.key), record), "forget_crashes", ())
+        client.cast(turn, _run_address(str(turn.key), record), ForgetCrashes())
     return _reply(_store(state, record), outcome)
 
 
@@ -176,8 +185,9 @@ _HANDLERS: Final[dict[str, Callable[..., tuple[State, State]]]] = {
 }
 
 
-def _settle(_me: object, state: State, arguments: tuple[str, str]) -> State:
-    return _apply(state, rules.settle, *arguments)
+def _settle(_me: object, state: State, term: Term) -> State:
+    request = Settle.from_term(term)
+    return _apply(state, rules.settle, request.run_uid, request.error)
 
 
 def _check(_me: object, state: State) -> State:
@@ -213,8 +223,8 @@ def _store(state: State, record: Record) -> State:
     key, is_new = str(turn.key), before is None or before.run_uid != record.run_uid
     if is_new and record.runs:
         data = encode_term((key, record.run_uid))
-        parent = _RECORDS, key, record.run_uid, 0
-        client.cast(turn, _run_address(key, record), "start", (*RUN_TYPES, data, parent))
+        parent = Parent(_RECORDS, key, record.run_uid, 0)
+        client.cast(turn, _run_address(key, record), StartRun(*RUN_TYPES, data, parent))
     if is_new or record.is_finished:
         _schedule(record)
     if before is not None and before.phase == RUNNING and before.attempt != record.attempt:

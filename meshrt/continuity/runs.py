@@ -14,7 +14,7 @@ from types import GeneratorType
 from typing import Any, Final
 
 from meshrt import log
-from meshrt.continuity.entity import RUN_TYPES, Records, workflow_name
+from meshrt.continuity.entity import RUN_TYPES, Records, Settle, workflow_name
 from meshrt.continuity.record import NO_CONNECTION
 from meshrt.crash.report import check_end
 from meshrt.entities.lease_driver import LOST
@@ -140,8 +140,8 @@ def _report_outcome(run: RunRecord) -> None:
         error = "exit: cancelled"
     else:
         error = NO_CONNECTION if run.crashes else f"exit: {run.error}"
-    type_, key, uid, _ = run.parent
-    client.cast(current_turn("Continuity"), (type_, key), "settle", (uid, error))
+    assert run.parent is not None
+    client.cast(current_turn("Continuity"), run.parent.address, Settle(run.parent.uid, error))
 
 
 def _log_timeout(key: str, process: Process) -> None:

@@ -26,11 +26,11 @@ from meshrt.store.interface import encode_key
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, gateway, outcomes, steps
-from meshrt.workflows.client import Address
 from meshrt.workflows.execution import EXECUTIONS, StepFailed, current_execution
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import MAX_VALUE
-from meshrt.workflows.rules.record import RETRYING, WAITING, signal_name
+from meshrt.workflows.rules.record import RETRYING, WAITING, Address, signal_name
+from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
 
 Later = Generator[Any, Any, Any]
 
@@ -55,7 +55,7 @@ def start(
     if (execution := EXECUTIONS.get(me)) is not None:
         yield from execution.start(me, workflow, id, data)
     else:
-        yield from _send(me, address, "start", (workflow.parameters, run.type, data, ()), seconds)
+        yield from _send(me, address, StartRun(workflow.parameters, run.type, data), seconds)
     return run
 
 
@@ -76,32 +76,27 @@ def signal(
         return execution.signal(me, _address(run), name, data, request_id)
     if id is not None and me in RUNNING:
         raise Panic("a signal from an entity takes effect exactly once, so remove its `id:`")
-    return _send(me, _address(run), "signal", (name, data), seconds, request_id)
+    return _send(me, _address(run), SignalRun(name, data), seconds, request_id)
 
 
 def cancel(me: Process, run: Run, *, seconds: float = client.TIMEOUT) -> Later:
     """Implement `Workflow.cancel`."""
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.cancel(me, _address(run))
-    return _send(me, _address(run), "cancel", (False, ""), seconds)
+    return _send(me, _address(run), CancelRun(), seconds)
 
 
 def _send(
-    me: Process,
-    address: Address,
-    handler: str,
-    arguments: tuple[Any, ...],
-    seconds: float,
-    id: bytes | None = None,
+    me: Process, address: Address, request: Change, seconds: float, id: bytes | None = None
 ) -> Generator[Any, Any, None]:
     if (cluster := current_client()) is not None:
-        yield from gateway.change_run(me, cluster, address, handler, arguments, id, seconds)
+        yield from gateway.change_run(me, cluster, address, request, id, seconds)
         return
     if (turn := RUNNING.get(me)) is not None:
-        client.cast(turn, address, handler, arguments)
+        client.cast(turn, address, request)
         return
     driver = current_driver()
-    send = partial(client.request, me, driver, address, handler, arguments, seconds, id)
+    send = partial(client.send, me, driver, address, request, seconds, id)
     yield from client.to_existing(me, driver, address, send, seconds)
 
 
@@ -121,7 +116,9 @@ def status(
         if (cluster := current_client()) is not None:
             record = yield from gateway.read_run(me, cluster, address, None, seconds)
         else:
-            record = yield from client.read_record(me, current_driver(), address, "status", seconds)
+            record = yield from client.read_record(
+                me, current_driver(), address, ReadStatus(), seconds
+            )
     except EntityCallFailed as failure:
         if failure.is_permanent:
             raise
@@ -159,32 +156,32 @@ def _await_as_client(
         return outcomes.result_of(run, record)
     except Panic as failure:
         text = f"{failure.message}. {MATCH_BUILDS}"
-        raise client.call_failure(_address(run)[0], "await", INCOMPATIBLE, text) from None
+        raise client.call_failure(_address(run).type, "await", INCOMPATIBLE, text) from None
 
 
 def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None]:
     """Warn if an `await` has timed out only because the clock of a test stands still."""
     driver = current_driver()
     with suppress(EntityCallFailed):
-        record = yield from client.read_record(me, driver, _address(run), "status")
+        record = yield from client.read_record(me, driver, _address(run), ReadStatus())
         is_waiting = record is not None and record.state in (WAITING, RETRYING)
         if record and is_waiting and (delay := record.due - driver.clock.wall()) <= ms:
             text = (
                 f"`Workflow.await` timed out, because the run `{run.id}` waits for {delay} ms at "
-                f"`{record.pending}`. In a test, only `Entity.advance` moves its clock"
+                f"`{record.operation}`. In a test, only `Entity.advance` moves its clock"
             )
             log.write("warning", text, logger="mesh.workflows")
 
 
 def _reject_uncommitted(me: Process, address: Address) -> None:
     if (turn := RUNNING.get(me)) is not None:
-        target = address[0], encode_key(address[1]), "start"
+        target = address.type, encode_key(address.id), StartRun.TAG
         if any(
-            (cast.message[0], cast.message.key, cast.message.handler) == target
+            (cast.message.type, cast.message.key, cast.message.handler) == target
             for cast in turn.casts
         ):
             raise Panic(
-                f"the run `{address[1]}` starts only after this handler has returned. Return the "
+                f"the run `{address.id}` starts only after this handler has returned. Return the "
                 "run, and wait for it in the caller"
             )
 

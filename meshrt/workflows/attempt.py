@@ -40,13 +40,29 @@ from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows import client, logs, outcomes, queries
-from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS, Launch
 from meshrt.workflows.registry import Step
-from meshrt.workflows.rules import journal
-from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation
-from meshrt.workflows.rules.lifecycle import CANCEL, PROCEED, STOPPED, SUSPENDED, Progress
-from meshrt.workflows.rules.record import FINISHED, SETTLED, Record, short_name, signal_name
+from meshrt.workflows.rules import commands, journal
+from meshrt.workflows.rules.commands import (
+    CANCEL,
+    PROCEED,
+    STOPPED,
+    SUSPENDED,
+    Command,
+    Progress,
+    Verdict,
+)
+from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
+from meshrt.workflows.rules.record import (
+    FINISHED,
+    SETTLED,
+    Address,
+    Record,
+    short_name,
+    signal_name,
+)
+from meshrt.workflows.rules.requests import AwaitCancellation, ReadResult, ReadStatus
 from meshrt.workflows.rules.slots import Slot
 from meshrt.workflows.step_context import StepContext
 from meshrt.workflows.steps import run_attempt
@@ -114,8 +130,8 @@ class Attempt:
         # The outcomes since the last advance, as in `Progress`.
         self._entries: list[bytes] = []
         self._size = 0
-        self._signal: tuple[Any, ...] = ()
-        self._request: tuple[Any, ...] = ()
+        self._signal: commands.ReceivedSignal | None = None
+        self._request: commands.AnsweredRequest | None = None
         self._has_failure = False
         # The record's description of the pending operation.
         self._reached = self._failures = self._crashes = 0
@@ -136,44 +152,53 @@ class Attempt:
 
     # Advances.
 
-    def _advance(self, me: Process, command: str, *arguments: Any) -> Generator[Any, Any, str]:
+    def _advance(self, me: Process, command: Command) -> Generator[Any, Any, Verdict]:
         """Commit the progress, and return the verdict on `command`."""
         record, entries = self.record, tuple(self._entries)
         progress = Progress(
-            *(record.member, record.attempt, self._position, entries, self._signal, self._request),
-            *(self.has_compensations, self.is_compensating),
+            record.member,
+            record.attempt,
+            self._position,
+            entries,
+            self._signal,
+            self._request,
+            self.has_compensations,
+            self.is_compensating,
         )
-        verdict, self._reached, self._failures, self._crashes, self._error, trace = yield from (
-            client.deliver(
-                me, self._driver, self._address, "advance", tuple(progress), command, arguments
-            )
-        )
-        if trace != record.trace:
-            record.trace = trace
+        request = commands.Advance(progress, command)
+        reply = yield from client.deliver(me, self._driver, self._address, request)
+        self._reached = reply.reached
+        self._failures = reply.failures
+        self._crashes = reply.crashes
+        self._error = reply.error
+        if reply.trace != record.trace:
+            record.trace = reply.trace
             for instrument in INSTRUMENTS:
-                instrument.trace_received(me, trace)
+                instrument.trace_received(me, reply.trace)
         self._position += len(entries)
         self._discard_progress()
         if entries:
             self._slot.clear_suspicion()
-        if verdict in (SUSPENDED, STOPPED):
+        if reply.verdict in (SUSPENDED, STOPPED):
             self.close()
-            if verdict == STOPPED:
+            if reply.verdict == STOPPED:
                 raise Stopped
             assignment = yield from self._on_suspended(me, self._position - record.base)
             if assignment is None:
                 raise Stopped
             self._adopt(assignment)
-        return str(verdict)
+        return reply.verdict
 
     def _discard_progress(self) -> None:
-        self._entries, self._size, self._signal, self._request = [], 0, (), ()
+        self._entries = []
+        self._size = 0
+        self._signal = self._request = None
         self._has_failure = False
 
-    def _decide(self, me: Process, command: str, *arguments: Any) -> Generator[Any, Any, str]:
+    def _decide(self, me: Process, command: Command) -> Generator[Any, Any, Verdict]:
         """Advance until the run is not suspended any more."""
         yield from self._share_slot(me)
-        while (verdict := (yield from self._advance(me, command, *arguments))) == SUSPENDED:
+        while (verdict := (yield from self._advance(me, command))) == SUSPENDED:
             pass
         return verdict
 
@@ -203,7 +228,9 @@ class Attempt:
         self._has_failure |= entry.outcome == journal.FAILED
         return entry
 
-    def _conclude(self, operation: Operation, outcome: str, data: bytes = journal.NOTHING) -> Entry:
+    def _conclude(
+        self, operation: Operation, outcome: Outcome, data: bytes = journal.NOTHING
+    ) -> Entry:
         """Collect the outcome of the pending operation."""
         retries = self._failures + self._crashes
         error, reached = self._error if retries else "", self._reached or self.now
@@ -212,7 +239,7 @@ class Attempt:
     def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
         """Commit the entries now, unless they fit into a request with `size` further bytes."""
         if self._entries and self._size + size > MAX_VALUE:
-            yield from self._advance(me, "note", "")
+            yield from self._advance(me, commands.Note())
 
     # Operations.
 
@@ -220,7 +247,7 @@ class Attempt:
         """Record a value without a commit of its own."""
         if self._size > _BUFFER_SIZE:
             yield from self._share_slot(me)
-            yield from self._advance(me, "note", "")
+            yield from self._advance(me, commands.Note())
         now = self.now
         return self._append(Entry(operation, journal.RETURNED, encode_term(value), now, now))
 
@@ -228,25 +255,27 @@ class Attempt:
         self, me: Process, operation: Operation, step: Step | None = None
     ) -> Generator[Any, Any, bool]:
         """Wait until the operation may have an effect. Return False if it is cancelled."""
-        options = (
-            (0, 0, False) if step is None else (step.concurrency, step.rate, step.interruptible)
-        )
-        verdict = SUSPENDED
+        if step is None:
+            command = commands.Begin(operation)
+        else:
+            command = commands.Begin(operation, step.concurrency, step.rate, step.interruptible)
+        verdict: Verdict = SUSPENDED
         while verdict == SUSPENDED:
-            yields = self._must_yield
-            verdict = yield from self._advance(me, "begin", tuple(operation), *options, yields)
+            command.must_yield = self._must_yield
+            verdict = yield from self._advance(me, command)
         self._has_begun, self._is_spinning = True, False
         if verdict == PROCEED and self.record.member != self._driver.host.membership.me.id:
             # The member was evicted, so another attempt may begin at any time.
             yield from self.release(me)
         return verdict == PROCEED
 
-    def _retry(self, me: Process, error: str) -> Generator[Any, Any, str]:
+    def _retry(self, me: Process, error: str) -> Generator[Any, Any, Verdict]:
         backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
-        return self._advance(me, "retry", _storable(error), random.randint(backoff // 2, backoff))
+        command = commands.Retry(_storable(error), random.randint(backoff // 2, backoff))
+        return self._advance(me, command)
 
     def step(
-        self, me: Process, operation: Operation, step: Step, arguments: tuple[Any, ...]
+        self, me: Process, operation: Operation, step: Step, arguments: tuple[object, ...]
     ) -> Operating:
         """Run a step until it has returned or has used up its retries. Raises `Blocked`."""
         self.last_step = step
@@ -267,7 +296,7 @@ class Attempt:
         return self._conclude(operation, journal.CANCELLED)
 
     def _run_step(
-        self, me: Process, step: Step, arguments: tuple[Any, ...]
+        self, me: Process, step: Step, arguments: tuple[object, ...]
     ) -> Generator[Any, Any, Any]:
         """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
         record = self.record
@@ -324,7 +353,7 @@ class Attempt:
     def _report_step(
         self, me: Process, step: Step, seconds: float, outcome: str, error: str
     ) -> None:
-        labels = short_name(self._address[0]), short_name(step.name)
+        labels = short_name(self._address.type), short_name(step.name)
         WORKFLOW_STEPS.add((*labels, outcome))
         WORKFLOW_STEP_DURATION.observe(labels, seconds)
         for instrument in INSTRUMENTS:
@@ -332,7 +361,7 @@ class Attempt:
 
     def _interrupt_on_cancel(self, me: Process, process: Process) -> Generator[Any, Any, None]:
         try:
-            yield from client.deliver(me, self._driver, self._address, "await_cancellation")
+            yield from client.deliver(me, self._driver, self._address, AwaitCancellation())
         except Stopped:
             return
         process.interrupt(_INTERRUPTED)
@@ -348,17 +377,17 @@ class Attempt:
             send = partial(self._call, me, fields._replace(id=request_id))
             try:
                 if operation.kind in (journal.SIGNAL, journal.CANCEL):
-                    address = fields.type, str(decode_key(fields.key))
+                    address = Address(fields.type, str(decode_key(fields.key)))
                     reply = yield from client.to_existing(me, self._driver, address, send)
                 else:
                     reply = yield from send()
             except EntityCallFailed as failure:
                 if not client.is_transient(failure, self._driver):
-                    description = encode_term((failure.status, _storable(failure.text)))
-                    return self._conclude(operation, journal.FAILED, description)
+                    description = journal.CallFailure(failure.status, _storable(failure.text))
+                    return self._conclude(operation, journal.FAILED, encode_term(description))
                 yield from self._retry(me, failure.message)
                 continue
-            self._request = fields.type, fields.key, request_id
+            self._request = commands.AnsweredRequest(fields.type, fields.key, request_id)
             return self._conclude(operation, journal.RETURNED, reply)
         return self._conclude(operation, journal.CANCELLED)
 
@@ -384,7 +413,7 @@ class Attempt:
         while (yield from self._begin(me, operation)):
             try:
                 record = yield from client.read_record(
-                    me, self._driver, client.address_of(run), "status"
+                    me, self._driver, client.address_of(run), ReadStatus()
                 )
             except EntityCallFailed as failure:
                 yield from self._retry(me, failure.message)
@@ -395,20 +424,20 @@ class Attempt:
 
     def sleep(self, me: Process, operation: Operation, ms: int) -> Operating:
         """Wait for `ms` milliseconds."""
-        verdict = yield from self._decide(me, "wait", tuple(operation), ms, ())
+        verdict = yield from self._decide(me, commands.Wait(operation, ms))
         return self._conclude(
             operation, journal.CANCELLED if verdict == CANCEL else journal.RETURNED
         )
 
     def receive(self, me: Process, operation: Operation, ms: int) -> Operating:
         """Wait for a signal for at most `ms` milliseconds. Raises `Mismatch` or `Blocked`."""
-        verdict = yield from self._decide(me, "wait", tuple(operation), ms, ())
+        verdict = yield from self._decide(me, commands.Wait(operation, ms))
         if verdict == CANCEL:
             return self._conclude(operation, journal.CANCELLED)
         value: Any = NONE
         if verdict == PROCEED:
             name = signal_name(operation.name, operation.types)
-            type_, key = self._address[0], encode_key(self._address[1])
+            type_, key = self._address.type, encode_key(self._address.id)
             stream = self.record.signal_stream(name)
 
             async def read(store: SqlStore) -> Any:
@@ -421,18 +450,18 @@ class Attempt:
                 value = Some(decode_term(queries.data_of(rows[0])))
             except UnreadableState as error:
                 raise journal.Mismatch(f"the signal `{name}` cannot be read: {error}") from None
-            self._signal = name, rows[0].position
+            self._signal = commands.ReceivedSignal(name, rows[0].position)
         return self._conclude(operation, journal.RETURNED, encode_term(value))
 
     def await_run(self, me: Process, operation: Operation, run: Run, ms: int) -> Operating:
         """Wait for the result of another run for at most `ms` milliseconds."""
         address, result, is_final = client.address_of(run), outcomes.TIMED_OUT, False
-        wait = partial(self._decide, me, "wait", tuple(operation), ms, address)
-        verdict = PROCEED
+        wait = partial(self._decide, me, commands.Wait(operation, ms, address))
+        verdict: Verdict = PROCEED
         # A timeout also reads the run, because a crash may have lost the news that it is settled.
         while verdict == PROCEED and (verdict := (yield from wait())) != CANCEL:
             try:
-                record = yield from client.read_record(me, self._driver, address, "result")
+                record = yield from client.read_record(me, self._driver, address, ReadResult())
             except EntityCallFailed:
                 # The next wait subscribes to the run, which replies when it is available.
                 continue
@@ -455,7 +484,7 @@ class Attempt:
         """Empty the journal for a tail call. Return False if the run is cancelled instead."""
         yield from self._share_slot(me)
         yield from self._make_room(me, len(arguments))
-        if (yield from self._advance(me, "restart", arguments)) == CANCEL:
+        if (yield from self._advance(me, commands.Restart(arguments))) == CANCEL:
             self._conclude(Operation(journal.TAIL_CALL), journal.CANCELLED)
             return False
         self.record.base, self.has_compensations = self._position, False
@@ -471,34 +500,34 @@ class Attempt:
         if self._has_failure:
             # The body has not handled the failure, so the operation runs again after a resumption.
             self._discard_progress()
-        yield from self._advance(me, "fail", _storable(error))
+        yield from self._advance(me, commands.Fail(_storable(error)))
         self._conclude(Operation(journal.PANIC), journal.CANCELLED)
 
     def note(self, me: Process, error: str) -> Generator[Any, Any, None]:
         """Record an error that does not block the run."""
-        yield from self._advance(me, "note", _storable(error))
+        yield from self._advance(me, commands.Note(_storable(error)))
 
     def refuse(self, me: Process, error: str) -> Generator[Any, Any, None]:
         """Report that this build cannot replay the run."""
-        WORKFLOW_MISMATCHES.add((short_name(self._address[0]),))
-        yield from self._advance(me, "refuse", _storable(error))
+        WORKFLOW_MISMATCHES.add((short_name(self._address.type),))
+        yield from self._advance(me, commands.Refuse(_storable(error)))
 
     def release(self, me: Process) -> Generator[Any, Any, None]:
         """Hand the run back, so that another attempt continues it."""
-        yield from self._advance(me, "release")
+        yield from self._advance(me, commands.Release())
 
     def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
         """Cancel the unfinished runs that this one has started."""
         find, after = partial(run_index.children, uid=self.record.uid), ("", b"")
         while page := (yield from client.query(me, self._driver, partial(find, after=after))):
-            children = tuple((run.type, decode_key(run.key)) for run in page)
-            yield from self._advance(me, "cancel_children", children)
-            after = page[-1][:2]
+            children = tuple(Address(run.type, str(decode_key(run.key))) for run in page)
+            yield from self._advance(me, commands.CancelChildren(children))
+            after = page[-1].type, page[-1].key
 
     def finish(self, me: Process, result: bytes | None) -> Generator[Any, Any, None]:
         """Complete the run with a serialized result, or without one as cancelled."""
         yield from self._make_room(me, len(result or b""))
-        yield from self._advance(me, "finish", result)
+        yield from self._advance(me, commands.Finish(result))
 
 
 def _describe(process: Process, outcome: Any, is_late: bool) -> tuple[str, str]:

@@ -1,7 +1,7 @@
 """Requests to the record of a run, from any process of any node.
 
 A record is addressed by name, so the caller's build need not have the workflow. Each handler takes
-one tuple of arguments.
+the term of its `Request` as its only argument.
 """
 
 from __future__ import annotations
@@ -28,18 +28,27 @@ from meshrt.store.interface import Message, StoreError, encode_key
 from meshrt.store.tables import SqlStore
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
-from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Record, source_name
+from meshrt.workflows.rules.positional import Term
+from meshrt.workflows.rules.record import SETTLED, TYPE_PREFIX, Address, Record, source_name
+from meshrt.workflows.rules.requests import (
+    AwaitCancellation,
+    AwaitResult,
+    ReadResult,
+    RecordRequest,
+    Request,
+    SignalRun,
+    StartRun,
+)
 
 T = TypeVar("T")
-
-Address = tuple[str, str]
-"""The entity type and the id of a run."""
 
 TIMEOUT: Final = CALL_TIMEOUT / 1000
 """The seconds that a request or a query may take."""
 
 # The seconds after which a long poll is renewed, so that a caller that has exited is forgotten.
 _POLL_TIME: Final = 60.0
+
+_LONG_POLLS: Final = (AwaitResult, AwaitCancellation)
 
 ROUND_TRIP: Final = 1.0
 """The seconds that a short `await` still allows for one round trip."""
@@ -58,57 +67,57 @@ class Stopped(BaseException):
 
 def address_of(run: Run) -> Address:
     """Return the address of a run."""
-    return TYPE_PREFIX + run.workflow, run.id
+    return Address(TYPE_PREFIX + run.workflow, run.id)
 
 
-def fields_of(
-    address: Address, handler: str, arguments: tuple[Any, ...], id: bytes | None = None
-) -> CallFields:
-    """Return the fields of a request."""
-    return CallFields(
-        address[0], encode_key(address[1]), handler, "", encode_term((arguments,)), id
-    )
+def fields_of(address: Address, request: Request[object], id: bytes | None = None) -> CallFields:
+    """Return the serialized form of a request."""
+    return _fields(address, request.TAG, request.to_term(), id)
 
 
-def cast(turn: Turn, address: Address, handler: str, arguments: tuple[Any, ...]) -> None:
+def _fields(address: Address, handler: str, term: Term, id: bytes | None) -> CallFields:
+    # The codec writes a list like a tuple, but without a Python call.
+    data = encode_term([[*term]])
+    return CallFields(address.type, encode_key(address.id), handler, "", data, id)
+
+
+def cast(turn: Turn, address: Address, request: Request[None]) -> None:
     """Store a request with a turn."""
-    turn.cast(message_to(address, handler, arguments), None)
+    turn.cast(message_to(address, request), None)
 
 
-def message_to(
-    address: Address, handler: str, arguments: tuple[Any, ...], timer: bytes | None = None
-) -> Message:
+def message_to(address: Address, request: Request[None], timer: bytes | None = None) -> Message:
     """Return the stored form of a request, without its due time and checksum."""
-    fields = fields_of(address, handler, arguments)
+    fields = fields_of(address, request)
     shard = shard_of(fields.type, fields.key)
-    return Message(fields.type, fields.key, shard, 0, timer, handler, "", fields.data)
+    return Message(fields.type, fields.key, shard, 0, timer, fields.handler, "", fields.data)
 
 
-def request(
+def send(
     me: Process,
     driver: Driver,
     address: Address,
-    handler: str,
-    arguments: tuple[Any, ...],
+    request: Request[T],
     seconds: float = TIMEOUT,
     id: bytes | None = None,
     origin: ClientOrigin | None = None,
-) -> Generator[Any, Any, Any]:
+) -> Generator[Any, Any, T]:
     """Send one request, also for a client, and return the reply. Raises `EntityCallFailed`."""
-    call = Call(fields_of(address, handler, arguments, id), (arguments,), monotonic() + seconds, me)
+    term = request.to_term()
+    call = Call(_fields(address, request.TAG, term, id), (term,), monotonic() + seconds, me)
     if origin is not None:
         call.set_origin(origin)
     elif seconds == TIMEOUT:
         call.default_timeout = TIMEOUT
-    call.is_repeatable = handler != "signal" or id is not None
-    call.is_long_poll = handler.startswith("await")
+    call.is_repeatable = not isinstance(request, SignalRun) or id is not None
+    call.is_long_poll = isinstance(request, _LONG_POLLS)
     yield from driver.call(me, call)
     if call.status != protocol.OK:
         assert call.status is not None
         is_overdue = call.default_timeout and monotonic() >= call.deadline
         text = with_timeout(call.status, call.value, seconds) if is_overdue else call.value
-        raise call_failure(address[0], handler, call.status, text)
-    return call.value if call.data is None else decode_term(call.data)
+        raise call_failure(address.type, request.TAG, call.status, text)
+    return request.decode_reply(call.value if call.data is None else decode_term(call.data))
 
 
 def call_failure(type: str, handler: str, status: int, text: str) -> EntityCallFailed:
@@ -137,12 +146,11 @@ def persistently(
 
 
 def deliver(
-    me: Process, driver: Driver, address: Address, handler: str, *arguments: Any
-) -> Generator[Any, Any, Any]:
+    me: Process, driver: Driver, address: Address, request: Request[T]
+) -> Generator[Any, Any, T]:
     """Send an idempotent request until it has a reply, and return that. Raises `Stopped`."""
-    seconds = _POLL_TIME if handler.startswith("await") else inf
-    send = partial(request, me, driver, address, handler, arguments, seconds)
-    return persistently(me, driver, send)
+    seconds = _POLL_TIME if isinstance(request, _LONG_POLLS) else inf
+    return persistently(me, driver, partial(send, me, driver, address, request, seconds))
 
 
 def query(
@@ -175,19 +183,19 @@ def to_existing(
             # If there is no such cast, it may have been handled since the request.
             may_exist = yield from driver.query(me, partial(_has_start, address), TIMEOUT)
         except StoreError as error:
-            raise call_failure(address[0], "status", protocol.UNAVAILABLE, str(error)) from None
+            raise call_failure(address.type, "status", protocol.UNAVAILABLE, str(error)) from None
         if may_exist:
             if monotonic() >= deadline:
                 text = "no node has handled the start of the run"
-                raise call_failure(address[0], "status", protocol.UNAVAILABLE, text)
+                raise call_failure(address.type, "status", protocol.UNAVAILABLE, text)
             yield from me.sleep(pause)
             pause = min(2 * pause, _MAX_PAUSE)
 
 
 async def _has_start(address: Address, store: SqlStore) -> bool:
-    type_, key = address[0], encode_key(address[1])
+    type_, key = address.type, encode_key(address.id)
     casts, _ = await store.fetch(type_, [(shard_of(type_, key), key)], 0, _CASTS)
-    return any(message.handler == "start" for message in casts.messages)
+    return any(message.handler == StartRun.TAG for message in casts.messages)
 
 
 def is_not_found(failure: EntityCallFailed) -> bool:
@@ -203,12 +211,12 @@ def is_transient(failure: EntityCallFailed, driver: Driver) -> bool:
 
 
 def read_record(
-    me: Process, driver: Driver, address: Address, handler: str, seconds: float = TIMEOUT
+    me: Process, driver: Driver, address: Address, request: RecordRequest, seconds: float = TIMEOUT
 ) -> Generator[Any, Any, Record | None]:
-    """Return the reply of `status`, `result` or `await`, or None. Raises `EntityCallFailed`."""
-    send = partial(request, me, driver, address, handler, (), seconds)
+    """Return the record of a run, or None if it does not exist. Raises `EntityCallFailed`."""
+    read = partial(send, me, driver, address, request, seconds)
     try:
-        return Record(*(yield from to_existing(me, driver, address, send, seconds)))
+        return (yield from to_existing(me, driver, address, read, seconds))
     except EntityCallFailed as failure:
         if is_not_found(failure):
             return None
@@ -223,14 +231,14 @@ def await_record(
     Raises `TimeoutError` after `ms` milliseconds, and `EntityCallFailed` if a request is refused.
     """
     deadline = monotonic() + ms / 1000
-    handler = "result" if ms / 1000 < ROUND_TRIP else "await"
+    request = ReadResult() if ms / 1000 < ROUND_TRIP else AwaitResult()
     while not driver.is_stopped:
         left = min(deadline - monotonic(), _POLL_TIME)
-        seconds = ROUND_TRIP if handler == "result" else left
+        seconds = ROUND_TRIP if isinstance(request, ReadResult) else left
         if seconds <= 0:
             break
         try:
-            record = yield from read_record(me, driver, address, handler, seconds)
+            record = yield from read_record(me, driver, address, request, seconds)
             if record is None or record.state in SETTLED:
                 return record
         except EntityCallFailed as failure:
@@ -238,5 +246,5 @@ def await_record(
                 raise
             left = deadline - monotonic()
             yield from me.sleep(int(min(max(left * 1000, 0), 10 * _FIRST_PAUSE)))
-        handler = "await"
+        request = AwaitResult()
     raise TimeoutError

@@ -39,11 +39,12 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_DRAIN_MS, WORKFLOW_SLOTS
 from meshrt.workflows import client, queries
 from meshrt.workflows.attempt import Assignment
-from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.client import Stopped
 from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunCensus
 from meshrt.workflows.registry import WORKFLOWS, Step
-from meshrt.workflows.rules.record import LANES, READY, Record
+from meshrt.workflows.rules.record import LANES, READY, Address
+from meshrt.workflows.rules.requests import Claim, Lose
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
 # The leases between two surveys without a reason, and the heartbeats between searches for offers.
@@ -144,14 +145,15 @@ class Dispatcher:
         spawn(self._claim, address, slot)
 
     def _claim(self, me: Process, address: Address, slot: Slot) -> Generator[Any, Any, None]:
-        member, state = self.driver.host.membership.me, None
+        member = self.driver.host.membership.me
+        record = None
         try:
             with suppress(Stopped):
-                claim = member.id, member.node, slot.attempt
-                state = yield from client.deliver(me, self.driver, address, "claim", *claim)
+                claim = Claim(member.id, member.node, slot.attempt)
+                record = yield from client.deliver(me, self.driver, address, claim)
         finally:
-            if state:
-                self.assign(address, Assignment(Record(*state), slot))
+            if record is not None:
+                self.assign(address, Assignment(record, slot))
             else:
                 slot.release()
 
@@ -159,7 +161,7 @@ class Dispatcher:
         """Record that the change of a run's state has been committed."""
         self._has_active_runs = None
         if state in LANES:
-            self._backlog((type, state)).rewind((since, b""))
+            self._backlog(Lane(type, state)).rewind((since, b""))
             self._wake()
 
     def _backlog(self, lane: Lane) -> _Backlog:
@@ -220,7 +222,7 @@ class Dispatcher:
         backlog = self._backlogs[lane]
         if backlog.ids:
             del backlog.ids[id_ := next(iter(backlog.ids))]
-            self.claim((lane[0], id_), self._slots.take(lane))
+            self.claim(Address(lane.type, id_), self._slots.take(lane))
         elif (after := backlog.cursor) is not None:
             backlog.cursor, member = None, self.driver.host.membership.me.id
             find = partial(run_index.waiting_runs, member=member, lane=lane, after=after)
@@ -237,7 +239,7 @@ class Dispatcher:
         self._has_active_runs = None
         for type_, state in (yield from client.query(me, driver, queries.waiting_lanes)):
             if type_ in WORKFLOWS:
-                self._backlog((type_, state)).rewind((-1, b""))
+                self._backlog(Lane(type_, state)).rewind((-1, b""))
         runs = yield from client.query(me, driver, queries.lost_runs)
         # An eviction follows the last commit by at least `disconnected_lease`.
         now, grace = monotonic(), lease - driver.host.settings.disconnected_lease
@@ -250,13 +252,15 @@ class Dispatcher:
             if (due := since + grace) > now:
                 self._survey_at = min(self._survey_at, due)
             elif driver.host.owner.serves((run.type, run.key)):
-                spawn(self._report_loss, (run.type, _id_of(run)), run.member, count == 1)
+                spawn(
+                    self._report_loss, Address(run.type, _id_of(run)), Lose(run.member, count == 1)
+                )
 
     def _report_loss(
-        self, me: Process, address: Address, member: int, is_alone: bool
+        self, me: Process, address: Address, request: Lose
     ) -> Generator[Any, Any, None]:
         with suppress(Stopped):
-            yield from client.deliver(me, self.driver, address, "lose", member, is_alone)
+            yield from client.deliver(me, self.driver, address, request)
 
     def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
         host = self.driver.host
@@ -264,7 +268,7 @@ class Dispatcher:
         tried, self._offers = self._offers, set(runs)
         for run in runs:
             if run not in tried and run.type in WORKFLOWS:
-                self._backlog((run.type, READY)).ids[_id_of(run)] = None
+                self._backlog(Lane(run.type, READY)).ids[_id_of(run)] = None
         pause = host.settings.heartbeat * (1 if runs else _OFFER_HEARTBEATS)
         self._offers_at = monotonic() + pause if runs or host.membership.others() else inf
 

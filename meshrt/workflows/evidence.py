@@ -6,7 +6,6 @@ that start or signal it. A finished run is never replayed, so its rows are ignor
 
 from __future__ import annotations
 
-from contextlib import suppress
 from functools import partial
 from typing import Final
 
@@ -19,15 +18,15 @@ from meshrt.store.queries import row_pages
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import FINISHED, Record, split_signal_name
+from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 
 
 def _read_cast(row: Message) -> Contents:
-    with suppress(UnreadableState):
-        match row.handler, decode_term(row.arguments):
-            case "start", ((str(parameters), str(result_type), bytes(data), *_),):
-                return [_run(parameters, result_type)], [data]
-            case "signal", ((str(name), bytes(data)),):
-                return [_signal(name)], [data]
+    match decode_change(row.handler, row.arguments):
+        case StartRun() as start:
+            return [_run(start.parameters, start.result_type)], [start.arguments]
+        case SignalRun() as signal:
+            return [_signal(signal.name)], [signal.data]
     return [], []
 
 
@@ -36,7 +35,7 @@ def _read_record(row: StateRow) -> Contents:
         record = Record.from_stored(decode_term(row.state or b""))
     except UnreadableState:
         return [], []
-    facts = [_run(record.parameters, record.result_type), *_facts_of(record.pending)]
+    facts = [_run(record.parameters, record.result_type), *_facts_of(record.operation)]
     return facts + [_signal(name) for name, _ in record.signals], []
 
 
@@ -66,7 +65,7 @@ def _facts_of(operation: Operation | None) -> list[Fact]:
         return [(SIGNAL, operation.name, operation.types)]
     if operation.kind in (journal.STEP, journal.CALL):
         return [(STEP, operation.name, operation.types)]
-    return [(STEP, operation.target[0], operation.types)] if operation.target else []
+    return [(STEP, operation.target.workflow, operation.types)] if operation.target else []
 
 
 _RECORDS, _JOURNALS = row_pages.runs_except(FINISHED)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator, Sequence
 from types import GeneratorType
-from typing import Any, Final
+from typing import Any, Final, NamedTuple, TypeVarTuple
 
 from meshrt.crash.report import message_of, position_of, report
 from meshrt.entities.definition import RECORDED_CALLERS
@@ -28,14 +28,19 @@ from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Attempt, Blocked, Operating
-from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import Step, TailCall, Workflow
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Mismatch, Operation, Replay
-from meshrt.workflows.rules.record import TYPE_PREFIX, Record
+from meshrt.workflows.rules.positional import decode_part
+from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent, Record
+from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun
 
 Later = Generator[Any, Any, Any]
+
+Ts = TypeVarTuple("Ts")
+_Action = Callable[[Attempt, Process, Operation, *Ts], Operating]
 
 # The journal has only a digest of a step's arguments.
 _ANY_SIZE: Final = 2**63
@@ -55,6 +60,11 @@ class StepFailed(CallPanic):
 
 class _Cancelled(BaseException):
     """A cancellation has taken the place of an operation. Mesh code never catches it."""
+
+
+class _Result(NamedTuple):
+    is_error: bool
+    data: bytes
 
 
 def _is_replaying() -> bool:
@@ -89,7 +99,7 @@ class Execution:
         self._record = record
         self._base = record.base
         self._arguments = entries[0].data
-        self._replay = Replay(entries[1:], record.pending, skips_patches=skips_patches)
+        self._replay = Replay(entries[1:], record.operation, skips_patches=skips_patches)
         self._attempt = attempt
         self._compensations: list[Callable[[], Any]] = []
         self._patches: dict[str, bool] = {}
@@ -118,12 +128,12 @@ class Execution:
             self._check_types()
             try:
                 result = yield from self._run_body(me)
-                if result is None or result[0]:
+                if result is None or result.is_error:
                     yield from self._compensate(me, is_cancelled=result is None)
             except Blocked as failure:
                 yield from self._live.fail(me, str(failure))
             self._replay.finish()
-            yield from self._live.finish(me, None if result is None else result[1])
+            yield from self._live.finish(me, None if result is None else result.data)
         except Stopped:
             pass
         finally:
@@ -141,7 +151,7 @@ class Execution:
             )
 
     @preemptible_in_callback
-    def _run_body(self, me: Process) -> Generator[Any, Any, tuple[bool, bytes] | None]:
+    def _run_body(self, me: Process) -> Generator[Any, Any, _Result | None]:
         """Return whether the result is an `Err`, and its serialized form. None means cancelled."""
         try:
             while True:
@@ -149,7 +159,8 @@ class Execution:
                 if result.__class__ is GeneratorType:
                     result = yield from result
                 if result.__class__ is not TailCall:
-                    return result.__class__ is Err, serialize(result, "the result", MAX_VALUE)
+                    data = serialize(result, "the result", MAX_VALUE)
+                    return _Result(result.__class__ is Err, data)
                 self._arguments = serialize(result.arguments, "the arguments", MAX_VALUE)
                 if self._replay.take(Operation(journal.TAIL_CALL)) is not None:
                     return None
@@ -189,7 +200,7 @@ class Execution:
                 result = yield from call(me, self._compensations.pop())
                 if result.__class__ is Err and not self.is_replaying:
                     text = f"a compensation returned {display(result)}"
-                    address = self._workflow.type, self.id
+                    address = Address(self._workflow.type, self.id)
                     line = f"in {logs.title(address)}, {text}"
                     logs.write_failure("error", "failed compensations", address, line)
                     yield from self._live.note(me, text)
@@ -205,7 +216,7 @@ class Execution:
     # Operations.
 
     def _perform(
-        self, me: Process, operation: Operation, action: Callable[..., Operating], *arguments: Any
+        self, me: Process, operation: Operation, action: _Action[*Ts], *arguments: *Ts
     ) -> Generator[Any, Any, tuple[Entry, Any]]:
         """Return the operation's entry and its value. `action` is a method of `Attempt`."""
         entry = self._replay.take(operation)
@@ -219,11 +230,12 @@ class Execution:
         return entry, _decode(entry.data, f"the outcome of `{operation}`")
 
     def _value(
-        self, me: Process, operation: Operation, action: Callable[..., Operating], *arguments: Any
+        self, me: Process, operation: Operation, action: _Action[*Ts], *arguments: *Ts
     ) -> Later:
-        return (yield from self._perform(me, operation, action, *arguments))[1]
+        _, value = yield from self._perform(me, operation, action, *arguments)
+        return value
 
-    def step(self, me: Process, step: Step, arguments: tuple[Any, ...]) -> Later:
+    def step(self, me: Process, step: Step, arguments: tuple[object, ...]) -> Later:
         """Return the result of a step. Raises `StepFailed`."""
         data = serialize(arguments, "the arguments of the step", _ANY_SIZE)
         operation = Operation(journal.STEP, step.name, step.types, _digest(data))
@@ -241,40 +253,39 @@ class Execution:
     def _request(self, me: Process, operation: Operation, fields: CallFields) -> Later:
         entry, value = yield from self._perform(me, operation, Attempt.request, fields)
         if entry.outcome == journal.FAILED:
-            raise client.call_failure(fields.type, fields.handler, *value)
+            failure = decode_part(journal.CallFailure, value)
+            raise client.call_failure(fields.type, fields.handler, failure.status, failure.text)
         return value
 
     def start(self, me: Process, workflow: Workflow, id: str, data: bytes) -> Later:
         """Start a child run with serialized arguments."""
-        record = self._record
-        parent = self._workflow.type, self.id, record.uid, self._base
-        arguments = workflow.parameters, workflow.result_type, data, parent
+        address = Address(workflow.type, id)
+        parent = Parent(self._workflow.type, self.id, self._record.uid, self._base)
+        request = StartRun(workflow.parameters, workflow.result_type, data, parent)
         types = f"{workflow.parameters} -> {workflow.result_type}"
-        operation = _operation(journal.START, (workflow.type, id), types, data)
-        return self._request(
-            me, operation, client.fields_of((workflow.type, id), "start", arguments)
-        )
+        operation = _operation(journal.START, address, types, data)
+        return self._request(me, operation, client.fields_of(address, request))
 
     def signal(
         self, me: Process, address: Address, name: str, data: bytes, id: bytes | None
     ) -> Later:
         """Send a serialized signal to a run."""
-        fields = client.fields_of(address, "signal", (name, data), id)
+        fields = client.fields_of(address, SignalRun(name, data), id)
         return self._request(me, _operation(journal.SIGNAL, address, name, data), fields)
 
     def cancel(self, me: Process, address: Address) -> Later:
         """Cancel a run."""
-        fields = client.fields_of(address, "cancel", (False, ""))
+        fields = client.fields_of(address, CancelRun())
         return self._request(me, _operation(journal.CANCEL, address), fields)
 
     def status(self, me: Process, run: Run) -> Later:
         """Return the status of a run."""
-        operation = _operation(journal.STATUS, (run.workflow, run.id))
+        operation = _operation(journal.STATUS, client.address_of(run))
         return self._value(me, operation, Attempt.status, run)
 
     def await_run(self, me: Process, run: Run, ms: int) -> Later:
         """Return the result of a run."""
-        operation = _operation(journal.AWAIT, (run.workflow, run.id), run.type)
+        operation = _operation(journal.AWAIT, client.address_of(run), run.type)
         return self._value(me, operation, Attempt.await_run, run, ms)
 
     def sleep(self, me: Process, ms: int) -> Later:
@@ -311,9 +322,11 @@ def _digest(arguments: bytes, head: object = None) -> bytes:
     return content_digest(without_unknown_fields(arguments), head)
 
 
-def _operation(kind: str, address: Address, types: str = "", data: bytes = b"\xc0") -> Operation:
+def _operation(
+    kind: journal.Kind, address: Address, types: str = "", data: bytes = b"\xc0"
+) -> Operation:
     """Return an operation on another run, whose name has the workflow and the id."""
-    name = f"{address[0].removeprefix(TYPE_PREFIX)} {address[1]}"
+    name = f"{address.type.removeprefix(TYPE_PREFIX)} {address.id}"
     return Operation(kind, name, types, _digest(data))
 
 

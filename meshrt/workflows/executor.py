@@ -23,12 +23,12 @@ from meshrt.store.interface import encode_key
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows import client, logs, queries
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt
-from meshrt.workflows.client import Address, Stopped
+from meshrt.workflows.client import Stopped
 from meshrt.workflows.execution import Execution, located
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.journal import Entry, Mismatch
-from meshrt.workflows.rules.record import FORCED
+from meshrt.workflows.rules.record import FORCED, Address
 
 # The length of a journal from which an executor outlasts a wait, and its seconds for each entry.
 # A run thus spends a small, bounded part of its time on replays.
@@ -140,7 +140,7 @@ class Executor:
         self, me: Process, attempt: Attempt, entries: list[Entry]
     ) -> Generator[Any, Any, str]:
         """Fill `entries`, and return the reason why that is impossible, or ""."""
-        type_, key = self._address[0], encode_key(self._address[1])
+        type_, key = self._address.type, encode_key(self._address.id)
         extend = partial(queries.extend_journal, type=type_, key=key, record=attempt.record)
         try:
             if attempt.record.input:

@@ -19,8 +19,8 @@ from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
 from meshrt.store.interface import encode_key
 from meshrt.workflows import client
-from meshrt.workflows.client import Address
-from meshrt.workflows.rules.record import TYPE_PREFIX, Record, split_signal_name
+from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Record, split_signal_name
+from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
@@ -36,18 +36,17 @@ def change_run(
     me: Process,
     cluster: Client,
     address: Address,
-    handler: str,
-    arguments: tuple[Any, ...],
+    change: Change,
     id: bytes | None,
     seconds: float = client.TIMEOUT,
 ) -> Generator[Any, Any, None]:
     """Start, signal or cancel a run through a node. Raises `EntityCallFailed`."""
-    fields = (*address, handler, encode_term(arguments), id)
-    name, schema = address[0].removeprefix(TYPE_PREFIX), ""
-    if handler == "start":
+    fields = (*address, change.TAG, encode_term(change.to_term()), id)
+    name, schema = address.type.removeprefix(TYPE_PREFIX), ""
+    if isinstance(change, StartRun):
         schema = call_schema_text("workflow", name)
-    elif handler == "signal":
-        schema = call_schema_text("signal", name, *split_signal_name(arguments[0]))
+    elif isinstance(change, SignalRun):
+        schema = call_schema_text("signal", name, *split_signal_name(change.name))
     request = Request(
         "workflow.change",
         fields,
@@ -58,7 +57,7 @@ def change_run(
     )
     status, text = yield from exchange(me, cluster, request)
     if status != protocol.OK:
-        raise client.call_failure(address[0], handler, status, text)
+        raise client.call_failure(address.type, change.TAG, status, text)
 
 
 def read_run(
@@ -73,8 +72,8 @@ def read_run(
     request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
     status, reply = yield from exchange(me, cluster, request)
     if status != protocol.OK:
-        raise client.call_failure(address[0], "status" if ms is None else "await", status, reply)
-    return None if reply is None else Record(*decode_term(reply))
+        raise client.call_failure(address.type, "status" if ms is None else "await", status, reply)
+    return None if reply is None else Record.from_term(decode_term(reply))
 
 
 # The node.
@@ -84,7 +83,8 @@ def read_run(
 def _change(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
         case (str(type_), str(run_id), str(handler), bytes(data), bytes() | None as id_):
-            address, deadline = (type_, run_id), time.monotonic() + timeout_of(request)
+            address = Address(type_, run_id)
+            deadline = time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
     _check_fields(request, address, data, id_)
@@ -94,16 +94,17 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         raise malformed(request) from None
     # A record stores these values unchecked. Only a run or an operator may use the other forms.
     match handler, arguments:
-        case (
-            ("start", tuple((str(), str(), bytes(), tuple(()))))
-            | ("signal", tuple((str(), bytes())))
-            | ("cancel", tuple((False, "")))
-        ):
-            driver = yield from checked_driver(me, request, type_, deadline)
+        case StartRun.TAG, tuple((str(), str(), bytes(), tuple(()))):
+            change: Change = StartRun.from_term(arguments)
+        case SignalRun.TAG, tuple((str(), bytes())):
+            change = SignalRun.from_term(arguments)
+        case CancelRun.TAG, tuple((False, "")):
+            change = CancelRun()
         case _:
             raise malformed(request)
+    driver = yield from checked_driver(me, request, type_, deadline)
     seconds, origin = deadline - time.monotonic(), origin_of(request, driver)
-    send = partial(client.request, me, driver, address, handler, arguments, seconds, id_, origin)
+    send = partial(client.send, me, driver, address, change, seconds, id_, origin)
     try:
         yield from client.to_existing(me, driver, address, send, seconds)
     except EntityCallFailed as failure:
@@ -114,7 +115,8 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
 def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps:
     match request.args:
         case (str(type_), str(run_id), int() | None as ms):
-            address, deadline = (type_, run_id), time.monotonic() + timeout_of(request)
+            address = Address(type_, run_id)
+            deadline = time.monotonic() + timeout_of(request)
         case _:
             raise malformed(request)
     _check_fields(request, address)
@@ -122,7 +124,7 @@ def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps
     seconds = deadline - time.monotonic()
     try:
         if ms is None:
-            record = yield from client.read_record(me, driver, address, "status", seconds)
+            record = yield from client.read_record(me, driver, address, ReadStatus(), seconds)
         else:
             # A repetition has only the rest of the time.
             ms = round(min(ms, seconds * 1000))
@@ -138,6 +140,6 @@ def _check_fields(
     request: ClientRequest, address: Address, data: bytes = b"", id: bytes | None = None
 ) -> None:
     """Raise `RequestFailed` unless `address` is that of a run, and nothing exceeds its limit."""
-    fields = protocol.CallFields(address[0], encode_key(address[1]), "", "", data, id)
-    if not address[0].startswith(TYPE_PREFIX) or protocol.is_too_large(fields):
+    fields = protocol.CallFields(address.type, encode_key(address.id), "", "", data, id)
+    if not address.type.startswith(TYPE_PREFIX) or protocol.is_too_large(fields):
         raise malformed(request)

@@ -9,10 +9,9 @@ from collections.abc import Callable, Generator
 from typing import Any, Final
 
 from meshrt.process.core.process import Process
-from meshrt.workflows.client import Address
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.journal import Entry
-from meshrt.workflows.rules.record import Record
+from meshrt.workflows.rules.record import Address, Record
 from meshrt.workflows.step_context import StepContext
 
 Launch = Callable[[], Process | None]

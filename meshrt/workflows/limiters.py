@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
-from typing import Any
+from typing import Any, assert_never, get_args
 
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.serialization import encode_term
@@ -13,8 +13,12 @@ from meshrt.process.core.process import Process
 from meshrt.workflows import client
 from meshrt.workflows.pages import read_page
 from meshrt.workflows.rules import limits
-from meshrt.workflows.rules.limits import Limiter, Waiter
-from meshrt.workflows.rules.record import State
+from meshrt.workflows.rules.limits import Limiter, LimiterState, Waiter
+from meshrt.workflows.rules.positional import Term, encode_parts
+from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.requests import Grant
+
+_InlineRequest = limits.Acquire | limits.Renew | limits.Start | limits.Release | limits.Tick
 
 
 class _Effects:
@@ -22,43 +26,64 @@ class _Effects:
 
     def __init__(self) -> None:
         self._turn = current_turn("Workflow")
-        self._address = limits.TYPE, str(self._turn.key)
+        self._address = Address(limits.TYPE, str(self._turn.key))
 
     def grant(self, waiter: Waiter) -> None:
-        client.cast(self._turn, waiter[1:], "grant", (self._address[1], waiter[0]))
+        run = Address(waiter.type, waiter.id)
+        client.cast(self._turn, run, Grant(self._address.id, waiter.ticket))
 
     def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
-        self._turn.append(limits.STREAM, number, encode_term(waiters))
+        self._turn.append(limits.STREAM, number, encode_term(encode_parts(waiters)))
 
     def request_page(self, number: int) -> None:
         # A stored message runs after the commit that has written the page.
-        client.cast(self._turn, self._address, "refill", (number,))
+        client.cast(self._turn, self._address, limits.Refill(number))
 
     def set_timer(self, ms: int) -> None:
-        self._turn.cast(client.message_to(self._address, "tick", (), b"tick"), ms)
+        self._turn.cast(client.message_to(self._address, limits.Tick(), b"tick"), ms)
 
 
-def _handler(method: Callable[..., None]) -> Callable[..., State]:
-    def handle(_me: object, state: State, arguments: tuple[Any, ...]) -> State:
-        limiter = Limiter(state, current_driver().clock.wall(), _Effects())
-        method(limiter, *arguments)
-        return limiter.finish()
+def _limiter(state: Term) -> Limiter:
+    return Limiter(LimiterState.from_term(state), current_driver().clock.wall(), _Effects())
+
+
+def _handler(cls: type[_InlineRequest]) -> Callable[[object, Term, Term], Term]:
+    def handle(_me: object, state: Term, term: Term) -> Term:
+        limiter = _limiter(state)
+        match request := cls.from_term(term):
+            case limits.Acquire():
+                limiter.acquire(request.waiter, request.concurrency, request.rate)
+            case limits.Renew():
+                limiter.renew(request.ticket, request.waiter)
+            case limits.Start():
+                limiter.start(request.ticket, request.concurrency, request.rate)
+            case limits.Release():
+                limiter.release(request.ticket)
+            case limits.Tick():
+                limiter.tick()
+            case _:
+                assert_never(request)
+        return limiter.finish().to_term()
 
     return handle
 
 
-def _refill(me: Process, state: State, arguments: tuple[int]) -> Generator[Any, Any, State]:
-    turn, (number,) = current_turn("Workflow"), arguments
-    waiters = yield from read_page(me, limits.STREAM, number, "the queue")
-    turn.trim(limits.STREAM, number + 1)
-    return _handler(Limiter.refill)(me, state, (waiters,))
+def _refill(me: Process, state: Term, term: Term) -> Generator[Any, Any, Term]:
+    turn = current_turn("Workflow")
+    page = limits.Refill.from_term(term).page
+    waiters = yield from read_page(me, Waiter, limits.STREAM, page, "the queue")
+    turn.trim(limits.STREAM, page + 1)
+    limiter = _limiter(state)
+    limiter.refill(waiters)
+    return limiter.finish().to_term()
 
 
 def host() -> None:
     """Make this program host limiters. An earlier build may have left runs in their queues."""
+    empty = LimiterState().to_term()
     limiters = EntityType(
-        limits.TYPE, lambda _me, _key: limits.EMPTY, key_type="String", state_type="StepLimiter"
+        limits.TYPE, lambda _me, _key: empty, key_type="String", state_type="StepLimiter"
     )
-    for method in (Limiter.acquire, Limiter.renew, Limiter.start, Limiter.release, Limiter.tick):
-        limiters.cast(method.__name__, _handler(method), inline=True)
-    limiters.cast("refill", _refill, suspends=True)
+    for cls in get_args(_InlineRequest):
+        limiters.cast(cls.TAG, _handler(cls), inline=True)
+    limiters.cast(limits.Refill.TAG, _refill, suspends=True)

@@ -15,8 +15,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.system.redaction import abbreviate
-from meshrt.workflows.client import Address
-from meshrt.workflows.rules.record import is_clustered_work, short_name, source_name
+from meshrt.workflows.rules.record import Address, is_clustered_work, short_name, source_name
 
 _MAX_ID_LENGTH: Final = 200
 
@@ -29,13 +28,13 @@ _failure_logs: Final[dict[str, FailureLog]] = per_run({})
 
 def title(address: Address, step: str = "") -> str:
     """Return the name of a run, or of one of its steps, in a message."""
-    run = f"the run `{abbreviate(address[1], _MAX_ID_LENGTH)}` of {source_name(address[0])}"
+    run = f"the run `{abbreviate(address.id, _MAX_ID_LENGTH)}` of {source_name(address.type)}"
     return f"the step `{source_name(step)}` in {run}" if step else run
 
 
 def label(process: Process, address: Address, step: str = "") -> None:
     """Record that a process works for a run until it exits. So do the jobs that it starts."""
-    if not is_clustered_work(address[0]):
+    if not is_clustered_work(address.type):
         _labels[process] = address, step
         process.at_exit(_labels.pop)
 
@@ -48,7 +47,7 @@ def write_failure(level: str, kind: str, address: Address, text: str) -> None:
     write = partial(log.write, level, logger="mesh.workflows")
     if kind not in _failure_logs:
         _failure_logs[kind] = FailureLog(write, kind, "meshc workflows list")
-    failures, name, now = _failure_logs[kind], source_name(address[0]), monotonic()
+    failures, name, now = _failure_logs[kind], source_name(address.type), monotonic()
     if (count := failures.count(name, now)) == 1:
         scheduler.timers.start(now + INTERVAL, lambda _timer: failures.flush(now + INTERVAL))
     if count <= LINES:

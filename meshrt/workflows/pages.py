@@ -12,9 +12,12 @@ from meshrt.process.core.process import Process
 from meshrt.store.interface import StoreError
 from meshrt.store.tables import SqlStore
 from meshrt.workflows import client, queries
+from meshrt.workflows.rules.positional import P, decode_parts
 
 
-def read_page(me: Process, stream: str, position: int, subject: str) -> Generator[Any, Any, Any]:
+def read_page(
+    me: Process, cls: type[P], stream: str, position: int, subject: str
+) -> Generator[Any, Any, tuple[P, ...]]:
     """Return a committed page of the running turn's entity. Raises `Refusal`, with `subject`."""
     request = current_turn("Workflow").request
 
@@ -25,6 +28,6 @@ def read_page(me: Process, stream: str, position: int, subject: str) -> Generato
         rows = yield from current_driver().query(me, read, client.TIMEOUT)
         if not rows or rows[0].position != position:
             raise UnreadableState("it is missing")
-        return decode_term(queries.data_of(rows[0]))
+        return decode_parts(cls, decode_term(queries.data_of(rows[0])))
     except (StoreError, UnreadableState) as error:
         raise Refusal(f"a page of {subject} cannot be read: {error}") from None

@@ -9,7 +9,7 @@ import secrets
 from collections.abc import Callable, Generator, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
@@ -21,23 +21,25 @@ from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Assignment
-from meshrt.workflows.client import Address
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.instrument import INSTRUMENTS
 from meshrt.workflows.pages import read_page
 from meshrt.workflows.registry import WORKFLOWS, Workflow
-from meshrt.workflows.rules import lifecycle, limits
-from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle, Progress
+from meshrt.workflows.rules import lifecycle, limits, requests
+from meshrt.workflows.rules.commands import STOPPED, Advance, AdvanceReply
+from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
+from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import (
     BLOCKED,
-    RUNNING,
     SETTLED,
     STATE_TYPE,
+    Address,
+    LaneState,
     Record,
-    State,
+    is_running,
     short_name,
 )
-from meshrt.workflows.rules.slots import Slot
+from meshrt.workflows.rules.slots import Lane, Slot
 
 if is_tracing():
     from meshrt.workflows import spans
@@ -60,17 +62,18 @@ class _Turn:
         record: The run, or None if it does not exist.
     """
 
-    def __init__(self, state: State) -> None:
+    def __init__(self, state: Term) -> None:
         self._state = state
         self._turn = turn = current_turn("Workflow")
         self._dispatcher = current_dispatcher()
         self._slot: Slot | None = None
         driver = self._dispatcher.driver
-        self.record = Record(*state) if state else None
+        self.record = Record.from_term(state) if state else None
         self._indexed = self.record and (self.record.state, self.record.member)
-        self.type, self.id = turn.request.type, str(turn.key)
+        self.address = Address(turn.request.type, str(turn.key))
         self.now = driver.clock.wall()
-        self.member, self.node = driver.host.membership.me[:2]
+        self.member = driver.host.membership.me.id
+        self.node = driver.host.membership.me.node
         self.append, self.trim, self.delete = turn.append, turn.trim, turn.delete
         self.release_request = turn.release_request
 
@@ -80,7 +83,7 @@ class _Turn:
 
     @property
     def may_compensate(self) -> bool:
-        return WORKFLOWS[self.type].may_compensate
+        return WORKFLOWS[self.address.type].may_compensate
 
     @property
     def existing(self) -> Record:
@@ -101,7 +104,7 @@ class _Turn:
         """
         if not self._turn.request.client:
             return
-        workflow = WORKFLOWS[self.type]
+        workflow = WORKFLOWS[self.address.type]
         if types not in (None, (workflow.parameters, workflow.result_type)):
             raise Incompatible("the workflow has another signature in the owner's build")
         try:
@@ -112,27 +115,31 @@ class _Turn:
     def hosts(self) -> Sequence[int]:
         membership = self._dispatcher.driver.host.membership
         members = (membership.me, *membership.others())
-        return [member.id for member in members if self.type in member.types and not member.leaving]
+        return [
+            member.id
+            for member in members
+            if self.address.type in member.types and not member.leaving
+        ]
 
     def new_uid(self) -> str:
         return secrets.token_hex(16)
 
-    def admit(self, lane: str) -> int:
-        self._slot = self._dispatcher.admit((self.type, lane))
+    def admit(self, lane: LaneState) -> int:
+        self._slot = self._dispatcher.admit(Lane(self.address.type, lane))
         return 0 if self._slot is None else self._slot.attempt
 
-    def cast(self, type: str, id: str, handler: str, *arguments: Any) -> None:
-        client.cast(self._turn, (type, id), handler, arguments)
+    def cast(self, address: Address, request: requests.Request[None]) -> None:
+        client.cast(self._turn, address, request)
 
     def set_timer(self, ms: int | None) -> None:
         if ms is None:
             self._turn.cancel(_TIMER)
         else:
-            message = client.message_to((self.type, self.id), "wake", (), _TIMER.encode())
+            message = client.message_to(self.address, requests.Wake(), _TIMER.encode())
             self._turn.cast(message, ms)
 
     def warn(self, text: str) -> None:
-        address = self.type, self.id
+        address = self.address
         line = f"{logs.title(address)} {text}"
         defer_effect(partial(logs.write_failure, "warning", "likely mistakes", address, line))
 
@@ -142,34 +149,34 @@ class _Turn:
         if slot is not None:
             record = self.existing
             entry = lifecycle.input_entry(record, arguments, self.now)
-            self._dispatcher.assign((self.type, self.id), Assignment(replace(record), slot, entry))
+            self._dispatcher.assign(self.address, Assignment(replace(record), slot, entry))
 
-    def finish(self) -> State:
+    def finish(self) -> Term:
         """Return the new state. Index it, and start the attempt that the turn has begun."""
         record = self.record
         if self._slot is not None:
-            self._dispatcher.claim((self.type, self.id), self._slot)
+            self._dispatcher.claim(self.address, self._slot)
         if record is None:
             return self._state
         if (record.state, record.member) != self._indexed:
             self._turn.index(*record.indexed)
             defer_effect(partial(self._on_committed, record))
-            if record.state in SETTLED and (on_settled := WORKFLOWS[self.type].on_settled):
+            if record.state in SETTLED and (on_settled := WORKFLOWS[self.address.type].on_settled):
                 on_settled(record)
                 self.delete()
         state = record.to_state()
         return self._state if state == self._state else state
 
     def _on_committed(self, record: Record) -> None:
-        self._dispatcher.on_indexed(self.type, record.state, record.since)
-        name, address = short_name(self.type), (self.type, self.id)
+        self._dispatcher.on_indexed(self.address.type, record.state, record.since)
+        name, address = short_name(self.address.type), self.address
         if not self._state:
             WORKFLOW_RUNS.add((name, "started"))
         if record.state in SETTLED:
             WORKFLOW_RUNS.add((name, record.state))
             for instrument in INSTRUMENTS:
                 instrument.run_settled(address, record)
-        if record.state == BLOCKED and WORKFLOWS[self.type].on_settled is None:
+        if record.state == BLOCKED and WORKFLOWS[self.address.type].on_settled is None:
             text = (
                 f"{logs.title(address)} is blocked: {record.error}. Fix the cause and run "
                 f"`meshc workflows resume {name} ID`, or run `meshc workflows cancel {name} ID`"
@@ -177,158 +184,179 @@ class _Turn:
             logs.write_failure("error", "blocked runs", address, text)
 
 
+Q = TypeVar("Q", bound=requests.Request[object])
+
+# The inline handlers by their tags. Each returns the new state and the encoded reply.
+_HANDLERS: Final[dict[str, Callable[[object, Term, Term], tuple[Term, Term | None]]]] = {}
+
+
+def _handles(cls: type[Q]) -> Callable[[Callable[[_Turn, Q], Term | None]], None]:
+    """Return a decorator that registers the handler of the requests of this class."""
+
+    def register(function: Callable[[_Turn, Q], Term | None]) -> None:
+        def handle(_me: object, state: Term, term: Term) -> tuple[Term, Term | None]:
+            turn = _Turn(state)
+            reply = function(turn, cls.from_term(term))
+            return turn.finish(), reply
+
+        _HANDLERS[cls.TAG] = handle
+
+    return register
+
+
 # Requests of programs and operators.
 
 
-def _start(turn: _Turn, parameters: str, result: str, data: bytes, parent: tuple[Any, ...]) -> None:
+@_handles(requests.StartRun)
+def _start(turn: _Turn, request: requests.StartRun) -> None:
     trace = ""
     if turn.record is None:
-        turn.check_client(data, (parameters, result))
+        turn.check_client(request.arguments, (request.parameters, request.result_type))
         for instrument in INSTRUMENTS:
-            trace = instrument.run_started((turn.type, turn.id), trace)
-    turn.record = lifecycle.start(turn, turn.record, parameters, result, data, parent, trace)
-    turn.execute_new_run(data)
+            trace = instrument.run_started(turn.address, trace)
+    turn.record = lifecycle.start(turn, turn.record, request, trace)
+    turn.execute_new_run(request.arguments)
 
 
-def _signal(turn: _Turn, name: str, data: bytes) -> None:
-    turn.check_client(data)
-    turn.rules.signal(name, data)
+@_handles(requests.SignalRun)
+def _signal(turn: _Turn, request: requests.SignalRun) -> None:
+    turn.check_client(request.data)
+    turn.rules.signal(request.name, request.data)
 
 
-def _cancel(turn: _Turn, is_forced: bool, parent: str) -> None:
+@_handles(requests.CancelRun)
+def _cancel(turn: _Turn, request: requests.CancelRun) -> None:
     # A child may have expired before its parent's request arrives.
-    if turn.record is not None or not parent:
-        turn.rules.cancel(is_forced, parent)
+    if turn.record is not None or not request.parent_uid:
+        turn.rules.cancel(request.is_forced, request.parent_uid)
 
 
-def _resume(turn: _Turn) -> None:
+@_handles(requests.ResumeRun)
+def _resume(turn: _Turn, _request: requests.ResumeRun) -> None:
     turn.rules.resume()
 
 
-def _status(turn: _Turn) -> State:
+@_handles(requests.ReadStatus)
+def _status(turn: _Turn, _request: requests.ReadStatus) -> Term:
     return replace(turn.existing, result=b"").to_state()
 
 
-def _result(turn: _Turn) -> State:
+@_handles(requests.ReadResult)
+def _result(turn: _Turn, _request: requests.ReadResult) -> Term:
     return turn.existing.to_state()
 
 
-def _is_settled(state: State | None, _arguments: object) -> bool:
-    return not state or Record(*state).state in SETTLED
+@_handles(requests.AwaitResult)
+def _await(turn: _Turn, _request: requests.AwaitResult) -> Term:
+    return turn.existing.to_state()
+
+
+def _is_settled(state: Term | None, _request: object) -> bool:
+    return not state or Record.from_term(state).state in SETTLED
 
 
 # Requests of executors.
 
 
-def _claim(turn: _Turn, member: int, node: str, attempt: int) -> State:
-    is_current = turn.record is not None and turn.rules.claim(member, node, attempt)
-    return turn.existing.to_state() if is_current else ()
+@_handles(requests.Claim)
+def _claim(turn: _Turn, request: requests.Claim) -> Term:
+    if turn.record is not None and turn.rules.claim(request.member, request.node, request.attempt):
+        return turn.record.to_state()
+    return ()
 
 
-def _lose(turn: _Turn, member: int, is_alone: bool) -> None:
+@_handles(requests.Lose)
+def _lose(turn: _Turn, request: requests.Lose) -> None:
     if turn.record is not None:
-        turn.rules.lose(member, WORKFLOWS[turn.type].max_crashes, is_alone)
+        turn.rules.lose(request.member, WORKFLOWS[turn.address.type].max_crashes, request.is_alone)
 
 
-def _advance(
-    turn: _Turn, progress: tuple[Any, ...], command: str, arguments: tuple[Any, ...]
-) -> tuple[str, int, int, int, str, str]:
+@_handles(Advance)
+def _advance(turn: _Turn, request: Advance) -> Term:
     if (record := turn.record) is None:
-        return lifecycle.STOPPED, 0, 0, 0, "", ""
+        return AdvanceReply(STOPPED).to_term()
     base = record.base
-    verdict = turn.rules.advance(Progress(*progress), command, arguments)
+    verdict = Lifecycle(record, turn).advance(request.progress, request.command)
     if record.base != base:
         for instrument in INSTRUMENTS:
-            record.trace = instrument.run_restarted((turn.type, turn.id), record)
-    return verdict, record.reached, record.failures, record.crashes, record.error, record.trace
+            record.trace = instrument.run_restarted(turn.address, record)
+    return AdvanceReply(
+        verdict, record.reached, record.failures, record.crashes, record.error, record.trace
+    ).to_term()
 
 
-def _is_cancelled(state: State | None, _arguments: object) -> bool:
-    return not state or Record(*state).must_cancel
+@_handles(requests.AwaitCancellation)
+def _await_cancellation(_turn: _Turn, _request: requests.AwaitCancellation) -> None:
+    """Only reply. The guard has done the waiting."""
+
+
+def _is_cancelled(state: Term | None, _request: object) -> bool:
+    return not state or Record.from_term(state).must_cancel
 
 
 # Stored messages of runs and limiters.
 
 
-def _wake(turn: _Turn) -> None:
+@_handles(requests.Wake)
+def _wake(turn: _Turn, _request: requests.Wake) -> None:
     if turn.record is not None:
         turn.rules.wake()
 
 
-def _grant(turn: _Turn, step: str, ticket: str) -> None:
-    if turn.record is None or not turn.rules.grant(ticket):
-        turn.cast(limits.TYPE, step, "release", ticket)
+@_handles(requests.Grant)
+def _grant(turn: _Turn, request: requests.Grant) -> None:
+    if turn.record is None or not turn.rules.grant(request.ticket):
+        turn.cast(Address(limits.TYPE, request.step), limits.Release(request.ticket))
 
 
-def _subscribe(turn: _Turn, watcher: Address) -> None:
+@_handles(requests.Subscribe)
+def _subscribe(turn: _Turn, request: requests.Subscribe) -> None:
     if turn.record is None:
-        turn.cast(*watcher, "notify")
+        turn.cast(request.watcher, requests.Notify())
     else:
-        turn.rules.subscribe(watcher)
+        turn.rules.subscribe(request.watcher)
 
 
-def _notify(turn: _Turn) -> None:
+@_handles(requests.Notify)
+def _notify(turn: _Turn, _request: requests.Notify) -> None:
     if turn.record is not None:
         turn.rules.notify()
 
 
-def _notify_page(me: Process, state: State, arguments: tuple[int]) -> Generator[Any, Any, State]:
-    (stop,) = arguments
-    record = Record(*state) if state else None
+def _notify_page(me: Process, state: Term, term: Term) -> Generator[Any, Any, Term]:
+    stop = requests.NotifyPage.from_term(term).stop
+    record = Record.from_term(state) if state else None
     if record is None or not record.stored_pages or record.stored_pages.start >= stop:
         return state
-    position = record.stored_pages.start
-    watchers = yield from read_page(me, record.watcher_stream, position, "the awaiting runs")
+    page = record.stored_pages.start
+    watchers = yield from read_page(me, Address, record.watcher_stream, page, "the awaiting runs")
     turn = _Turn(state)
     turn.rules.notify_page(watchers, stop)
     return turn.finish()
 
 
-def _disown(turn: _Turn, uid: str, base: int, child: Address, child_uid: str) -> None:
-    if turn.record is None or not turn.rules.may_await(uid, base):
-        turn.cast(*child, "expire", child_uid)
+@_handles(requests.Disown)
+def _disown(turn: _Turn, request: requests.Disown) -> None:
+    if turn.record is None or not turn.rules.may_await(request.uid, request.base):
+        turn.cast(request.child, requests.Expire(request.child_uid))
 
 
-def _forget_crashes(turn: _Turn) -> None:
+@_handles(requests.ForgetCrashes)
+def _forget_crashes(turn: _Turn, _request: requests.ForgetCrashes) -> None:
     if turn.record is not None:
         turn.record.crashes = 0
 
 
-def _expire(turn: _Turn, uid: str) -> None:
-    if turn.record is not None and turn.record.uid == uid:
+@_handles(requests.Expire)
+def _expire(turn: _Turn, request: requests.Expire) -> None:
+    if turn.record is not None and turn.record.uid == request.uid:
         turn.delete()
 
 
-_HANDLERS: Final[dict[str, Callable[..., Any]]] = {
-    "start": _start,
-    "signal": _signal,
-    "cancel": _cancel,
-    "resume": _resume,
-    "status": _status,
-    "result": _result,
-    "await": _result,
-    "claim": _claim,
-    "lose": _lose,
-    "advance": _advance,
-    "await_cancellation": lambda _turn: None,
-    "wake": _wake,
-    "grant": _grant,
-    "subscribe": _subscribe,
-    "notify": _notify,
-    "disown": _disown,
-    "forget_crashes": _forget_crashes,
-    "expire": _expire,
+_GUARDS: Final = {
+    requests.AwaitResult.TAG: _is_settled,
+    requests.AwaitCancellation.TAG: _is_cancelled,
 }
-_GUARDS: Final = {"await": _is_settled, "await_cancellation": _is_cancelled}
-
-
-def _handler(function: Callable[..., Any]) -> Callable[..., tuple[State, Any]]:
-    def handle(_me: object, state: State, arguments: tuple[Any, ...]) -> tuple[State, Any]:
-        turn = _Turn(state)
-        reply = function(turn, *arguments)
-        return turn.finish(), reply
-
-    return handle
 
 
 async def _reply_to_dashboard(*query: Any) -> dict[str, Any]:
@@ -348,8 +376,8 @@ def host(workflow: Workflow) -> EntityType:
         workflow.type, lambda _me, _key: (), key_type="String", state_type=STATE_TYPE
     )
     # A run that waits must not use memory.
-    records.stays_active = lambda state: bool(state) and Record(*state).state == RUNNING
-    for name, function in _HANDLERS.items():
-        records.call(name, _handler(function), inline=True, guard=_GUARDS.get(name))
-    records.cast("notify_page", _notify_page, suspends=True)
+    records.stays_active = is_running
+    for tag, handler in _HANDLERS.items():
+        records.call(tag, handler, inline=True, guard=_GUARDS.get(tag))
+    records.cast(requests.NotifyPage.TAG, _notify_page, suspends=True)
     return records

@@ -97,7 +97,7 @@ class Step(NamedTuple):
 class TailCall(NamedTuple):
     """The result of a body that calls itself in tail position."""
 
-    arguments: tuple[Any, ...]
+    arguments: tuple[object, ...]
 
 
 WORKFLOWS: Final[dict[str, Workflow]] = {}

@@ -40,28 +40,32 @@ from meshrt.system.run_mode import RUN_MODE
 from meshrt.workflows import client
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import schedule
-from meshrt.workflows.rules.record import TYPE_PREFIX, State, short_name, source_name
+from meshrt.workflows.rules.positional import Term
+from meshrt.workflows.rules.record import TYPE_PREFIX, Address, short_name, source_name
+from meshrt.workflows.rules.requests import StartRun
+from meshrt.workflows.rules.schedule import Fire, Schedule
 
 # The first and the longest pause before a failed request is repeated, in milliseconds.
 _FIRST_PAUSE: Final = 100
 _MAX_PAUSE: Final = 5000
 
 
-def _fire(_me: Process, state: State, arguments: tuple[Any, ...]) -> tuple[State, int]:
-    # The request describes the workflow, because the owner's build may not have it.
-    parameters, result_type, cron, zone, age = arguments
+def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
+    request = Fire.from_term(term)
+    stored = Schedule.from_term(state) if state else None
     turn, now = current_turn("Workflow"), runtime.current_driver().clock.wall()
     try:
-        decision = schedule.decide(state, cron, zone, now - age, now)
-        upcoming = next_slot(cron, zone, now)
+        decision = schedule.decide(stored, request.cron, request.zone, now - request.age, now)
+        upcoming = next_slot(request.cron, request.zone, now)
     except CronError as error:
         raise Refusal(f"its schedule is invalid: {error}") from None
     if decision.next_slot > upcoming:
         defer_effect(partial(_warn_of_clock, str(turn.key), decision.next_slot))
     if (slot := decision.slot) is not None:
-        address = f"{TYPE_PREFIX}{turn.key}", format_instant(slot)
-        client.cast(turn, address, "start", (parameters, result_type, encode_term((slot,)), ()))
-    return state if decision.state == state else decision.state, decision.next_slot - now
+        address = Address(f"{TYPE_PREFIX}{turn.key}", format_instant(slot))
+        start = StartRun(request.parameters, request.result_type, encode_term((slot,)))
+        client.cast(turn, address, start)
+    return state if decision.state == stored else decision.state.to_term(), decision.next_slot - now
 
 
 def _warn_of_clock(name: str, slot: int) -> None:
@@ -117,11 +121,11 @@ class _Alarm:
         driver, workflow = self._driver, self._workflow
         sent_at, delay = driver.clock.wall(), self._pause
         self._sent_at, self._pause = sent_at, min(2 * self._pause, _MAX_PAUSE)
-        types, age = (workflow.parameters, workflow.result_type), max(sent_at - self._since, 0)
-        arguments = *types, workflow.cron, workflow.zone, age
+        age = max(sent_at - self._since, 0)
+        request = Fire(workflow.parameters, workflow.result_type, workflow.cron, workflow.zone, age)
         try:
-            address = schedule.TYPE, workflow.name
-            delay = yield from client.request(me, driver, address, "fire", arguments)
+            address = Address(schedule.TYPE, workflow.name)
+            delay = yield from client.send(me, driver, address, request)
             self._pause = _FIRST_PAUSE
             # The owner's clock may be wrong, and another node may be the owner by the next slot.
             with suppress(CronError):
@@ -191,7 +195,7 @@ def host() -> None:
         schedules = EntityType(
             schedule.TYPE, lambda _me, _key: (), key_type="String", state_type="WorkflowSchedule"
         )
-        schedules.call("fire", _fire)
+        schedules.call(Fire.TAG, _fire)
 
 
 runtime.ON_START.append(_set_alarms)

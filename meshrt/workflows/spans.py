@@ -19,13 +19,13 @@ from meshrt.observe.tracing.spans import CONSUMER, CURRENT, Span, parse_context,
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
-from meshrt.workflows.client import Address
 from meshrt.workflows.instrument import INSTRUMENTS, Launch, WorkflowInstrument
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import (
     BLOCKED,
     TYPE_PREFIX,
+    Address,
     Record,
     is_clustered_work,
     source_name,
@@ -56,7 +56,7 @@ def _name_request(type: str, handler: str) -> str | None:
 
 class _Tracer(WorkflowInstrument):
     def run_started(self, address: Address, trace: str) -> str:
-        if is_clustered_work(address[0]):
+        if is_clustered_work(address.type):
             # It has its own spans, and only in the trace of its submitter.
             return trace
         return _to_trace(_start_run_span(CURRENT.get(scheduler.running), MAX_HOPS))
@@ -149,6 +149,6 @@ def _from_trace(trace: str) -> Span | None:
 
 
 def _describe(span: Span, address: Address, outcome: str) -> None:
-    span.name += f" {source_name(address[0])}"
-    span.set("mesh.workflow.run", address[1])
+    span.name += f" {source_name(address.type)}"
+    span.set("mesh.workflow.run", address.id)
     span.set("mesh.workflow.outcome", outcome)

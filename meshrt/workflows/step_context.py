@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
-from meshrt.workflows.client import Address
 from meshrt.workflows.registry import Step
+from meshrt.workflows.rules.record import Address
 
 
 class StepContext:

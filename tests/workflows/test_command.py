@@ -27,6 +27,7 @@ from meshrt.store.opening import existing_store
 from meshrt.store.tables import SqlStore
 from meshrt.workflows.admin import replay, requests, runs
 from meshrt.workflows.registry import WORKFLOWS, Workflow
+from meshrt.workflows.rules.requests import SignalRun, StartRun
 from tests.support import forking
 
 OLD, NEW = (Path(__file__).with_name("builds") / name for name in ("old.mpl", "new.mpl"))
@@ -248,10 +249,10 @@ def test_running_program_applies_requests_at_once(operator: Operator) -> None:
 def test_check_names_each_run_and_line_without_any_effect(operator: Operator) -> None:
     async def store_starts(store: SqlStore) -> None:
         for name, parameters, value in (("parameters", "(Int)", 1), ("same", "(Int)", 2)):
-            arguments = parameters, "Option<Bool>", encode_term((value,)), ()
-            await requests.send(store, [runs.address_of(f"Main.{name}", "z")], "start", arguments)
-        signal = "go :: Int", encode_term(1)
-        await requests.send(store, [runs.address_of("Main.patched", "a")], "signal", signal)
+            start = StartRun(parameters, "Option<Bool>", encode_term((value,)))
+            await requests.send(store, [runs.address_of(f"Main.{name}", "z")], start)
+        signal = SignalRun("go :: Int", encode_term(1))
+        await requests.send(store, [runs.address_of("Main.patched", "a")], signal)
 
     def contents() -> list[Any]:
         tables = "_members", "_claims", "_states", "_messages", "_journal", ""

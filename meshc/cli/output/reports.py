@@ -14,6 +14,7 @@ from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls
 from meshrt.workflows.admin.details import arguments_of
 from meshrt.workflows.rules.record import TYPE_PREFIX, split_signal_name
+from meshrt.workflows.rules.requests import CancelRun, SignalRun, StartRun, decode_change
 
 Report = dict[str, Any]
 """The result of an action. Each list has the rows of a table."""
@@ -56,15 +57,15 @@ def message_row(message: Pending, *, with_address: bool = False) -> Report:
 def _message_text(message: Pending) -> str:
     """Format a message. In a request to a run, the program's values are serialized once more."""
     if message.type.startswith(TYPE_PREFIX):
-        match message.handler, arguments_of(message):
-            case "start", (_, _, bytes(data), *_):
+        match decode_change(message.handler, message.arguments):
+            case StartRun(arguments=data):
                 return f"start{term_text(data)}"
-            case "signal", (str(name), bytes(data)):
+            case SignalRun(name=name, data=data):
                 return f"signal({value_text(split_signal_name(name)[0])}, {term_text(data)})"
-            case "cancel", (is_forced, _):
+            case CancelRun(is_forced=is_forced):
                 return "cancel(force: true)" if is_forced else "cancel()"
-            case handler, tuple(arguments):
-                return handler + (value_text(arguments) if arguments else "()")
+        if (arguments := arguments_of(message)) is not None:
+            return message.handler + (value_text(arguments) if arguments else "()")
     return message.handler + term_text(message.arguments)
 
 

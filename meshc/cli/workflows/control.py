@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from collections import Counter
 from collections.abc import Callable
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import trio
 
@@ -21,6 +21,7 @@ from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs
 from meshrt.workflows.admin.runs import StoredRun
 from meshrt.workflows.rules.record import BLOCKED, CANCELLED, COMPLETED, FINISHED, TYPE_PREFIX
+from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
 
 _FORCE: Final = "`meshc workflows cancel --force` skips the compensations"
 
@@ -35,8 +36,7 @@ class _Change(NamedTuple):
         if_blocked: The advice for a run that blocks again.
     """
 
-    handler: str
-    arguments: tuple[Any, ...]
+    request: CancelRun | ResumeRun
     statuses: tuple[str, ...]
     objection: Callable[[StoredRun], str]
     question: str
@@ -57,7 +57,7 @@ async def cancel(store: SqlStore, options: argparse.Namespace) -> Report:
 
     question = "Cancel {} without compensations?" if options.force else "Cancel {}?"
     advice = f"If that cannot be fixed, {_FORCE}"
-    change = _Change("cancel", (options.force, ""), runs.UNFINISHED, objection, question, advice)
+    change = _Change(CancelRun(options.force), runs.UNFINISHED, objection, question, advice)
     return await _apply(store, change, options)
 
 
@@ -67,7 +67,7 @@ async def resume(store: SqlStore, options: argparse.Namespace) -> Report:
     def objection(run: StoredRun) -> str:
         return "" if run.state == BLOCKED else f"is not blocked, but {run.status}"
 
-    return await _apply(store, _Change("resume", (), (BLOCKED,), objection, "Resume {}?"), options)
+    return await _apply(store, _Change(ResumeRun(), (BLOCKED,), objection, "Resume {}?"), options)
 
 
 async def _apply(store: SqlStore, change: _Change, options: argparse.Namespace) -> Report:
@@ -76,21 +76,21 @@ async def _apply(store: SqlStore, change: _Change, options: argparse.Namespace) 
 
 async def _change_run(store: SqlStore, change: _Change, options: argparse.Namespace) -> Report:
     address, run = await named_run(store, options)
-    if run is None and change.handler == "resume":
+    if run is None and isinstance(change.request, ResumeRun):
         raise Rejected(f"the run `{options.id}` is not blocked, because it has not started yet")
     if run is not None and (objection := _objection(change, run)):
         raise Rejected(f"the run `{run.id}` {objection}")
     report: Report = {"workflow": address[0].removeprefix(TYPE_PREFIX), "id": options.id}
     if options.dry_run:
         return report | {"request": "not sent", "status": run.status if run else "queued"}
-    report |= await deliver(store, address, change.handler, change.arguments, options)
+    report |= await deliver(store, address, change.request, options)
     if report["request"] == "applied":
         deadline = trio.current_time() + options.timeout_ms / 1000
         for latest in await requests.await_rest(store, [address], deadline):
             if latest.state == BLOCKED:
                 raise Rejected(f"the run `{latest.id}` {_blocked_again(change, latest)}")
             report["status"] = latest.status
-            if change.handler == "cancel" and latest.state != CANCELLED:
+            if isinstance(change.request, CancelRun) and latest.state != CANCELLED:
                 report["note"] = (
                     "The run has completed before the cancellation could stop it."
                     if latest.state == COMPLETED
@@ -102,8 +102,7 @@ async def _change_run(store: SqlStore, change: _Change, options: argparse.Namesp
 async def deliver(
     store: SqlStore,
     address: Address,
-    handler: str,
-    arguments: tuple[Any, ...],
+    request: Request[None],
     options: argparse.Namespace,
 ) -> Report:
     """Send a request to one run, and report whether it is "applied" or "stored".
@@ -112,7 +111,7 @@ async def deliver(
     """
     meter = Meter("{} request is stored, and stays valid")
     with changing(meter) as progress:
-        ids = await requests.send(store, [address], handler, arguments)
+        ids = await requests.send(store, [address], request)
         timeout, meter.count = options.timeout_ms / 1000, 1
         outcomes = await requests.await_outcomes(store, ids, timeout, lambda _: progress(1))
     if outcomes.errors:
@@ -155,7 +154,7 @@ async def _change_all(store: SqlStore, change: _Change, options: argparse.Namesp
                     for run in page
                     if run.record and run.record.uid in selected and not change.objection(run)
                 ]
-                ids |= await requests.send(store, addresses, change.handler, change.arguments)
+                ids |= await requests.send(store, addresses, change.request)
                 progress(len(ids))
     with changing(Meter(f"applied {{}} of {len(ids)} stored requests")) as progress:
         outcomes = await requests.await_outcomes(store, ids, options.timeout_ms / 1000, progress)

@@ -48,7 +48,7 @@ async def list_runs(store: SqlStore, options: argparse.Namespace) -> Report:
 
 def run_row(run: StoredRun) -> Report:
     """Return the columns of a run in a list."""
-    pending = run.record and run.record.pending
+    pending = run.record and run.record.operation
     return {
         "workflow": run.workflow,
         "id": run.id,
@@ -87,15 +87,15 @@ async def show(store: SqlStore, options: argparse.Namespace) -> Report:
 
 
 def _summary(stored: details.Details, record: Record) -> Report:
-    pending, parent = record.pending, record.parent
+    pending, parent = record.operation, record.parent
     is_completed, has_due = record.state == COMPLETED, record.state in (WAITING, RETRYING)
     return {
         "status": stored.run.status,
         "since": instant_text(record.since),
         "started": instant_text(record.created),
         "node": record.node or None,
-        "parent_workflow": parent[0].removeprefix(TYPE_PREFIX) if parent else None,
-        "parent_id": parent[1] if parent else None,
+        "parent_workflow": parent.type.removeprefix(TYPE_PREFIX) if parent else None,
+        "parent_id": parent.id if parent else None,
         "arguments": _typed_text(stored.input and stored.input.data, record.parameters),
         "result": _typed_text(record.result, record.result_type) if is_completed else None,
         "operation": pending and str(pending),

@@ -20,6 +20,7 @@ from meshrt.values.panic import Panic
 from meshrt.workflows.admin import runs
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.record import FINISHED, TYPE_PREFIX, Record, signal_name
+from meshrt.workflows.rules.requests import SignalRun
 
 if TYPE_CHECKING:
     from meshc.cli.workflows.project import Project
@@ -36,8 +37,8 @@ async def signal(store: SqlStore, options: argparse.Namespace) -> Report:
     type_, data = await _typed_value(store, record, options)
     report: Report = {"workflow": address[0].removeprefix(TYPE_PREFIX), "id": options.id}
     report |= {"signal": options.name, "type": type_, "value": term_text(data)}
-    arguments = signal_name(options.name, type_), data
-    report |= await deliver(store, address, "signal", arguments, options)
+    request = SignalRun(signal_name(options.name, type_), data)
+    report |= await deliver(store, address, request, options)
     latest = await runs.find_run(store, address) if report["request"] == "applied" else None
     count = record.signal_count if record else 0
     if latest and latest.record and latest.record.signal_count == count:
@@ -49,7 +50,7 @@ async def _typed_value(
     store: SqlStore, record: Record | None, options: argparse.Namespace
 ) -> tuple[str, bytes]:
     """Return the printed type of the signal, and the serialized value."""
-    pending = record.pending if record else None
+    pending = record.operation if record else None
     if pending is not None and pending[:2] == (journal.RECEIVE, options.name):
         if options.type not in (None, pending.types):
             raise Rejected(f"the run waits for `{options.name}` with the type {pending.types}")

@@ -12,9 +12,9 @@ from meshrt.values.preemption_marks import preemptible_passthrough
 
 if TYPE_CHECKING:
     from meshrt.process import Process
-    from meshrt.workflows.client import Address
     from meshrt.workflows.instrument import Arguments, StepCall
     from meshrt.workflows.registry import Step
+    from meshrt.workflows.rules.record import Address
     from meshrt.workflows.step_context import StepContext
 
 # The incarnation that has last executed each run.

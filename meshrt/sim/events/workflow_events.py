@@ -6,9 +6,12 @@ The functions import the running machine's copy of the runtime. `show` prints a 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.values import INT_MAX
+
+if TYPE_CHECKING:
+    from meshrt.workflows.rules.commands import Command
 
 Show = Callable[[Iterable[object]], str]
 
@@ -21,37 +24,40 @@ def is_routine(handler: str) -> bool:
     return handler in ("claim", "subscribe", "notify", "notify_page", "grant", "forget_crashes")
 
 
-def request_text(handler: str, arguments: tuple[Any, ...], show: Show) -> str:
+def request_text(handler: str, term: object, show: Show) -> str:
     """Describe a request. The result follows the name of the run, as in `.signal(approval, 1)`."""
+    from meshrt.workflows.rules.commands import Advance
+    from meshrt.workflows.rules.requests import SignalRun, StartRun
+
     if handler == "start":
-        return f".start({show(_decoded(arguments[2], is_sequence=True))})"
+        return f".start({show(_decoded(StartRun.from_term(term).arguments, is_sequence=True))})"
     if handler == "signal":
-        return f".signal({arguments[0].rpartition(' :: ')[0]}, {show(_decoded(arguments[1]))})"
+        signal = SignalRun.from_term(term)
+        return f".signal({signal.name.rpartition(' :: ')[0]}, {show(_decoded(signal.data))})"
     if handler == "lose":
         return ": its executor is gone"
     if handler == "wake":
         return ": its timer fires"
     if handler != "advance":
         return f".{handler}()"
-    from meshrt.workflows.rules.lifecycle import Progress
-
-    progress, command, options = arguments
-    outcomes = [_entry_text(data, show) for data in Progress(*progress).entries]
-    return ": " + "; ".join([*outcomes, _command_text(command, options, show)])
+    advance = Advance.from_term(term)
+    outcomes = [_entry_text(data, show) for data in advance.progress.entries]
+    return ": " + "; ".join([*outcomes, _command_text(advance.command, show)])
 
 
 def reply_text(handler: str, reply: Any, show: Show) -> str:
     """Describe the reply to a request."""
-    if handler == "advance":
-        return str(reply[0])
-    if handler not in _READS or not reply:
-        return show((reply,))
+    from meshrt.workflows.rules.commands import AdvanceReply
     from meshrt.workflows.rules.record import BLOCKED, Record
 
-    record = Record(*reply)
+    if handler == "advance":
+        return AdvanceReply.from_term(reply).verdict
+    if handler not in _READS or not reply:
+        return show((reply,))
+    record = Record.from_term(reply)
     if record.result:
         return f"{record.state} with {show(_decoded(record.result))}"
-    text = f"{record.state} at {record.pending}" if record.pending else record.state
+    text = f"{record.state} at {record.operation}" if record.operation else record.state
     return f"{text}: {record.error}" if record.state == BLOCKED else text
 
 
@@ -63,26 +69,26 @@ def _entry_text(data: bytes, show: Show) -> str:
     return f"{entry.operation} {entry.outcome}{value}"
 
 
-def _command_text(command: str, options: tuple[Any, ...], show: Show) -> str:
-    from meshrt.workflows.rules.journal import Operation
+def _command_text(command: Command, show: Show) -> str:
+    from meshrt.workflows.rules import commands
 
-    match command, *options:
-        case "begin", operation, *_:
-            return f"begin {Operation(*operation)}"
-        case "wait", operation, ms, *_:
+    match command:
+        case commands.Begin(operation):
+            return f"begin {operation}"
+        case commands.Wait(operation, ms):
             limit = "without a timeout" if ms == INT_MAX else f"for up to {ms} ms"
-            return f"{Operation(*operation)} {limit}"
-        case "retry", error, ms:
+            return f"{operation} {limit}"
+        case commands.Retry(error, ms):
             return f"retry in {ms} ms: {error}"
-        case "restart", bytes(data):
+        case commands.Restart(data):
             return f"tail call with ({show(_decoded(data, is_sequence=True))})"
-        case "finish", None:
+        case commands.Finish(None):
             return "finish as cancelled"
-        case "finish", bytes(data):
+        case commands.Finish(bytes(data)):
             return f"return {show(_decoded(data))}"
-        case _, str(error) if error:
-            return f"{command}: {error}"
-    return command.replace("_", " ")
+        case commands.Note(error) | commands.Fail(error) | commands.Refuse(error) if error:
+            return f"{command.TAG}: {error}"
+    return command.TAG.replace("_", " ")
 
 
 def _decoded(data: bytes, *, is_sequence: bool = False) -> Iterator[object]:

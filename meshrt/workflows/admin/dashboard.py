@@ -110,16 +110,16 @@ def _summary(run: StoredRun) -> Reply:
         "state": run.state,
         "since": run.since,
         "created": record and record.created,
-        "operation": str((record and record.pending) or ""),
+        "operation": str((record and record.operation) or ""),
         "error": run.error,
     }
 
 
 def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
-    pending, parent = record.pending, record.parent
+    pending, parent = record.operation, record.parent
     return _summary(stored.run) | {
         "node": record.node,
-        "parent": _link(*parent[:2]) if parent else None,
+        "parent": _link(parent.type, parent.id) if parent else None,
         "arguments": _arguments(stored.input, show),
         "result": _value(record.result, show) if record.state == COMPLETED else None,
         "restarted": stored.input.started if record.base and stored.input else None,
@@ -150,7 +150,8 @@ def _arguments(input: Entry | None, show: _Show) -> str:
 
 def _entry(number: int, entry: Entry | None, show: _Show) -> Reply:
     if entry is None:
-        return _operation(number, Operation("damaged entry")) | {"outcome": "damaged"}
+        unknown = {"number": number, "kind": "damaged entry", "name": "", "target": None}
+        return unknown | {"outcome": "damaged"}
     return _operation(number, entry.operation) | {
         "outcome": entry.outcome,
         "started": entry.started,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
@@ -14,6 +14,7 @@ from meshrt.store.tables import SqlStore
 from meshrt.workflows import queries
 from meshrt.workflows.admin.runs import StoredRun, find_run
 from meshrt.workflows.rules.journal import FAILED, Entry
+from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import Record
 
 MAX_READS: Final = 20
@@ -110,13 +111,13 @@ def error_of(entry: Entry) -> str:
         return entry.error
     with suppress(UnreadableState):
         match decode_term(entry.data):
-            case str(text) | (int(), str(text)):
+            case str(text) | (int(), str(text), *_):
                 return text
     return "the reason cannot be read"
 
 
-def arguments_of(cast: Pending | Message) -> tuple[Any, ...] | None:
-    """Invert `client.message_to`, or return None if the arguments are damaged."""
+def arguments_of(cast: Pending | Message) -> Term | None:
+    """Return the term of a stored request for display, or None if it is damaged."""
     with suppress(UnreadableState):
         match decode_term(cast.arguments):
             case (tuple(arguments),):

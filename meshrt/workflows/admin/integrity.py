@@ -11,7 +11,6 @@ from meshrt.entities.admin.verification import Finding, StoredEntity, Verifier, 
 from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
 from meshrt.store.interface import Address, JournalRow, Message
-from meshrt.workflows.admin.details import arguments_of
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import (
@@ -22,6 +21,7 @@ from meshrt.workflows.rules.record import (
     Record,
     split_signal_name,
 )
+from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 
 
 class RunVerifier(Verifier):
@@ -32,10 +32,10 @@ class RunVerifier(Verifier):
 
     def arguments_problem(self, message: Message) -> str:
         if message.type.startswith(TYPE_PREFIX):
-            match message.handler, arguments_of(message):
-                case "start", (_, _, bytes(data), *_):
+            match decode_change(message.handler, message.arguments):
+                case StartRun(arguments=data):
                     return term_problem(data, "the arguments of the run")
-                case "signal", (_, bytes(data)):
+                case SignalRun(data=data):
                     return term_problem(data, "the signal")
         return ""
 
@@ -47,9 +47,7 @@ class RunVerifier(Verifier):
         try:
             state = decode_term(entity.state)
             if type_ == limits.TYPE:
-                if not isinstance(state, tuple) or len(state) != len(limits.EMPTY):
-                    raise UnreadableState("it is not the state of a limiter")
-                pages = limits.stored_pages(state)
+                pages = _pages_of_limiter(state)
                 yield from _check_positions(entity.address, limits.STREAM, pages, entity.journal)
             elif state == ():
                 # A request for a missing run has stored a cast.
@@ -75,6 +73,14 @@ class RunVerifier(Verifier):
         if has_result and (reason := term_problem(record.result, "the result")):
             yield Finding(STATES.name, address, "", reason)
         yield from _check_streams(entity, record, is_hosted and record.state not in FINISHED)
+
+
+def _pages_of_limiter(state: object) -> range:
+    try:
+        limiter = limits.LimiterState.from_term(state)
+    except TypeError:
+        raise UnreadableState("it is not the state of a limiter") from None
+    return range(limiter.first_page, limiter.next_page)
 
 
 def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Iterator[Finding]:

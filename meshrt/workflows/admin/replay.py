@@ -24,6 +24,7 @@ from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import Entry, Mismatch
 from meshrt.workflows.rules.lifecycle import input_entry
 from meshrt.workflows.rules.record import FINISHED, FORCED, TYPE_PREFIX, Record, split_signal_name
+from meshrt.workflows.rules.requests import SignalRun, StartRun, decode_change
 
 # The number of timeouts after which the other runs of a workflow are not replayed.
 _MAX_TIMEOUTS: Final = 3
@@ -89,13 +90,13 @@ class Checker:
     def _check_cast(self, cast: Pending) -> list[Problem]:
         if (workflow := WORKFLOWS.get(cast.type)) is None:
             return [_unknown_workflow(cast.type)]
-        match cast.handler, details.arguments_of(cast):
-            case "start", (str(parameters), str(result_type), bytes(data), *_):
-                record = Record("", parameters, result_type, b"", (), "", 0)
-                entries = [input_entry(record, data, 0)]
+        match decode_change(cast.handler, cast.arguments):
+            case StartRun() as start:
+                record = Record("", start.parameters, start.result_type, b"", None, "", 0)
+                entries = [input_entry(record, start.arguments, 0)]
                 return self._replay(workflow, runs.id_of(cast.key), record, entries)
-            case "signal", (str(name), bytes(data)):
-                return self._check_signal(details.UnreadSignal(name, data))
+            case SignalRun() as signal:
+                return self._check_signal(details.UnreadSignal(signal.name, signal.data))
         return [Problem(f"a stored `{cast.handler}` is damaged")]
 
     async def _check_advancing(self, run: StoredRun) -> list[Problem]:

@@ -7,7 +7,7 @@ program that is not a node, or that starts later.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import trio
 
@@ -21,6 +21,8 @@ from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.runs import StoredRun, find_runs, id_of
 from meshrt.workflows.rules.record import LANES, OFFERED, RUNNING
+from meshrt.workflows.rules.record import Address as RunAddress
+from meshrt.workflows.rules.requests import Request
 
 # The states that a run leaves without any outside event or timer.
 _ACTIVE: Final = (RUNNING, *LANES, OFFERED)
@@ -46,16 +48,16 @@ async def hosted_types(store: SqlStore) -> set[str]:
 
 
 async def send(
-    store: SqlStore, addresses: Sequence[Address], handler: str, arguments: tuple[Any, ...]
+    store: SqlStore, addresses: Sequence[Address], request: Request[None]
 ) -> dict[int, Address]:
     """Store a request for each of at most `BATCH` runs at once. Return the runs by message id."""
     if not addresses:
         return {}
     casts = [
-        with_checksum(client.message_to((type_, id_of(key)), handler, arguments))
+        with_checksum(client.message_to(RunAddress(type_, id_of(key)), request))
         for type_, key in addresses
     ]
-    requests = await message_table.insert_casts(store, handler, casts)
+    requests = await message_table.insert_casts(store, request.TAG, casts)
     await yield_lock()
     return requests
 

@@ -1,7 +1,10 @@
 """The rules of workflows. They perform no I/O and read no clock.
 
+positional  the encoding of named fields as tuples, which keeps the fields of later releases
 journal     operations, their recorded outcomes, and replay
 record      the stored record of a run
+requests    the requests to a record
+commands    the commands of an attempt, and the verdicts on them
 lifecycle   the transitions of a record
 limits      the queue and the permits of a step with `concurrency:` or `rate:`
 schedule    the times of a cron schedule that get a run

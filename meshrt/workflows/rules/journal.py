@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable
-from typing import Final, NamedTuple
+from typing import Final, Literal, NamedTuple
 
 import msgpack
 
@@ -17,6 +17,10 @@ from meshrt.entities.rules.serialization import UnreadableState, encode_term
 
 MAX_VALUE: Final = 1_024_000
 """The size limit of arguments, a result or a signal, in bytes. A request has room for one."""
+
+_RequestKind = Literal["call", "start", "signal", "cancel", "status"]
+_WaitKind = Literal["await", "sleep", "receive"]
+Kind = Literal["input", "step", _RequestKind, _WaitKind, "now", "patch", "tail call", "panic"]
 
 # The kinds of operation. `INPUT` is the first entry of each journal, and has the arguments.
 INPUT: Final = "input"
@@ -36,7 +40,8 @@ WAITS: Final = (AWAIT, SLEEP, RECEIVE)
 TAIL_CALL: Final = "tail call"
 PANIC: Final = "panic"
 
-# The outcomes of an operation.
+Outcome = Literal["returned", "failed", "cancelled"]
+
 RETURNED: Final = "returned"
 FAILED: Final = "failed"
 CANCELLED: Final = "cancelled"
@@ -48,6 +53,13 @@ NOTHING: Final = encode_term(None)
 _pack: Final = msgpack.Packer().pack
 
 
+class Target(NamedTuple):
+    """The stored name of a workflow, and the id of one of its runs."""
+
+    workflow: str
+    id: str
+
+
 class Operation(NamedTuple):
     """The identity of an operation.
 
@@ -57,18 +69,18 @@ class Operation(NamedTuple):
         digest: The `content_digest` of its arguments. An empty one matches any arguments.
     """
 
-    kind: str
+    kind: Kind
     name: str = ""
     types: str = ""
     digest: bytes = b""
 
     @property
-    def target(self) -> tuple[str, str] | None:
-        """The workflow and the id of the run to which the operation refers, or None."""
+    def target(self) -> Target | None:
+        """The run to which the operation refers, or None."""
         if self.kind not in (START, SIGNAL, CANCEL, STATUS, AWAIT):
             return None
         workflow, _, id_ = self.name.partition(" ")
-        return workflow, id_
+        return Target(workflow, id_)
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name.removeprefix('Main.')}".rstrip()
@@ -86,7 +98,7 @@ class Entry(NamedTuple):
     """
 
     operation: Operation
-    outcome: str
+    outcome: Outcome
     data: bytes
     started: int
     finished: int
@@ -100,14 +112,22 @@ class Entry(NamedTuple):
 
     @staticmethod
     def decode(data: bytes) -> Entry:
-        """Invert `encode`. Raises `UnreadableState`."""
+        """Invert `encode`, and ignore any fields of a later release. Raises `UnreadableState`."""
         try:
             fields = msgpack.unpackb(data)
-            if tuple(map(type, fields)) == (str, str, str, bytes, str, bytes, int, int, int, str):
-                return Entry(Operation(*fields[:4]), *fields[4:])
+            types = str, str, str, bytes, str, bytes, int, int, int, str
+            if tuple(map(type, fields))[: len(types)] == types:
+                return Entry(Operation(*fields[:4]), *fields[4 : len(types)])
         except (ValueError, TypeError, msgpack.UnpackException):
             pass
         raise UnreadableState("an entry of the journal is corrupt")
+
+
+class CallFailure(NamedTuple):
+    """The data of the entry of a failed request: its `protocol` status, and the reason."""
+
+    status: int
+    text: str
 
 
 class Mismatch(BaseException):
@@ -179,7 +199,7 @@ class Replay:
     def _compare(self, recorded: Operation, requested: Operation) -> None:
         if requested.kind == PANIC != recorded.kind:
             difference = "panics before it"
-        elif recorded[:2] != requested[:2]:
+        elif recorded.kind != requested.kind or recorded.name != requested.name:
             difference = f"has `{requested}` there"
         elif recorded.types != requested.types:
             difference = f"has the types {requested.types} instead of {recorded.types}"

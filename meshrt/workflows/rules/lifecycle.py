@@ -15,15 +15,25 @@ Each request may be repeated after an unknown outcome.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Final, NamedTuple, Protocol
+from collections.abc import Iterable, Sequence
+from typing import Final, Protocol, assert_never
 
 from meshrt.entities.rules.request_digest import content_digest, is_same_content
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal
 from meshrt.node.wire.statuses import REUSED_RUN_ID
-from meshrt.workflows.rules import journal, limits
+from meshrt.workflows.rules import commands, journal, limits, requests
+from meshrt.workflows.rules.commands import (
+    CANCEL,
+    PROCEED,
+    STOPPED,
+    SUSPENDED,
+    TIMED_OUT,
+    Progress,
+    Verdict,
+)
 from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.positional import encode_parts
 from meshrt.workflows.rules.record import (
     ABANDONED,
     BLOCKED,
@@ -40,7 +50,12 @@ from meshrt.workflows.rules.record import (
     RUNNING,
     SETTLED,
     WAITING,
+    Address,
+    LaneState,
+    PageRange,
     Record,
+    SignalCount,
+    State,
     signal_name,
     split_signal_name,
 )
@@ -48,13 +63,6 @@ from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, is_culprit, lane_of
 
 NOT_FOUND: Final = "the run does not exist"
 """The reason why a request to an unknown run is refused."""
-
-# The verdicts of an advance. After the last two, the attempt is over.
-PROCEED: Final = "proceed"
-TIMED_OUT: Final = "timed out"
-CANCEL: Final = "cancel"
-SUSPENDED: Final = "suspended"
-STOPPED: Final = "stopped"
 
 # The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
@@ -65,37 +73,19 @@ _PAGE_DELAY: Final = 1000
 # The bytes of a first entry up to which the record has a copy of it.
 _MAX_INPUT_COPY: Final = 512
 
-
-class Progress(NamedTuple):
-    """The work of an attempt since its last advance.
-
-    Attributes:
-        position: The position of the first of the serialized `entries`.
-        signal: The name and the position of the signal that an entry has received, or `()`.
-        request: The entity type, key and id of the request whose reply an entry has, or `()`.
-    """
-
-    member: int
-    attempt: int
-    position: int
-    entries: tuple[bytes, ...] = ()
-    signal: tuple[Any, ...] = ()
-    request: tuple[Any, ...] = ()
-    has_compensations: bool = False
-    is_compensating: bool = False
+# The commands that carry out a forced cancellation.
+_FORCED_COMMANDS: Final = (commands.CancelChildren, commands.Finish)
 
 
 class Context(Protocol):
     """The surroundings of a record's turn. Its effects are committed with the record.
 
     Attributes:
-        type, id: The run's entity type and id.
         now: The wall-clock time in milliseconds.
         member, node: The record's owner.
     """
 
-    type: str
-    id: str
+    address: Address
     now: int
     member: int
     node: str
@@ -114,7 +104,7 @@ class Context(Protocol):
     def new_uid(self) -> str:
         """Return a random identifier."""
 
-    def admit(self, lane: str) -> int:
+    def admit(self, lane: LaneState) -> int:
         """Return the number of a new attempt on the owner, or 0 if the run must wait in `lane`."""
 
     def append(self, stream: str, position: int, data: bytes) -> None:
@@ -126,7 +116,7 @@ class Context(Protocol):
     def release_request(self, type: str, key: bytes, id: bytes) -> None:
         """Let the reply to an entity call expire."""
 
-    def cast(self, type: str, id: str, handler: str, *arguments: Any) -> None:
+    def cast(self, address: Address, request: requests.Request[None]) -> None:
         """Store a message to another run or a limiter."""
 
     def set_timer(self, ms: int | None) -> None:
@@ -140,33 +130,30 @@ class Context(Protocol):
 
 
 def start(
-    context: Context,
-    stored: Record | None,
-    parameters: str,
-    result_type: str,
-    arguments: bytes,
-    parent: tuple[Any, ...],
-    trace: str,
+    context: Context, stored: Record | None, request: requests.StartRun, trace: str
 ) -> Record:
     """Return a new run, or `stored` if it has the same arguments. Raises `Refusal`."""
-    digest = content_digest(arguments)
+    digest = content_digest(request.arguments)
+    types = request.parameters, request.result_type
+    parent = request.parent
     if stored is not None:
-        has_same_types = (stored.parameters, stored.result_type) == (parameters, result_type)
+        has_same_types = (stored.parameters, stored.result_type) == types
         if not (has_same_types and is_same_content(stored.digest, digest)):
             difference = REUSED_RUN_ID if has_same_types else "was started with other types"
             # A stored start that was retried would succeed when the run has expired.
-            text = f"the run `{context.id}` exists, and {difference}"
+            text = f"the run `{context.address.id}` exists, and {difference}"
             raise Refusal(text, max_attempts=1)
-        is_earlier_child = parent and stored.parent[:3] == parent[:3] and stored.parent != parent
-        if is_earlier_child and stored.state in FINISHED:
+        first = stored.parent
+        is_same_parent = first and parent and first._replace(base=parent.base) == parent
+        if is_same_parent and first != parent and stored.state in FINISHED:
             context.warn(
                 "does not run again, although its parent has started it again after a tail call. "
                 "To start a new run in each round, make the round a part of its id"
             )
         return stored
     uid, now = context.new_uid(), context.now
-    record = Record(uid, parameters, result_type, digest, parent, trace, now, since=now)
-    _begin_journal(context, record, arguments)
+    record = Record(uid, *types, digest, parent, trace, now, since=now)
+    _begin_journal(context, record, request.arguments)
     Lifecycle(record, context).activate()
     return record
 
@@ -250,7 +237,7 @@ class Lifecycle:
         self._enter(RUNNING)
         record.member, record.node, record.attempt = member, node, attempt
 
-    def _enter(self, state: str) -> None:
+    def _enter(self, state: State) -> None:
         record, context = self._record, self._context
         if record.state == state:
             return
@@ -262,13 +249,13 @@ class Lifecycle:
         record.member, record.node, record.attempt = 0, "", 0
         if state in SETTLED:
             for watcher in record.watchers:
-                context.cast(*watcher, "notify")
+                context.cast(watcher, requests.Notify())
             record.watchers = ()
             self._request_page(record.stored_pages.stop)
 
     # Advances.
 
-    def advance(self, progress: Progress, command: str, arguments: tuple[Any, ...]) -> str:
+    def advance(self, progress: Progress, command: commands.Command) -> Verdict:
         """Record the progress of an attempt, and return the verdict on its next command."""
         record, context = self._record, self._context
         if not self._is_current(progress.member, progress.attempt):
@@ -282,72 +269,90 @@ class Lifecycle:
                 context.append(record.uid, record.position, entry)
                 record.position += 1
             self._pass_operation()
-        if progress.signal:
-            name, position = progress.signal
-            context.trim(record.signal_stream(name), position + 1)
-            self._count_signal(name, -1)
-        if progress.request:
-            context.release_request(*progress.request)
+        if signal := progress.signal:
+            context.trim(record.signal_stream(signal.name), signal.position + 1)
+            self._count_signal(signal.name, -1)
+        if request := progress.request:
+            context.release_request(request.type, request.key, request.id)
         # An attempt that stops during its replay has not seen all compensations.
         record.has_compensations |= progress.has_compensations
         if progress.is_compensating and not record.is_compensating:
             record.is_compensating, record.first_compensation = True, record.position
-        if record.cancellation == FORCED and command not in ("cancel_children", "finish"):
+        if record.cancellation == FORCED and not isinstance(command, _FORCED_COMMANDS):
             self.activate()
             return STOPPED
-        return _COMMANDS[command](self, *arguments)
+        return self._apply(command)
+
+    def _apply(self, command: commands.Command) -> Verdict:
+        match command:
+            case commands.Begin():
+                return self._begin(command)
+            case commands.Wait():
+                return self._wait(command.operation, command.ms, command.target)
+            case commands.Retry():
+                return self._retry(command.error, command.ms)
+            case commands.Release():
+                return self._release()
+            case commands.Note():
+                return self._note(command.error)
+            case commands.CancelChildren():
+                return self._cancel_children(command.children)
+            case commands.Fail():
+                return self._fail(command.error)
+            case commands.Refuse():
+                return self._refuse(command.error)
+            case commands.Restart():
+                return self._restart(command.arguments)
+            case commands.Finish():
+                return self._finish(command.result)
+        assert_never(command)
 
     def _pass_operation(self) -> None:
         record = self._record
         self._release_permit()
-        record.operation, record.is_protected, record.is_notified = (), False, False
+        record.operation = None
+        record.is_protected = record.is_notified = False
         record.failures = record.crashes = record.reached = record.due = 0
         record.input = b""
 
-    def _reach(self, operation: tuple[Any, ...]) -> bool:
+    def _reach(self, operation: Operation) -> bool:
         """Make `operation` the pending one, and return whether it is new."""
         record = self._record
-        is_new, record.operation = not record.operation, operation
-        if is_new:
-            record.reached = self._context.now
-        return is_new
+        if record.operation is not None:
+            # The digest may be new. The fields of a later release stay.
+            record.operation = record.operation._replace(**operation._asdict())
+            return False
+        record.operation = operation
+        record.reached = self._context.now
+        return True
 
-    def _begin(
-        self,
-        operation: tuple[Any, ...],
-        concurrency: int,
-        rate: int,
-        is_interruptible: bool,
-        yields: bool,
-    ) -> str:
-        """Begin an attempt of a step or a request. With `yields`, leave it to another attempt."""
-        record, context = self._record, self._context
-        self._reach(operation)
+    def _begin(self, command: commands.Begin) -> Verdict:
+        record = self._record
+        self._reach(command.operation)
         if record.must_cancel:
             return CANCEL
-        if (concurrency or rate) and not record.is_granted:
+        if (command.concurrency or command.rate) and not record.is_granted:
             if not record.limiter:
-                record.limiter, record.ticket = operation[1], record.ticket + 1
-                waiter = ticket_of(record), context.type, context.id
-                context.cast(limits.TYPE, record.limiter, "acquire", waiter, concurrency, rate)
+                record.limiter = command.operation.name
+                record.ticket += 1
+                self._tell_limiter(limits.Acquire(self._waiter, command.concurrency, command.rate))
             self._enter(QUEUED)
             return SUSPENDED
-        if yields:
+        if command.must_yield:
             self._enter(lane_of(record.crashes))
             return SUSPENDED
         if record.is_granted:
-            context.cast(limits.TYPE, record.limiter, "start", ticket_of(record), concurrency, rate)
-        record.is_protected = not is_interruptible
-        record.has_children |= operation[0] == journal.START
+            self._tell_limiter(limits.Start(ticket_of(record), command.concurrency, command.rate))
+        record.is_protected = not command.is_interruptible
+        record.has_children |= command.operation.kind == journal.START
         return PROCEED
 
-    def _wait(self, operation: tuple[Any, ...], ms: int, target: tuple[str, ...]) -> str:
-        """Wait for a time, a signal, or the run `target`. A later attempt keeps the timeout."""
+    def _wait(self, operation: Operation, ms: int, target: Address | None) -> Verdict:
         record, context = self._record, self._context
         if self._reach(operation):
             record.due = min(context.now + max(ms, 0), NEVER)
             record.is_notified = bool(target) or _has_signal(record)
-            self._check_signal_types(unread for unread, _ in record.signals)
+            self._check_signal_types(signal.name for signal in record.signals)
         if record.must_cancel:
             return CANCEL
         if record.is_notified:
@@ -360,11 +365,10 @@ class Lifecycle:
         if record.due < NEVER:
             context.set_timer(record.due - context.now)
         if target:
-            context.cast(*target, "subscribe", (context.type, context.id))
+            context.cast(target, requests.Subscribe(context.address))
         return SUSPENDED
 
-    def _retry(self, error: str, ms: int) -> str:
-        """Try the pending operation again after `ms`."""
+    def _retry(self, error: str, ms: int) -> Verdict:
         record = self._record
         self._release_permit()
         record.failures, record.error = record.failures + 1, error
@@ -375,37 +379,32 @@ class Lifecycle:
         self._context.set_timer(ms)
         return SUSPENDED
 
-    def _release(self) -> str:
-        """Hand back an attempt that its node has stopped. It does not count as a failure."""
+    def _release(self) -> Verdict:
         self._renew_permit()
         self._enter(lane_of(self._record.crashes))
         return STOPPED
 
-    def _note(self, error: str) -> str:
-        """Only record the progress, and an error if that is not empty."""
+    def _note(self, error: str) -> Verdict:
         self._record.error = error or self._record.error
         return PROCEED
 
-    def _cancel_children(self, children: tuple[tuple[str, str], ...]) -> str:
-        """Cancel the runs with these entity types and ids, if this run has started them."""
+    def _cancel_children(self, children: tuple[Address, ...]) -> Verdict:
         for child in children:
-            self._context.cast(*child, "cancel", False, self._record.uid)
+            self._context.cast(child, requests.CancelRun(parent_uid=self._record.uid))
         return PROCEED
 
-    def _fail(self, error: str) -> str:
-        """Block the run, because its body has panicked or its pending operation has failed."""
+    def _fail(self, error: str) -> Verdict:
         record = self._record
         if record.cancellation == ABANDONED and not (record.is_compensating or record.operation):
             return CANCEL
         if record.operation:
             # The fix may be to pass other arguments.
-            record.operation = (*record.operation[:3], b"")
+            record.operation = record.operation._replace(digest=b"")
             record.failures += 1
         self._block(error)
         return STOPPED
 
-    def _refuse(self, error: str) -> str:
-        """Offer the run to the other hosts, because the executor's build cannot replay it."""
+    def _refuse(self, error: str) -> Verdict:
         record = self._record
         hosts = self._context.hosts()
         record.refused = (*(member for member in record.refused if member in hosts), record.member)
@@ -421,8 +420,7 @@ class Lifecycle:
             self.activate()
         return STOPPED
 
-    def _restart(self, arguments: bytes) -> str:
-        """Continue with an empty journal, for a tail call."""
+    def _restart(self, arguments: bytes) -> Verdict:
         record, context = self._record, self._context
         if record.must_cancel:
             return CANCEL
@@ -434,8 +432,7 @@ class Lifecycle:
         record.has_compensations, record.refused = False, ()
         return PROCEED
 
-    def _finish(self, result: bytes | None) -> str:
-        """Complete the run with a result, or without one as cancelled."""
+    def _finish(self, result: bytes | None) -> Verdict:
         record = self._record
         self._pass_operation()
         record.result, record.refused = result or b"", ()
@@ -465,17 +462,25 @@ class Lifecycle:
 
     def _renew_permit(self) -> None:
         """Exchange a permit that may have been used for the first place in the step's queue."""
-        record, context = self._record, self._context
+        record = self._record
         if record.is_granted:
-            used, record.ticket, record.is_granted = ticket_of(record), record.ticket + 1, False
-            waiter = ticket_of(record), context.type, context.id
-            context.cast(limits.TYPE, record.limiter, "renew", used, waiter)
+            used = ticket_of(record)
+            record.ticket += 1
+            record.is_granted = False
+            self._tell_limiter(limits.Renew(used, self._waiter))
 
     def _release_permit(self) -> None:
         record = self._record
         if record.is_granted:
-            self._context.cast(limits.TYPE, record.limiter, "release", ticket_of(record))
+            self._tell_limiter(limits.Release(ticket_of(record)))
         record.limiter, record.is_granted = "", False
+
+    @property
+    def _waiter(self) -> limits.Waiter:
+        return limits.Waiter(ticket_of(self._record), *self._context.address)
+
+    def _tell_limiter(self, request: requests.Request[None]) -> None:
+        self._context.cast(Address(limits.TYPE, self._record.limiter), request)
 
     # Requests of other processes.
 
@@ -485,7 +490,7 @@ class Lifecycle:
         if record.state in FINISHED:
             return
         self._count_signal(name, 1)
-        if sum([len(unread) for unread, _ in record.signals]) > _MAX_NAMES_SIZE:
+        if sum([len(signal.name) for signal in record.signals]) > _MAX_NAMES_SIZE:
             raise Refusal("the run has too many different signals that it has not received")
         self._context.append(record.signal_stream(name), record.signal_count, data)
         record.signal_count += 1
@@ -498,23 +503,27 @@ class Lifecycle:
                 self.activate()
 
     def _check_signal_types(self, names: Iterable[str]) -> None:
-        kind, text, type_, _ = self._record.operation
-        for other_text, other_type in map(split_signal_name, names):
-            if kind == journal.RECEIVE and other_text == text and other_type != type_:
+        operation = self._record.operation
+        if operation is None or operation.kind != journal.RECEIVE:
+            return
+        for text, type_ in map(split_signal_name, names):
+            if text == operation.name and type_ != operation.types:
                 self._context.warn(
-                    f"waits for the signal `{text}` of type {type_}, and does not receive the one "
-                    f"of type {other_type} that it was sent. Use one `Signal.of` on both sides"
+                    f"waits for the signal `{text}` of type {operation.types}, and does not "
+                    f"receive the one of type {type_} that it was sent. Use one `Signal.of` on "
+                    "both sides"
                 )
 
     def _count_signal(self, name: str, change: int) -> None:
-        counts = dict(self._record.signals)
-        counts[name] = counts.get(name, 0) + change
-        self._record.signals = tuple([pair for pair in counts.items() if pair[1] > 0])
+        counts = {signal.name: signal for signal in self._record.signals}
+        count = counts.get(name) or SignalCount(name, 0)
+        counts[name] = count._replace(unread=count.unread + change)
+        self._record.signals = tuple([signal for signal in counts.values() if signal.unread > 0])
 
-    def cancel(self, is_forced: bool, parent: str) -> None:
-        """Cancel the run. If `parent` is not empty, it must be the `uid` of the run's parent."""
+    def cancel(self, is_forced: bool, parent_uid: str) -> None:
+        """Cancel the run. If `parent_uid` is not empty, it must be that of the run's parent."""
         record = self._record
-        if record.state in FINISHED or (parent and record.parent[2:3] != (parent,)):
+        if record.state in FINISHED or (parent_uid and not record.is_child_of(parent_uid)):
             return
         if is_forced:
             record.cancellation = FORCED
@@ -540,7 +549,7 @@ class Lifecycle:
 
     def _record_cancellation(self) -> None:
         record, context = self._record, self._context
-        if (operation := record.pending) is not None:
+        if (operation := record.operation) is not None:
             times = record.reached, context.now
             attempts = max(record.attempts, 1)
             entry = Entry(operation, journal.CANCELLED, journal.NOTHING, *times, attempts)
@@ -556,38 +565,41 @@ class Lifecycle:
             record.cancellation = min(record.cancellation, REQUESTED)
             self.activate()
 
-    def subscribe(self, watcher: tuple[str, str]) -> None:
+    def subscribe(self, watcher: Address) -> None:
         """Notify the run `watcher` when this one is settled."""
         record = self._record
         if record.state in SETTLED:
-            self._context.cast(*watcher, "notify")
+            self._context.cast(watcher, requests.Notify())
         elif watcher not in record.watchers:
             record.watchers += (watcher,)
             if sum([len(type_) + len(id_) for type_, id_ in record.watchers]) > _MAX_NAMES_SIZE:
-                pages = record.stored_pages
-                page, record.watchers = encode_term(record.watchers), ()
+                pages = record.watcher_pages or PageRange(0, 0)
+                page = encode_term(encode_parts(record.watchers))
+                record.watchers = ()
                 self._context.append(record.watcher_stream, pages.stop, page)
-                record.watcher_pages = pages.start, pages.stop + 1
+                record.watcher_pages = pages._replace(stop=pages.stop + 1)
 
-    def notify_page(self, watchers: Iterable[tuple[str, str]], stop: int) -> None:
+    def notify_page(self, watchers: Iterable[Address], stop: int) -> None:
         """Notify the watchers of the first stored page, and continue up to the page `stop`."""
-        record, pages = self._record, self._record.stored_pages
+        record = self._record
+        pages = record.watcher_pages
+        assert pages is not None
         for watcher in watchers:
-            self._context.cast(*watcher, "notify")
+            self._context.cast(watcher, requests.Notify())
         self._context.trim(record.watcher_stream, pages.start + 1)
-        record.watcher_pages = pages.start + 1, pages.stop
+        record.watcher_pages = pages._replace(start=pages.start + 1)
         self._request_page(stop)
 
     def _request_page(self, stop: int) -> None:
         # A stored message runs after the commit that has written the page. The pages from `stop` on
         # belong to a run that was blocked and has been resumed.
         if self._record.stored_pages.start < stop:
-            self._context.cast(self._context.type, self._context.id, "notify_page", stop)
+            self._context.cast(self._context.address, requests.NotifyPage(stop))
 
     def notify(self) -> None:
         """Handle the news that a run which this one has awaited is settled."""
         record = self._record
-        if record.state == WAITING and record.operation[0] == journal.AWAIT:
+        if record.state == WAITING and record.operation and record.operation.kind == journal.AWAIT:
             record.is_notified = True
             self.activate()
 
@@ -599,10 +611,10 @@ class Lifecycle:
         elif record.state in FINISHED and record.stored_pages:
             # Its deletion would leave these watchers waiting.
             context.set_timer(max(context.retention, _PAGE_DELAY))
-        elif record.state in FINISHED and record.parent:
+        elif record.state in FINISHED and (parent := record.parent):
             # The parent may still await the result, so it decides.
-            type_, id_, uid, base = record.parent
-            context.cast(type_, id_, "disown", uid, base, (context.type, context.id), record.uid)
+            request = requests.Disown(parent.uid, parent.base, context.address, record.uid)
+            context.cast(parent.address, request)
             context.set_timer(context.retention)
         elif record.state in FINISHED:
             context.delete()
@@ -615,21 +627,7 @@ class Lifecycle:
 
 def _has_signal(record: Record) -> bool:
     """Return whether the pending operation is a `receive` whose signal has an unread value."""
-    if (operation := record.pending) is None or operation.kind != journal.RECEIVE:
+    if (operation := record.operation) is None or operation.kind != journal.RECEIVE:
         return False
     name = signal_name(operation.name, operation.types)
-    return any(unread == name for unread, _ in record.signals)
-
-
-_COMMANDS: Final[dict[str, Callable[..., str]]] = {
-    "begin": Lifecycle._begin,
-    "wait": Lifecycle._wait,
-    "retry": Lifecycle._retry,
-    "release": Lifecycle._release,
-    "note": Lifecycle._note,
-    "cancel_children": Lifecycle._cancel_children,
-    "fail": Lifecycle._fail,
-    "refuse": Lifecycle._refuse,
-    "restart": Lifecycle._restart,
-    "finish": Lifecycle._finish,
-}
+    return any(signal.name == name for signal in record.signals)

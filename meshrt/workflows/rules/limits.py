@@ -9,7 +9,10 @@ The state has only both ends of the queue. The rest is in pages, which are rows 
 
 from __future__ import annotations
 
-from typing import Any, Final, Protocol
+from typing import Final, NamedTuple, Protocol
+
+from meshrt.workflows.rules.positional import Positional
+from meshrt.workflows.rules.requests import Request
 
 TYPE: Final = "@step"
 """The entity type of the limiters. The key is the name of the step."""
@@ -28,16 +31,76 @@ _AUDIT_INTERVAL: Final = 60_000
 # stays within its limit.
 _MAX_HOLDERS_SIZE: Final = 150_000
 
-Waiter = tuple[str, str, str]
-"""A ticket, which is unique, and the entity type and id of the run."""
 
-EMPTY: Final = (0, 0, (), (), (), (), (), 0, 0, False, 0, 0)
-"""The state of a new limiter."""
+class Waiter(NamedTuple):
+    """A ticket, which is unique, and the entity type and id of the run."""
+
+    ticket: str
+    type: str
+    id: str
 
 
-def stored_pages(state: tuple[Any, ...]) -> range:
-    """Return the numbers of the pages that a limiter has in `STREAM`."""
-    return range(state[7], state[8])
+class LimiterState(Positional):
+    """The stored state. Times are in milliseconds since the Unix epoch.
+
+    Attributes:
+        starting, running: The holders whose steps have not started, and those whose steps run.
+        expiries: The times at which the recent starts stop counting, in order.
+        front, back: The parts of the queue before and after its pages.
+        timer, granted_at: The times of the next `Tick` or 0, and of the last grant.
+    """
+
+    concurrency: int = 0
+    rate: int = 0
+    starting: tuple[Waiter, ...] = ()
+    running: tuple[Waiter, ...] = ()
+    expiries: tuple[int, ...] = ()
+    front: tuple[Waiter, ...] = ()
+    back: tuple[Waiter, ...] = ()
+    first_page: int = 0
+    next_page: int = 0
+    is_refilling: bool = False
+    timer: int = 0
+    granted_at: int = 0
+
+
+class Acquire(Request[None], tag="acquire"):
+    """The message for `Limiter.acquire`."""
+
+    waiter: Waiter
+    concurrency: int
+    rate: int
+
+
+class Renew(Request[None], tag="renew"):
+    """The message for `Limiter.renew`."""
+
+    ticket: str
+    waiter: Waiter
+
+
+class Start(Request[None], tag="start"):
+    """The message for `Limiter.start`."""
+
+    ticket: str
+    concurrency: int
+    rate: int
+
+
+class Release(Request[None], tag="release"):
+    """The message for `Limiter.release`."""
+
+    ticket: str
+
+
+class Refill(Request[None], tag="refill"):
+    """The message for `Limiter.refill`, with the number of the page."""
+
+    page: int
+
+
+class Tick(Request[None], tag="tick"):
+    """The message for `Limiter.tick`."""
 
 
 class Effects(Protocol):
@@ -57,111 +120,109 @@ class Effects(Protocol):
 
 
 class Limiter:
-    """One turn of a limiter, at the wall-clock time `now` in milliseconds."""
+    """One turn of a limiter, at the wall-clock time `now` in milliseconds. It modifies `state`."""
 
-    def __init__(self, state: tuple[Any, ...], now: int, effects: Effects) -> None:
+    def __init__(self, state: LimiterState, now: int, effects: Effects) -> None:
         self._now = now
         self._effects = effects
-        self._concurrency: int = state[0]
-        self._rate: int = state[1]
-        # The holders whose steps have not started, and those whose steps run.
-        self._starting: tuple[Waiter, ...] = state[2]
-        self._running: tuple[Waiter, ...] = state[3]
-        # The times at which the recent starts stop counting, in order.
-        self._expiries: tuple[int, ...] = state[4]
-        self._front: tuple[Waiter, ...] = state[5]
-        self._back: tuple[Waiter, ...] = state[6]
-        self._first_page: int = state[7]
-        self._next_page: int = state[8]
-        self._is_refilling: bool = state[9]
-        self._timer: int = state[10]
-        self._granted_at: int = state[11]
+        self._state = state
 
     def acquire(self, waiter: Waiter, concurrency: int, rate: int) -> None:
         """Queue a run. The limits of the latest request apply to all, and 0 means no limit."""
-        self._concurrency, self._rate = concurrency, rate
-        self._back += (waiter,)
-        if len(self._back) >= PAGE_SIZE:
-            self._effects.write_page(self._next_page, self._back)
-            self._back, self._next_page = (), self._next_page + 1
+        state = self._state
+        state.concurrency = concurrency
+        state.rate = rate
+        state.back += (waiter,)
+        if len(state.back) >= PAGE_SIZE:
+            self._effects.write_page(state.next_page, state.back)
+            state.back = ()
+            state.next_page = state.next_page + 1
 
     def renew(self, ticket: str, waiter: Waiter) -> None:
         """Take back the permit of an attempt that its node has lost, and queue its run first."""
         self.release(ticket)
-        self._front = (waiter, *self._front)
+        self._state.front = (waiter, *self._state.front)
 
     def start(self, ticket: str, concurrency: int, rate: int) -> None:
         """Record that a holder's step has started, and adopt the limits of its build."""
-        self._concurrency, self._rate = concurrency, rate
-        if started := tuple(waiter for waiter in self._starting if waiter[0] == ticket):
-            self._starting = _without(self._starting, ticket)
-            self._running += started if self._concurrency else ()
-            self._expiries += (self._now + _WINDOW,) if self._rate else ()
+        state = self._state
+        state.concurrency = concurrency
+        state.rate = rate
+        if started := tuple(waiter for waiter in state.starting if waiter.ticket == ticket):
+            state.starting = _without(state.starting, ticket)
+            state.running += started if state.concurrency else ()
+            state.expiries += (self._now + _WINDOW,) if state.rate else ()
 
     def release(self, ticket: str) -> None:
         """Take a permit back. An unknown ticket is ignored."""
-        self._starting = _without(self._starting, ticket)
-        self._running = _without(self._running, ticket)
+        state = self._state
+        state.starting = _without(state.starting, ticket)
+        state.running = _without(state.running, ticket)
 
     def refill(self, waiters: tuple[Waiter, ...]) -> None:
         """Take the page that was requested."""
-        self._front += waiters
-        self._first_page, self._is_refilling = self._first_page + 1, False
+        state = self._state
+        state.front += waiters
+        state.first_page = state.first_page + 1
+        state.is_refilling = False
 
     def tick(self) -> None:
         """Handle the timer."""
-        self._timer = 0
-        if self._has_waiters and self._now - self._granted_at >= _AUDIT_INTERVAL:
+        state = self._state
+        state.timer = 0
+        if self._has_waiters and self._now - state.granted_at >= _AUDIT_INTERVAL:
             # An operator may have deleted a holder.
-            self._granted_at = self._now
-            for waiter in self._starting + self._running:
+            state.granted_at = self._now
+            for waiter in state.starting + state.running:
                 self._effects.grant(waiter)
 
-    def finish(self) -> tuple[Any, ...]:
+    def finish(self) -> LimiterState:
         """Grant the permits that are free, and return the new state."""
+        state = self._state
         # A start that lies in the future comes from the wrong clock of an earlier owner.
         latest = self._now + _WINDOW
-        self._expiries = tuple(min(at, latest) for at in self._expiries if at > self._now)
+        state.expiries = tuple(min(at, latest) for at in state.expiries if at > self._now)
         while self._has_room() and (waiter := self._dequeue()):
-            self._starting += (waiter,)
-            self._granted_at = self._now
+            state.starting += (waiter,)
+            state.granted_at = self._now
             self._effects.grant(waiter)
-        has_pages = self._first_page < self._next_page
-        if has_pages and len(self._front) < PAGE_SIZE and not self._is_refilling:
-            self._is_refilling = True
-            self._effects.request_page(self._first_page)
+        has_pages = state.first_page < state.next_page
+        if has_pages and len(state.front) < PAGE_SIZE and not state.is_refilling:
+            state.is_refilling = True
+            self._effects.request_page(state.first_page)
         if self._has_waiters:
-            due = self._expiries[0] if self._expiries else self._now + _AUDIT_INTERVAL
+            due = state.expiries[0] if state.expiries else self._now + _AUDIT_INTERVAL
             # A timer that seems overdue may be far ahead, if the clock jumped before its commit.
-            if self._timer <= self._now or due < self._timer:
-                self._timer = due
+            if state.timer <= self._now or due < state.timer:
+                state.timer = due
                 self._effects.set_timer(due - self._now)
-        return (
-            *(self._concurrency, self._rate, self._starting, self._running, self._expiries),
-            *(self._front, self._back, self._first_page, self._next_page, self._is_refilling),
-            *(self._timer, self._granted_at),
-        )
+        return state
 
     @property
     def _has_waiters(self) -> bool:
-        return bool(self._front or self._back) or self._first_page < self._next_page
+        state = self._state
+        return bool(state.front or state.back) or state.first_page < state.next_page
 
     def _has_room(self) -> bool:
-        holders = self._starting + self._running
-        if not (self._front or self._back) or 0 < self._concurrency <= len(holders):
+        state = self._state
+        holders = state.starting + state.running
+        if not (state.front or state.back) or 0 < state.concurrency <= len(holders):
             return False
-        if 0 < self._rate <= len(self._starting) + len(self._expiries):
+        if 0 < state.rate <= len(state.starting) + len(state.expiries):
             return False
         return sum([len(part) for holder in holders for part in holder]) < _MAX_HOLDERS_SIZE
 
     def _dequeue(self) -> Waiter | None:
-        if not self._front and self._first_page == self._next_page:
-            self._front, self._back = self._back, ()
-        if not self._front:
+        state = self._state
+        if not state.front and state.first_page == state.next_page:
+            state.front = state.back
+            state.back = ()
+        if not state.front:
             return None
-        waiter, self._front = self._front[0], self._front[1:]
+        waiter = state.front[0]
+        state.front = state.front[1:]
         return waiter
 
 
 def _without(waiters: tuple[Waiter, ...], ticket: str) -> tuple[Waiter, ...]:
-    return tuple([waiter for waiter in waiters if waiter[0] != ticket])
+    return tuple([waiter for waiter in waiters if waiter.ticket != ticket])

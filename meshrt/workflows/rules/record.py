@@ -6,20 +6,23 @@ grows with the run is therefore in rows of its own: the arguments, the journal a
 
 from __future__ import annotations
 
-from dataclasses import dataclass, fields
-from operator import attrgetter
-from typing import Any, Final
+from typing import Final, Literal, NamedTuple
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.serialization import UnreadableState
 from meshrt.entities.rules.source_names import type_title
 from meshrt.store.interface import INTERNAL_PREFIX
 from meshrt.workflows.rules.journal import Operation
+from meshrt.workflows.rules.positional import Positional, Term
 
 TYPE_PREFIX: Final = WORKFLOW_PREFIX
 """The start of the name of a workflow's entity type. The key is the id of the run."""
 
 STATE_TYPE: Final = "WorkflowRun"
+
+LaneState = Literal["ready", "suspect", "isolated"]
+Status = Literal["queued", "running", "waiting", "blocked", "completed", "cancelled"]
+State = Literal[LaneState, Status, "offered", "retrying"]
 
 # The states of a run. Only `RUNNING` has a process.
 RUNNING: Final = "running"
@@ -37,15 +40,16 @@ BLOCKED: Final = "blocked"
 COMPLETED: Final = "completed"
 CANCELLED: Final = "cancelled"
 
-LANES: Final = (READY, SUSPECT, ISOLATED)
-FINISHED: Final = (COMPLETED, CANCELLED)
-SETTLED: Final = (BLOCKED, *FINISHED)
+LANES: Final[tuple[LaneState, ...]] = (READY, SUSPECT, ISOLATED)
+FINISHED: Final[tuple[Status, ...]] = (COMPLETED, CANCELLED)
+SETTLED: Final[tuple[Status, ...]] = (BLOCKED, *FINISHED)
 """The states in which `Workflow.await` returns."""
 
-PUBLIC_STATES: Final = {
+PUBLIC_STATES: Final[dict[str, Status]] = {
     **dict.fromkeys((*LANES, OFFERED, QUEUED), QUEUED),
     **dict.fromkeys((RETRYING, WAITING), WAITING),
-    **{state: state for state in (RUNNING, *SETTLED)},
+    RUNNING: RUNNING,
+    **{state: state for state in SETTLED},
 }
 """The state that users see for each stored one."""
 
@@ -59,13 +63,44 @@ FORCED: Final = 3
 NEVER: Final = 2**62
 """The `due` of a wait without a timeout. Stored times have 64 bits."""
 
-State = tuple[Any, ...]
-"""The fields of a `Record`, or `()` if there is no such run."""
+
+class Address(NamedTuple):
+    """The entity type and the key of a run, a limiter or a schedule."""
+
+    type: str
+    id: str
 
 
-@dataclass(slots=True)
-class Record:
-    """A run. The store holds the tuple of the fields, so do not reorder them.
+class Parent(NamedTuple):
+    """The run that has started another one, with its `Record.uid` and `base` at that time."""
+
+    type: str
+    id: str
+    uid: str
+    base: int
+
+    @property
+    def address(self) -> Address:
+        """The address of the run."""
+        return Address(self.type, self.id)
+
+
+class SignalCount(NamedTuple):
+    """The number of unread signals with one `signal_name`."""
+
+    name: str
+    unread: int
+
+
+class PageRange(NamedTuple):
+    """The position of the first stored page, and that of the next page to be written."""
+
+    start: int
+    stop: int
+
+
+class Record(Positional, required=36):
+    """A run. The state of its entity is `to_state()`, or `()` if there is no such run.
 
     Times are in milliseconds since the Unix epoch.
 
@@ -73,14 +108,14 @@ class Record:
         uid: A random identifier, which distinguishes the runs that reuse an id.
         parameters, result_type: The printed types of the workflow.
         digest: The digest of the first arguments.
-        parent: The entity type, id, `uid` and `base` of the run that started this one, or `()`.
+        parent: The run that started this one, or None.
         trace: The identity of the run's span, or "". See `instrument`.
         since: The time at which the run entered its state. Each lane is ordered by it, so it is
             `created` while a run waits for a slot with a permit or after a crash.
         member, node, attempt: The executor, and the number that it has chosen. They are the fence.
         base, position: The positions of the journal's input and of its next entry. A tail call
             moves `base`, so no position is used twice.
-        operation: The fields of the operation that the run has reached, or `()`.
+        operation: The *pending* operation, which the run has reached without an outcome, or None.
         reached: The time at which it has reached that operation.
         due: The end of the operation's wait, or the time of its next attempt.
         is_protected: Whether the operation may have had an effect, so that it must be finished.
@@ -91,31 +126,31 @@ class Record:
             of that request, and whether the run has the permit.
         signals: The number of unread signals for each name that has any.
         signal_count: The number of signals that have arrived.
-        watchers: The entity type and id of each run that awaits this one, and is in no page.
+        watchers: The runs that await this one, and are in no page.
         cancellation: A level of cancellation, or 0.
         has_children, has_compensations: Whether a cancellation may have work to do.
         refused: The members whose builds cannot replay the run.
         result: The serialized result of a completed run.
         input: A copy of the journal's only entry if that is small, or empty. It saves a read.
         first_compensation: The position at which the compensations start, if `is_compensating`.
-        watcher_pages: The start and the stop of `stored_pages`, or `()` if it never had a page.
+        watcher_pages: The start and the stop of `stored_pages`, or None if it never had a page.
     """
 
     uid: str
     parameters: str
     result_type: str
     digest: bytes
-    parent: tuple[Any, ...]
+    parent: Parent | None
     trace: str
     created: int
-    state: str = READY
+    state: State = READY
     since: int = 0
     member: int = 0
     node: str = ""
     attempt: int = 0
     base: int = 0
     position: int = 1
-    operation: tuple[Any, ...] = ()
+    operation: Operation | None = None
     reached: int = 0
     due: int = 0
     is_protected: bool = False
@@ -126,9 +161,9 @@ class Record:
     limiter: str = ""
     ticket: int = 0
     is_granted: bool = False
-    signals: tuple[tuple[str, int], ...] = ()
+    signals: tuple[SignalCount, ...] = ()
     signal_count: int = 0
-    watchers: tuple[tuple[str, str], ...] = ()
+    watchers: tuple[Address, ...] = ()
     cancellation: int = 0
     has_children: bool = False
     has_compensations: bool = False
@@ -137,30 +172,30 @@ class Record:
     result: bytes = b""
     input: bytes = b""
     first_compensation: int = 0
-    watcher_pages: tuple[int, ...] = ()
+    watcher_pages: PageRange | None = None
 
     @staticmethod
     def from_stored(state: object) -> Record:
         """Return the record for a state from the store. Raises `UnreadableState`."""
-        if not isinstance(state, tuple) or len(state) not in (len(_FIELDS) - 1, len(_FIELDS)):
-            raise UnreadableState("it is not the record of a run")
-        return Record(*state)
+        try:
+            return Record.from_term(state)
+        except TypeError:
+            raise UnreadableState("it is not the record of a run") from None
 
-    def to_state(self) -> State:
-        """Return the tuple of the fields, without an empty `watcher_pages`."""
-        state: State = _values(self)
-        return state if self.watcher_pages else state[:-1]
+    def to_state(self) -> Term:
+        """Return `to_term()`, without a `watcher_pages` that is empty and is the last field."""
+        term = self.to_term()
+        return term[:-1] if term[self._REQUIRED :] == ((),) else term
+
+    def is_child_of(self, uid: str) -> bool:
+        """Return whether the run with this `uid` has started this one."""
+        return self.parent is not None and self.parent.uid == uid
 
     @property
     def indexed(self) -> tuple[str, int, int, str]:
         """The `state`, `since`, `member` and `parent` of the run's `RunRow`."""
-        parent = self.parent[2] if self.parent and self.state not in FINISHED else ""
+        parent = self.parent.uid if self.parent and self.state not in FINISHED else ""
         return self.state, self.since, self.member, parent
-
-    @property
-    def pending(self) -> Operation | None:
-        """The operation that the run has reached, and that has no outcome yet."""
-        return Operation(*self.operation) if self.operation else None
 
     @property
     def needs_timer(self) -> bool:
@@ -187,7 +222,8 @@ class Record:
     @property
     def stored_pages(self) -> range:
         """The positions of the pages in `watcher_stream`."""
-        return range(*self.watcher_pages or (0,))
+        pages = self.watcher_pages
+        return range(pages.start, pages.stop) if pages else range(0)
 
     def signal_stream(self, name: str) -> str:
         """Return the stream of the unread signals with this name. That of the journal is `uid`."""
@@ -195,8 +231,12 @@ class Record:
         return f"{self.uid} {name.encode('unicode_escape').decode()}"
 
 
-_FIELDS: Final = tuple(field.name for field in fields(Record))
-_values: Final = attrgetter(*_FIELDS)
+_STATE_POSITION: Final = Record._NAMES.index("state")
+
+
+def is_running(state: Term) -> bool:
+    """Return whether an entity's state is that of a `RUNNING` run, without decoding all of it."""
+    return bool(state) and state[_STATE_POSITION] == RUNNING
 
 
 def is_clustered_work(type: str) -> bool:

@@ -12,16 +12,61 @@ whichever of the two clocks was wrong.
 
 from __future__ import annotations
 
+from itertools import takewhile
 from math import inf
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple, Self
 
 from meshrt.calendar.cron import latest_slot, next_slot
-from meshrt.workflows.rules.record import State
+from meshrt.workflows.rules.positional import Positional, Term, decode_parts, encode_parts
+from meshrt.workflows.rules.requests import Request
 
 TYPE: Final = "@schedule"
 """The entity type of the schedules. The key is the name of the workflow."""
 
 _MAX_GAPS: Final = 16
+
+
+class Fire(Request[int], tag="fire"):
+    """Start the run that is due, if any. The reply is the delay until the next slot.
+
+    The request describes the workflow, because the owner's build may not have it. `age` is the time
+    for which the sender has had the schedule.
+    """
+
+    parameters: str
+    result_type: str
+    cron: str
+    zone: str
+    age: int
+
+
+class Gap(NamedTuple):
+    """An open interval of covered slots without a run."""
+
+    start: int
+    end: int
+
+
+class Schedule(Positional):
+    """The stored state. Its gaps are not nested, so the next field must not look like a gap."""
+
+    covered: int
+    cron: str
+    zone: str
+    gaps: tuple[Gap, ...] = ()
+
+    @classmethod
+    def from_term(cls, term: Any) -> Self:
+        covered, cron, zone, *rest = term
+        gaps = decode_parts(Gap, takewhile(_is_gap, rest))
+        return cls(covered, cron, zone, gaps, unknown_fields=tuple(rest[len(gaps) :]))
+
+    def to_term(self) -> Term:
+        return self.covered, self.cron, self.zone, *encode_parts(self.gaps), *self.unknown_fields
+
+
+def _is_gap(term: object) -> bool:
+    return isinstance(term, tuple) and tuple(map(type, term[:2])) == (int, int)
 
 
 class Decision(NamedTuple):
@@ -33,36 +78,40 @@ class Decision(NamedTuple):
         next_slot: The time of the next slot that needs a run.
     """
 
-    state: State
+    state: Schedule
     slot: int | None
     next_slot: int
 
 
-def decide(state: State, cron: str, zone: str, since: int, now: int) -> Decision:
+def decide(state: Schedule | None, cron: str, zone: str, since: int, now: int) -> Decision:
     """Handle the request of a node that has had this schedule since the time `since`.
 
-    `state` is `()` before the first request. Raises `CronError`.
+    `state` is None before the first request. Raises `CronError`.
     """
     slot = latest_slot(cron, zone, now)
-    before, gaps = (state[0], list(state[3:])) if state else (0, [])
-    if state and (state[1:3] == (cron, zone) or latest_slot(state[1], state[2], slot) == slot):
+    before = state.covered if state else 0
+    gaps = list(state.gaps) if state else []
+    is_unchanged = state and (state.cron, state.zone) == (cron, zone)
+    if state and (is_unchanged or latest_slot(state.cron, state.zone, slot) == slot):
         covered = before
     else:
         # No run was due at this slot before a build with the new schedule started.
         covered = max(before, since)
     is_due, covered = slot > covered, max(slot, covered)
-    changed = [(before, covered)]
-    for start, end in gaps:
-        if max(start, since) < slot < end:
+    changed = [Gap(before, covered)]
+    for gap in gaps:
+        if max(gap.start, since) < slot < gap.end:
             is_due = True
-            gaps.remove((start, end))
-            changed += [(start, slot), (slot, end)]
+            gaps.remove(gap)
+            changed += [gap._replace(end=slot), gap._replace(start=slot)]
             break
-    gaps += [(start, end) for start, end in changed if next_slot(cron, zone, start) < end]
-    gaps = sorted(gaps, key=lambda gap: gap[0] - gap[1])[:_MAX_GAPS]
+    gaps += [gap for gap in changed if next_slot(cron, zone, gap.start) < gap.end]
+    gaps = sorted(gaps, key=lambda gap: gap.start - gap.end)[:_MAX_GAPS]
     following = min(
         candidate
         for start, end in [*gaps, (covered, inf)]
         if now < end and (candidate := next_slot(cron, zone, max(start, now))) < end
     )
-    return Decision((covered, cron, zone, *gaps), slot if is_due else None, following)
+    unknown_fields = state.unknown_fields if state else ()
+    state = Schedule(covered, cron, zone, tuple(gaps), unknown_fields=unknown_fields)
+    return Decision(state, slot if is_due else None, following)

@@ -18,10 +18,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection
-from typing import Final
+from typing import Final, NamedTuple
 
 from meshrt.entities.rules.quarantine import GROUP_SIZE, MAX_CRASHES, group_share
-from meshrt.workflows.rules.record import LANES, READY
+from meshrt.workflows.rules.record import LANES, READY, LaneState
 
 MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
 """The crashes at which a run is blocked. A stored message does not count its first crash."""
@@ -29,11 +29,15 @@ MAX_RUN_CRASHES: Final = MAX_CRASHES + 1
 # The part of the slots that is held back for the workflows that have none.
 _RESERVE: Final = 8
 
-Lane = tuple[str, str]
-"""The entity type of a workflow, and one of `LANES`."""
+
+class Lane(NamedTuple):
+    """The runs with one entity type that wait for a slot in one state."""
+
+    type: str
+    state: str
 
 
-def lane_of(crashes: int) -> str:
+def lane_of(crashes: int) -> LaneState:
     """Return the lane of a run whose operation has been lost in so many crashes."""
     return LANES[min(max(crashes - 1, 0), len(LANES) - 1)]
 
@@ -85,12 +89,12 @@ class Slots:
 
     def has_room(self, lane: Lane) -> bool:
         """Return whether a run of this lane may take a slot."""
-        if lane[0] in self.paused:
+        if lane.type in self.paused:
             return False
-        if not self._is_limited(lane[0]):
+        if not self._is_limited(lane.type):
             return True
         reserved = 0
-        if lane[0] in self._running:
+        if lane.type in self._running:
             idle = len(self._workflows) - len(self._running)
             reserved = min(idle, self.limit // _RESERVE)
         has_slot = self._limited + reserved < self.limit
@@ -109,16 +113,16 @@ class Slots:
 
     def _rank(self, lane: Lane) -> tuple[int, int]:
         # A suspect has waited longer than the others, and needs more room.
-        return self._running[lane[0]], -_share(lane)
+        return self._running[lane.type], -_share(lane)
 
     def is_unfair(self, workflow: str) -> bool:
         """Return whether a run of `workflow` should release its slot for another workflow."""
         count = self._running[workflow]
         return any(
             not _share(lane)
-            and lane[0] != workflow
-            and lane[0] not in self.paused
-            and self._running[lane[0]] < max(count - 1, 1)
+            and lane.type != workflow
+            and lane.type not in self.paused
+            and self._running[lane.type] < max(count - 1, 1)
             and not self.has_room(lane)
             for lane in self._waiting
         )
@@ -130,7 +134,7 @@ class Slots:
         return Slot(self, lane, self._attempts)
 
     def _count(self, lane: Lane, change: int) -> None:
-        workflow, _ = lane
+        workflow = lane.type
         self.used += change
         if self._is_limited(workflow):
             self._limited += change
@@ -153,12 +157,12 @@ class Slot:
     @property
     def is_unfair(self) -> bool:
         """Whether another workflow should have the slot."""
-        return self._lane is not None and self._slots.is_unfair(self._lane[0])
+        return self._lane is not None and self._slots.is_unfair(self._lane.type)
 
     def clear_suspicion(self) -> None:
         """Record that the run has passed the operation at which its node has crashed."""
         if (lane := self._lane) is not None and _share(lane):
-            self._lane = lane[0], READY
+            self._lane = Lane(lane.type, READY)
             self._slots._count(self._lane, 1)
             self._slots._count(lane, -1)
 
@@ -170,4 +174,4 @@ class Slot:
 
 
 def _share(lane: Lane) -> int:
-    return group_share(LANES.index(lane[1]))
+    return group_share(LANES.index(lane.state))

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from meshrt.continuity import entity, runs
-from meshrt.continuity.entity import CHECK_INTERVAL, Records
+from meshrt.continuity.entity import CHECK_INTERVAL, Records, Settle
 from meshrt.continuity.held_keys import HeldKeys
 from meshrt.continuity.record import COMPLETED, LOST, REJECTED, RUNNING, WAITING, Record
 from meshrt.entities import runtime
@@ -27,6 +27,8 @@ from meshrt.store.tables import SqlStore
 from meshrt.workflows import client
 from meshrt.workflows.admin.replay import Checker, Verdict
 from meshrt.workflows.registry import WORKFLOWS
+from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.requests import Lose, ReadStatus
 from tests.support.blocked_call import BlockedCall
 
 Steps = Generator[Any, Any, Any]
@@ -224,7 +226,7 @@ def test_evicted_node_does_not_begin_the_next_attempt_while_its_thread_runs(
 
 def settle(me: Process, node: Node, error: str) -> Steps:
     run_uid = (yield from node.record()).run_uid
-    yield from client.deliver(me, node.driver, ("@cluster", "photo"), "settle", run_uid, error)
+    yield from client.deliver(me, node.driver, Address("@cluster", "photo"), Settle(run_uid, error))
 
 
 def test_work_that_runs_at_most_once_is_rejected_when_its_node_is_evicted() -> None:
@@ -253,16 +255,16 @@ def test_crashes_reject_work_later_if_it_was_not_alone_or_a_node_has_started(
         node = Node(me)
         yield from node.submit(is_startup=True)
         yield from node.await_phase(RUNNING)
-        address = "@workflow @startup resize", "photo/origin-1"
+        address = Address("@workflow @startup resize", "photo/origin-1")
         member = node.driver.host.membership.me.id
         for crash in range(crashes):
-            record = yield from client.read_record(me, node.driver, address, "status")
+            record = yield from client.read_record(me, node.driver, address, ReadStatus())
             assert record is not None
-            yield from client.deliver(me, node.driver, address, "lose", member, is_alone)
+            yield from client.deliver(me, node.driver, address, Lose(member, is_alone))
             if is_renewed and not crash:
                 yield from node.submit(WORK._replace(origin="second"), is_startup=True)
                 yield from me.trio(node.driver.until, lambda: node.driver.host.inbox.is_idle)
-        assert (yield from client.read_record(me, node.driver, address, "status")) is None
+        assert (yield from client.read_record(me, node.driver, address, ReadStatus())) is None
         started[0].interrupt(KILLED)
 
     check(main)

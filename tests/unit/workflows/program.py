@@ -36,6 +36,7 @@ from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import Record
+from meshrt.workflows.rules.requests import Request
 from tests.unit.entities.driving import Steps
 from tests.unit.workflows.virtual_time import VirtualRuntime
 
@@ -131,8 +132,11 @@ class RunHandle:
 
     def request(self, handler: str, *arguments: Any) -> Any:
         """Send a request in the form that other nodes use, and return the reply."""
-        send = Suspending(client.request)
-        return self._program.do(send, self._program.driver, self.address, handler, arguments)
+        request = Request(unknown_fields=arguments)
+        request.TAG = handler
+        return self._program.do(
+            Suspending(client.send), self._program.driver, self.address, request
+        )
 
     def signal(self, value: Any = 0) -> None:
         self._program.do(signal, self.run, GO, value)

@@ -21,6 +21,8 @@ from meshrt.workflows.definition import TailCall, define_step, define_workflow
 from meshrt.workflows.dispatcher import current_dispatcher
 from meshrt.workflows.registry import Workflow
 from meshrt.workflows.rules import lifecycle
+from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.requests import Lose, ResumeRun
 from tests.unit.entities.driving import Steps, result_of
 
 pytestmark = pytest.mark.usefixtures("empty_program")
@@ -43,7 +45,7 @@ def test_await_that_recovers_after_its_timeout_returns_the_result() -> None:
             driver = runtime.current_driver()
             wall_clock.advance_to(wall_clock.now() + 2000)
             member = driver.host.membership.me.id
-            yield from client.request(me, driver, (parent.type, "a"), "lose", (member, False))
+            yield from client.send(me, driver, Address(parent.type, "a"), Lose(member, False))
 
     def main(me: Process) -> Steps:
         yield from outcome_of(me, child)
@@ -176,9 +178,7 @@ def test_await_stays_in_the_journal_when_a_compensation_panics() -> None:
         run = yield from api.start(me, "a", parent)
         yield from entity.advance(me, HOUR)
         assert not panics
-        yield from client.request(
-            me, runtime.current_driver(), client.address_of(run), "resume", ()
-        )
+        yield from client.send(me, runtime.current_driver(), client.address_of(run), ResumeRun())
         return (yield from api.await_run(me, run, 10_000))
 
     parent = define_workflow("Main.parent", body, "()", "Result<(), WorkflowError>")

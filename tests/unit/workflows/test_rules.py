@@ -14,12 +14,26 @@ from meshrt.store.interface import JournalRow
 from meshrt.workflows.admin import integrity
 from meshrt.workflows.rules import lifecycle, limits
 from meshrt.workflows.rules import record as states
-from meshrt.workflows.rules.lifecycle import PROCEED, STOPPED, TIMED_OUT, Lifecycle, Progress
+from meshrt.workflows.rules.commands import (
+    PROCEED,
+    STOPPED,
+    TIMED_OUT,
+    AnsweredRequest,
+    Begin,
+    Finish,
+    Note,
+    Progress,
+    Refuse,
+    Wait,
+)
+from meshrt.workflows.rules.journal import Operation
+from meshrt.workflows.rules.lifecycle import Lifecycle
 from meshrt.workflows.rules.limits import Limiter, Waiter
-from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT
+from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT, Address, PageRange
+from meshrt.workflows.rules.requests import Notify, NotifyPage, Request, StartRun
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
-A, B = ("a", READY), ("b", READY)
+A, B = Lane("a", READY), Lane("b", READY)
 
 
 def fill(slots: Slots, lane: Lane) -> list[Slot]:
@@ -47,26 +61,26 @@ def test_free_slot_goes_to_the_workflow_with_the_fewest() -> None:
 
 def test_suspects_run_in_smaller_groups() -> None:
     slots = Slots(100, ["a"], [], lambda: None)
-    suspects = fill(slots, ("a", SUSPECT))
+    suspects = fill(slots, Lane("a", SUSPECT))
     assert len(suspects) == 16
     for slot in suspects:
-        assert not slots.has_room(("a", ISOLATED))
+        assert not slots.has_room(Lane("a", ISOLATED))
         slot.clear_suspicion()
-    assert (len(fill(slots, ("a", ISOLATED))), slots.used) == (1, 17)
+    assert (len(fill(slots, Lane("a", ISOLATED))), slots.used) == (1, 17)
 
 
 class Queue:
     """A limiter with its surroundings. `granted` has the tickets in the order of their grants."""
 
     def __init__(self) -> None:
-        self.state: tuple[Any, ...] = limits.EMPTY
+        self.state = limits.LimiterState().to_term()
         self.now = 0
         self.granted: list[str] = []
         self.pages: dict[int, tuple[Waiter, ...]] = {}
         self.requested: list[int] = []
 
     def grant(self, waiter: Waiter) -> None:
-        self.granted.append(waiter[0])
+        self.granted.append(waiter.ticket)
 
     def write_page(self, number: int, waiters: tuple[Waiter, ...]) -> None:
         self.pages[number] = waiters
@@ -78,16 +92,16 @@ class Queue:
         self.due = self.now + ms
 
     def apply(self, method: Callable[..., None], *arguments: Any) -> None:
-        limiter = Limiter(self.state, self.now, self)
+        limiter = Limiter(limits.LimiterState.from_term(self.state), self.now, self)
         method(limiter, *arguments)
-        self.state = limiter.finish()
+        self.state = limiter.finish().to_term()
         if self.requested:
             self.apply(Limiter.refill, self.pages.pop(self.requested.pop()))
 
     def fill(self, count: int, concurrency: int, rate: int) -> list[str]:
         tickets = [str(number) for number in range(count)]
         for ticket in tickets:
-            self.apply(Limiter.acquire, (ticket, "type", ticket), concurrency, rate)
+            self.apply(Limiter.acquire, Waiter(ticket, "type", ticket), concurrency, rate)
         return tickets
 
 
@@ -138,14 +152,15 @@ def test_holder_that_may_have_been_deleted_gets_its_grant_again() -> None:
 def test_renewed_permit_goes_before_the_queue() -> None:
     queue = Queue()
     queue.fill(100, 1, 0)
-    queue.apply(Limiter.renew, "0", ("again", "type", "0"))
+    queue.apply(Limiter.renew, "0", Waiter("again", "type", "0"))
     assert queue.granted == ["0", "again"]
 
 
 class Owner:
     """A `lifecycle.Context` for the member 1, which has a slot unless it `is_full`."""
 
-    type, id, now, member, node, retention = "type", "id", 0, 1, "first", 1000
+    address = Address("type", "id")
+    now, member, node, retention = 0, 1, "first", 1000
     may_compensate = False
 
     def __init__(self, hosts: Sequence[int] = (1,)) -> None:
@@ -153,9 +168,9 @@ class Owner:
         self.lanes: list[str] = []
         self.rows: list[bytes] = []
         self.released: list[bytes] = []
-        self.casts: list[tuple[Any, ...]] = []
+        self.casts: list[Request[None]] = []
         self.is_full = self.is_deleted = False
-        self.record = lifecycle.start(self, None, "()", "()", b"\x90", (), "")
+        self.record = lifecycle.start(self, None, StartRun("()", "()", b"\x90"), "")
         self.rules = Lifecycle(self.record, self)
 
     def hosts(self) -> Sequence[int]:
@@ -168,8 +183,8 @@ class Owner:
         self.lanes.append(lane)
         return 0 if self.is_full else len(self.lanes)
 
-    def cast(self, type: str, id: str, handler: str, *arguments: Any) -> None:
-        self.casts.append((handler, *arguments))
+    def cast(self, address: Address, request: Request[None]) -> None:
+        self.casts.append(request)
 
     def append(self, stream: str, position: int, data: bytes) -> None:
         self.rows.append(data)
@@ -190,7 +205,7 @@ class Owner:
         return Progress(self.record.member, self.record.attempt, self.record.position, entries)
 
     def begin(self, progress: Progress) -> str:
-        return self.rules.advance(progress, "begin", (("step", "a", "", b""), 0, 0, False, False))
+        return self.rules.advance(progress, Begin(Operation("step", "a")))
 
 
 def test_superseded_attempt_cannot_append() -> None:
@@ -209,7 +224,7 @@ def test_repeated_advance_appends_once() -> None:
 
 def test_reply_is_retained_until_its_entry_is_appended() -> None:
     owner = Owner()
-    owner.begin(owner.progress(b"entry")._replace(request=("type", b"key", b"id")))
+    owner.begin(replace(owner.progress(b"entry"), request=AnsweredRequest("type", b"key", b"id")))
     assert owner.released == [b"id"]
 
 
@@ -225,37 +240,37 @@ def test_fourth_crash_at_one_operation_blocks_the_run() -> None:
 
 def test_holder_of_a_permit_keeps_its_places_through_a_crash() -> None:
     owner = Owner()
-    owner.rules.advance(owner.progress(), "begin", (("step", "a", "", b""), 1, 0, False, False))
+    owner.rules.advance(owner.progress(), Begin(Operation("step", "a"), concurrency=1))
     owner.now, owner.is_full = 5000, True
     owner.rules.grant("uid/1")
     assert (owner.record.state, owner.record.since) == (READY, 0)
     owner.rules.claim(1, "first", 7)
     owner.rules.lose(1)
-    assert owner.casts[-1] == ("renew", "uid/1", ("uid/2", "type", "id"))
+    assert owner.casts[-1] == limits.Renew("uid/1", Waiter("uid/2", "type", "id"))
     assert [owner.rules.grant("uid/1"), owner.rules.grant("uid/2")] == [False, True]
 
 
 def test_refused_run_is_offered_to_each_other_host_before_it_blocks() -> None:
     owner = Owner(hosts=(1, 2))
-    owner.rules.advance(owner.progress(), "refuse", ("a mismatch",))
+    owner.rules.advance(owner.progress(), Refuse("a mismatch"))
     assert owner.record.state == states.OFFERED
     assert [owner.rules.claim(1, "first", 7), owner.rules.claim(2, "second", 7)] == [False, True]
-    owner.rules.advance(owner.progress(), "refuse", ("a mismatch",))
+    owner.rules.advance(owner.progress(), Refuse("a mismatch"))
     assert (owner.record.state, owner.record.error) == (states.BLOCKED, "a mismatch")
 
 
 def test_cancellation_needs_a_slot_only_for_compensations() -> None:
     for has_compensations, state in ((False, states.CANCELLED), (True, states.RUNNING)):
         owner = Owner()
-        progress = owner.progress()._replace(has_compensations=has_compensations)
-        owner.rules.advance(progress, "wait", (("sleep", "", "", b""), 5, ()))
+        progress = replace(owner.progress(), has_compensations=has_compensations)
+        owner.rules.advance(progress, Wait(Operation("sleep"), 5))
         owner.rules.cancel(False, "")
         assert owner.record.state == state
 
 
 def test_cancellation_between_operations_lets_the_body_register_its_compensation() -> None:
     owner = Owner()
-    owner.rules.advance(owner.progress(b"a large result"), "note", ("",))
+    owner.rules.advance(owner.progress(b"a large result"), Note())
     owner.is_full = True
     owner.rules.lose(1)
     owner.rules.cancel(False, "")
@@ -263,38 +278,38 @@ def test_cancellation_between_operations_lets_the_body_register_its_compensation
 
 
 def test_receive_takes_only_a_signal_that_has_arrived_before_its_timeout() -> None:
-    wait = ("receive", "go", "()", b""), 5, ()
+    wait = Wait(Operation("receive", "go", "()"), 5)
     for arrival, verdict in ((4, PROCEED), (5, TIMED_OUT)):
         owner = Owner()
-        owner.rules.advance(owner.progress(), "wait", wait)
+        owner.rules.advance(owner.progress(), wait)
         owner.now = arrival
         owner.rules.signal("go :: ()", b"")
         owner.now = 9
         owner.rules.wake()
         for _ in range(2):
-            assert owner.rules.advance(owner.progress(), "wait", wait) == verdict
+            assert owner.rules.advance(owner.progress(), wait) == verdict
             owner.rules.lose(1)
         assert owner.record.signals == (("go :: ()", 1),)
 
 
 def test_finished_run_does_not_expire_before_its_last_page_of_watchers() -> None:
     owner = Owner()
-    watchers = [("type", letter * 60_000) for letter in "ab"]
+    watchers = [Address("type", letter * 60_000) for letter in "ab"]
     for watcher in watchers:
         owner.rules.subscribe(watcher)
-    owner.rules.advance(owner.progress(), "finish", (b"",))
+    owner.rules.advance(owner.progress(), Finish(b""))
     for watcher in watchers:
-        assert owner.casts[-1] == ("notify_page", 2)
+        assert owner.casts[-1] == NotifyPage(2)
         owner.rules.wake()
         assert not owner.is_deleted
         owner.rules.notify_page([watcher], 2)
     owner.rules.wake()
-    assert (owner.is_deleted, owner.casts[-1]) == (True, ("notify",))
+    assert (owner.is_deleted, owner.casts[-1]) == (True, Notify())
 
 
 @pytest.mark.parametrize(("stored", "findings"), [([0, 1], 0), ([1], 1), ([], 1)])
 def test_verification_finds_a_missing_page_of_watchers(stored: list[int], findings: int) -> None:
-    record = replace(Owner().record, position=0, watcher_pages=(0, 2))
+    record = replace(Owner().record, position=0, watcher_pages=PageRange(0, 2))
     rows = (JournalRow("type", b"", record.watcher_stream, page, b"page") for page in stored)
     entity = StoredEntity(("type", b""), b"", None, rows)
     assert len(list(integrity._check_streams(entity, record, decodes=True))) == findings

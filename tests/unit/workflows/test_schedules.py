@@ -27,7 +27,7 @@ AT_9, AT_14, AT_9_AND_14 = "0 9 * * *", "0 14 * * *", "0 9,14 * * *"
 
 def hours_of_runs(*requests: tuple[str, float, float]) -> list[float]:
     """Decide requests of an expression, the hour at which its node started, and the hour."""
-    state: Any = ()
+    state = None
     hours = []
     for cron, since, now in requests:
         times = [MIDNIGHT + int(hour * HOUR) for hour in (since, now)]

@@ -18,13 +18,15 @@ from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client
 from meshrt.workflows.definition import TailCall, define_step, define_workflow
 from meshrt.workflows.registry import Workflow
+from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.requests import CancelRun, Request, ResumeRun
 from tests.unit.entities.driving import Steps, result_of
 
 pytestmark = pytest.mark.usefixtures("empty_program")
 
 GO = Signal("go", "()")
 RUN = Run("Main.flow", "a", "()")
-ADDRESS = "@workflow Main.flow", "a"
+ADDRESS = Address("@workflow Main.flow", "a")
 
 
 class Builds:
@@ -82,9 +84,9 @@ class Builds:
         return (yield from api.await_run(me, RUN, 10_000))
 
 
-def operate(me: Process, handler: str, *arguments: Any) -> Steps:
+def operate(me: Process, request: Request[None]) -> Steps:
     """Send an operator's request, and return the outcome of the run."""
-    yield from client.request(me, runtime.current_driver(), ADDRESS, handler, arguments)
+    yield from client.send(me, runtime.current_driver(), ADDRESS, request)
     return (yield from api.await_run(me, RUN, 10_000))
 
 
@@ -114,7 +116,7 @@ def test_mismatch_blocks_a_run_until_a_rollback(new: str, reason: str) -> None:
     def body(me: Process, builds: Builds) -> Steps:
         assert is_blocked((yield from builds.upgrade(me, "a b wait", new)), reason)
         yield from builds.deploy(me, "a b wait d")
-        assert (yield from operate(me, "resume")) == Ok(None)
+        assert (yield from operate(me, ResumeRun())) == Ok(None)
 
     assert scenario(body) == ["a", "b", "d"]
 
@@ -152,7 +154,7 @@ def test_resumption_repeats_a_failed_step_with_corrected_arguments() -> None:
         assert is_blocked((yield from builds.upgrade(me, "a wait b", "a wait b")), "broken")
         builds.broken.clear()
         yield from builds.deploy(me, "a wait b:corrected")
-        assert (yield from operate(me, "resume")) == Ok(None)
+        assert (yield from operate(me, ResumeRun())) == Ok(None)
 
     assert scenario(body) == ["a", "b"]
 
@@ -161,7 +163,7 @@ def test_step_before_a_panic_is_recorded() -> None:
     def body(me: Process, builds: Builds) -> Steps:
         assert is_blocked((yield from builds.upgrade(me, "wait", "wait a panic")), "a bug")
         yield from builds.deploy(me, "wait a b")
-        assert (yield from operate(me, "resume")) == Ok(None)
+        assert (yield from operate(me, ResumeRun())) == Ok(None)
 
     assert scenario(body) == ["a", "b"]
 
@@ -169,12 +171,12 @@ def test_step_before_a_panic_is_recorded() -> None:
 def test_run_that_cannot_be_replayed_is_cancelled_only_if_it_has_no_compensation() -> None:
     def without(me: Process, builds: Builds) -> Steps:
         yield from builds.upgrade(me, "a wait", "b wait")
-        assert (yield from operate(me, "cancel", False, "")) == Err(workflow_error.Cancelled)
+        assert (yield from operate(me, CancelRun())) == Err(workflow_error.Cancelled)
 
     def with_compensation(me: Process, builds: Builds) -> Steps:
         yield from builds.upgrade(me, "a undo wait", "b wait")
-        assert is_blocked((yield from operate(me, "cancel", False, "")), "cannot be compensated")
-        assert (yield from operate(me, "cancel", True, "")) == Err(workflow_error.Cancelled)
+        assert is_blocked((yield from operate(me, CancelRun())), "cannot be compensated")
+        assert (yield from operate(me, CancelRun(is_forced=True))) == Err(workflow_error.Cancelled)
 
     assert scenario(without) == scenario(with_compensation) == ["a"]
 

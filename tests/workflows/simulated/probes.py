@@ -139,11 +139,11 @@ def _select(sql: str) -> list[Any]:
 def _records() -> Iterator[tuple[tuple[str, str], Any]]:
     from meshrt.entities.rules.serialization import decode_term
     from meshrt.store.interface import decode_key
-    from meshrt.workflows.rules.record import Record
+    from meshrt.workflows.rules.record import Address, Record
 
     tables = "_mesh_store_runs JOIN _mesh_store_states AS entity USING (type, key)"
     for type_, key, state in _select(f"SELECT type, key, entity.state FROM {tables}"):
-        yield (type_, decode_key(key)), Record(*decode_term(state))
+        yield Address(type_, decode_key(key)), Record.from_term(decode_term(state))
 
 
 def _check_error(error: str) -> None:
@@ -156,11 +156,12 @@ def resume_blocked_runs() -> None:
     from meshrt.entities.runtime import current_driver
     from meshrt.process import spawn
     from meshrt.workflows import client
+    from meshrt.workflows.rules.requests import ResumeRun
 
     for address, record in _records():
         if record.state == "blocked":
             _check_error(record.error)
-            spawn(client.deliver, current_driver(), address, "resume")
+            spawn(client.deliver, current_driver(), address, ResumeRun())
 
 
 def violations() -> list[str]:
@@ -295,11 +296,12 @@ def install(removed: str, has_faults: bool) -> None:
         if record.state == "running" and not self._is_current(progress.member, progress.attempt):
             _seen.add("superseded advance")
             if removed == "fence":
-                progress = progress._replace(member=record.member, attempt=record.attempt)
+                progress.member = record.member
+                progress.attempt = record.attempt
         return advance(self, progress, *command)
 
     def block_run(self: Lifecycle, error: str) -> None:
-        _blocked[self._context.id] = error
+        _blocked[self._context.address.id] = error
         block(self, error)
 
     SqliteStore.commit = lambda self, commit: _commit(perform, self, commit)

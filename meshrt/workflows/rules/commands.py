@@ -1,0 +1,154 @@
+"""An advance: the progress of an attempt, its next command, and the record's verdict on that.
+
+`Lifecycle` applies them. Nodes exchange them, so see `positional` for changes.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final, Literal, NamedTuple, Self, get_args
+
+from meshrt.workflows.rules.journal import Operation
+from meshrt.workflows.rules.positional import Positional, Term
+from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.requests import Request
+
+Verdict = Literal["proceed", "timed out", "cancel", "suspended", "stopped"]
+
+PROCEED: Final = "proceed"
+TIMED_OUT: Final = "timed out"
+CANCEL: Final = "cancel"
+# After these two, the attempt is over.
+SUSPENDED: Final = "suspended"
+STOPPED: Final = "stopped"
+
+
+class Begin(Positional, tag="begin"):
+    """Begin an attempt of a step or a request. With `must_yield`, leave it to another attempt."""
+
+    operation: Operation
+    concurrency: int = 0
+    rate: int = 0
+    is_interruptible: bool = False
+    must_yield: bool = False
+
+
+class Wait(Positional, tag="wait"):
+    """Wait for a time, a signal, or the run `target`. A later attempt keeps the timeout."""
+
+    operation: Operation
+    ms: int
+    target: Address | None = None
+
+
+class Retry(Positional, tag="retry"):
+    """Try the pending operation again after `ms`."""
+
+    error: str
+    ms: int
+
+
+class Release(Positional, tag="release"):
+    """Hand back an attempt that its node has stopped. It does not count as a failure."""
+
+
+class Note(Positional, tag="note"):
+    """Only record the progress, and an error if that is not empty."""
+
+    error: str = ""
+
+
+class CancelChildren(Positional, tag="cancel_children"):
+    """Cancel these runs, if this run has started them."""
+
+    children: tuple[Address, ...]
+
+
+class Fail(Positional, tag="fail"):
+    """Block the run, because its body has panicked or its pending operation has failed."""
+
+    error: str
+
+
+class Refuse(Positional, tag="refuse"):
+    """Offer the run to the other hosts, because the executor's build cannot replay it."""
+
+    error: str
+
+
+class Restart(Positional, tag="restart"):
+    """Continue with an empty journal and these serialized arguments, for a tail call."""
+
+    arguments: bytes
+
+
+class Finish(Positional, tag="finish"):
+    """Complete the run with a serialized result, or without one as cancelled."""
+
+    result: bytes | None
+
+
+Command = Begin | Wait | Retry | Release | Note | CancelChildren | Fail | Refuse | Restart | Finish
+
+_BY_TAG: Final[dict[str, type[Command]]] = {cls.TAG: cls for cls in get_args(Command)}
+
+
+class ReceivedSignal(NamedTuple):
+    """The `signal_name` of a signal, and its position in its stream."""
+
+    name: str
+    position: int
+
+
+class AnsweredRequest(NamedTuple):
+    """The entity and the `id:` of a call whose reply the store retains."""
+
+    type: str
+    key: bytes
+    id: bytes
+
+
+class Progress(Positional):
+    """The work of an attempt since its last advance.
+
+    Attributes:
+        position: The position of the first of the serialized `entries`.
+        signal, request: The signal and the reply that the entries have taken over.
+    """
+
+    member: int
+    attempt: int
+    position: int
+    entries: tuple[bytes, ...] = ()
+    signal: ReceivedSignal | None = None
+    request: AnsweredRequest | None = None
+    has_compensations: bool = False
+    is_compensating: bool = False
+
+
+class AdvanceReply(Positional):
+    """The verdict on a command, and some fields of the `Record` after it."""
+
+    verdict: Verdict
+    reached: int = 0
+    failures: int = 0
+    crashes: int = 0
+    error: str = ""
+    trace: str = ""
+
+
+class Advance(Request[AdvanceReply], tag="advance"):
+    """Record the progress of an attempt, and decide on its next command."""
+
+    progress: Progress
+    command: Command
+
+    @classmethod
+    def from_term(cls, term: Any) -> Self:
+        progress, tag, command, *_ = term
+        return cls(Progress.from_term(progress), _BY_TAG[tag].from_term(command))
+
+    def to_term(self) -> Term:
+        return self.progress.to_term(), self.command.TAG, self.command.to_term()
+
+    def decode_reply(self, term: object) -> AdvanceReply:
+        return AdvanceReply.from_term(term)

@@ -1,0 +1,136 @@
+"""Positional encoding: named fields in the code, and plain tuples in the store and on the wire.
+
+The order of a class's fields is its format. A later release may append fields, and shares the store
+with this one during a rolling upgrade. The decoders therefore set unknown trailing fields aside,
+and the encoders write them back. Such fields have no effect on equality.
+
+A `Positional` is a state, a request or a reply. A *part* is a `NamedTuple` of primitive values,
+which is cheap enough for long lists. To change a decoded value and keep its unknown fields, assign
+to a field of the former, and call `_replace` on the latter.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from functools import cache
+from inspect import get_annotations
+from types import GenericAlias
+from typing import Any, ClassVar, NamedTuple, Self, TypeVar, dataclass_transform
+
+Term = tuple[object, ...]
+"""An encoded value. Only its decoder may look inside."""
+
+P = TypeVar("P", bound=NamedTuple)
+
+
+@dataclass_transform()
+@dataclass(eq=False, repr=False)
+class Positional:
+    """The base of the data classes that are encoded as the tuples of their fields.
+
+    A field has a primitive value, or the type `P`, `P | None` or `tuple[P, ...]` for a part `P`.
+    A part that is None is encoded as `()`. The class statement takes these keywords:
+
+    Args:
+        tag: The name of a request's handler or of a command, which becomes `TAG`.
+        required: The number of fields that each release writes, if it is not all of them. The
+            other fields need defaults.
+    """
+
+    TAG: ClassVar[str]
+    _NAMES: ClassVar[tuple[str, ...]]
+    _REQUIRED: ClassVar[int]
+    # The position, the name and the class of each field with parts, and whether it is a list.
+    _PARTS: ClassVar[list[tuple[int, str, Any, bool]]]
+
+    unknown_fields: Term = field(default=(), kw_only=True)
+
+    def __init_subclass__(cls, tag: str = "", required: int | None = None) -> None:
+        super().__init_subclass__()
+        annotations = get_annotations(cls, eval_str=True)
+        if annotations:
+            # Each generated method adds to the start-up time.
+            dataclass(eq=False, repr=False)(cls)
+        cls.TAG = tag
+        cls._NAMES = tuple(annotations)
+        cls._REQUIRED = len(annotations) if required is None else required
+        cls._PARTS = [
+            (position, name, part, isinstance(annotation, GenericAlias))
+            for position, (name, annotation) in enumerate(annotations.items())
+            for part in getattr(annotation, "__args__", [annotation])
+            if hasattr(part, "_fields")
+        ]
+
+    @classmethod
+    def from_term(cls, term: object) -> Self:
+        """Invert `to_term`. Raises `TypeError` if a tuple is missing or too short."""
+        if not isinstance(term, tuple) or len(term) < cls._REQUIRED:
+            raise TypeError(f"the term lacks the fields of `{cls.__name__}`")
+        self = object.__new__(cls)
+        values = self.__dict__ = dict(zip(cls._NAMES, term, strict=False))
+        self.unknown_fields = term[len(values) :]
+        for _, name, part, is_list in cls._PARTS:
+            if value := values.get(name):
+                values[name] = decode_parts(part, value) if is_list else decode_part(part, value)
+            elif not is_list:
+                values[name] = None
+        return self
+
+    def to_term(self) -> Term:
+        """Return the values of the fields, followed by the unknown ones."""
+        values: list[Any] = [*map(self.__getattribute__, self._NAMES), *self.unknown_fields]
+        for position, _, _, is_list in self._PARTS:
+            if value := values[position]:
+                values[position] = encode_parts(value) if is_list else encode_part(value)
+            else:
+                values[position] = ()
+        return tuple(values)
+
+    def __eq__(self, other: object) -> bool:
+        return type(other) is type(self) and all(
+            getattr(self, name) == getattr(other, name) for name in self._NAMES
+        )
+
+    def __repr__(self) -> str:
+        fields = ", ".join(f"{name}={getattr(self, name)!r}" for name in self._NAMES)
+        return f"{type(self).__name__}({fields})"
+
+
+def decode_part(cls: type[P], term: Term) -> P:
+    """Invert `encode_part`. Raises `TypeError` if a field without a default is missing."""
+    count = len(cls._fields)
+    if len(term) == count:
+        return tuple.__new__(cls, term)
+    part: P = _extended(cls)(*term[:count])
+    vars(part)["unknown_fields"] = term[count:]
+    return part
+
+
+def encode_part(part: NamedTuple) -> Term:
+    """Return the values of a part's fields, followed by the unknown ones."""
+    return part + getattr(part, "unknown_fields", ())
+
+
+def decode_parts(cls: type[P], terms: Iterable[Term]) -> tuple[P, ...]:
+    """Apply `decode_part` to a list, without a Python call for each item."""
+    count = len(cls._fields)
+    new = tuple.__new__
+    return tuple([new(cls, t) if len(t) == count else decode_part(cls, t) for t in terms])
+
+
+def encode_parts(parts: Iterable[NamedTuple]) -> tuple[Term, ...]:
+    """Apply `encode_part` to a list, without a Python call for each item."""
+    return tuple([part + getattr(part, "unknown_fields", ()) for part in parts])
+
+
+@cache
+def _extended(cls: Any) -> Any:
+    """Return a subclass of a part's class whose instances can have `unknown_fields`."""
+
+    def replace(part: Any, **changes: object) -> Any:
+        changed = cls._replace(part, **changes)
+        changed.unknown_fields = part.unknown_fields
+        return changed
+
+    return type(cls.__name__, (cls,), {"_replace": replace})

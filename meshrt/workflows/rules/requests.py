@@ -1,0 +1,160 @@
+"""The requests to the record of a run. `commands` has the one with which an attempt advances.
+
+`Lifecycle` describes their effects. Nodes exchange and store them, so see `positional` for changes.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Generic, TypeVar, cast
+
+from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.workflows.rules.positional import Positional
+from meshrt.workflows.rules.record import Address, Parent, Record
+
+R_co = TypeVar("R_co", covariant=True)
+
+
+class Request(Positional, Generic[R_co]):
+    """A request to a run, a limiter or a schedule, whose reply has the type `R_co`."""
+
+    def decode_reply(self, term: object) -> R_co:
+        """Return the reply that the handler has encoded as `term`."""
+        return cast(R_co, term)
+
+
+class RecordRequest(Request[Record | None]):
+    """A request whose reply is the run's record."""
+
+    def decode_reply(self, term: object) -> Record | None:
+        return Record.from_term(term) if term else None
+
+
+# Requests of programs and operators.
+
+
+class StartRun(Request[None], tag="start"):
+    """Create the run, with the printed types of its workflow and serialized arguments."""
+
+    parameters: str
+    result_type: str
+    arguments: bytes
+    parent: Parent | None = None
+
+
+class SignalRun(Request[None], tag="signal"):
+    """Store a serialized value under a `signal_name`."""
+
+    name: str
+    data: bytes
+
+
+class CancelRun(Request[None], tag="cancel"):
+    """Cancel the run. With a `parent_uid`, do so only if that run has started it."""
+
+    is_forced: bool = False
+    parent_uid: str = ""
+
+
+class ResumeRun(Request[None], tag="resume"):
+    """Continue a blocked run."""
+
+
+class ReadStatus(RecordRequest, tag="status"):
+    """Read the record without its result."""
+
+
+class ReadResult(RecordRequest, tag="result"):
+    """Read the whole record."""
+
+
+class AwaitResult(RecordRequest, tag="await"):
+    """Read the whole record as soon as the run is settled."""
+
+
+# Requests of executors.
+
+
+class Claim(RecordRequest, tag="claim"):
+    """Assign the run to an attempt. The reply is None unless that attempt is then current."""
+
+    member: int
+    node: str
+    attempt: int
+
+
+class Lose(Request[None], tag="lose"):
+    """Give up the attempt of an evicted member. `is_alone` means that it had no other run."""
+
+    member: int
+    is_alone: bool
+
+
+class AwaitCancellation(Request[None], tag="await_cancellation"):
+    """Reply as soon as a cancellation takes the place of the pending operation."""
+
+
+# Stored messages of runs, limiters and clustered work.
+
+
+class Wake(Request[None], tag="wake"):
+    """Handle the run's timer."""
+
+
+class Grant(Request[None], tag="grant"):
+    """Take the permit of a step."""
+
+    step: str
+    ticket: str
+
+
+class Subscribe(Request[None], tag="subscribe"):
+    """Send `Notify` to `watcher` when the run is settled."""
+
+    watcher: Address
+
+
+class Notify(Request[None], tag="notify"):
+    """Read the awaited run, which is settled."""
+
+
+class NotifyPage(Request[None], tag="notify_page"):
+    """Notify the watchers in the stored pages before the page `stop`."""
+
+    stop: int
+
+
+class Disown(Request[None], tag="disown"):
+    """Send `Expire` to a child, unless the run still has the journal `uid` and `base`."""
+
+    uid: str
+    base: int
+    child: Address
+    child_uid: str
+
+
+class Expire(Request[None], tag="expire"):
+    """Delete the run if it has this `uid`."""
+
+    uid: str
+
+
+class ForgetCrashes(Request[None], tag="forget_crashes"):
+    """Reset the count of crashes."""
+
+
+Change = StartRun | SignalRun | CancelRun
+"""The requests with which a program changes a run."""
+
+
+def decode_change(handler: str, data: bytes) -> Change | None:
+    """Return the request in a stored message, or None if it is damaged or is not a `Change`."""
+    with suppress(UnreadableState, TypeError):
+        match handler, decode_term(data):
+            case StartRun.TAG, ((str(), str(), bytes(), *_) as term,):
+                return StartRun.from_term(term)
+            case SignalRun.TAG, ((str(), bytes(), *_) as term,):
+                return SignalRun.from_term(term)
+            case CancelRun.TAG, (term,):
+                return CancelRun.from_term(term)
+    return None
