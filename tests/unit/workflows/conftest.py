@@ -31,7 +31,7 @@ def program(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[Pr
         placement.shards_of.cache_clear()
         placement._homes.cache_clear()
 
-    monkeypatch.setattr(placement, "SHARDS", 4)
+    monkeypatch.setattr(placement.SHARDING, "count", 4)
     clear_caches()
     yield Program(monkeypatch)
     clear_caches()
