@@ -7,7 +7,7 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Sequence
 from functools import cache, lru_cache
-from typing import Any, Final, NamedTuple, TypeVar, get_type_hints
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, get_type_hints
 
 import trio
 
@@ -39,6 +39,9 @@ from meshrt.store.interface import (
 )
 from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.statements import Row, Statement
+
+if TYPE_CHECKING:
+    from meshrt.store.view_tables import Dialect
 
 Record = TypeVar("Record", bound=Row)
 T = TypeVar("T")
@@ -269,9 +272,6 @@ class SqlStore(Store, ABC):
         on_migration: A function that is called before `open` migrates the store.
     """
 
-    DIALECT: str
-    """The kind of database: "sqlite" or "postgres"."""
-
     NOW: str
     """The SQL expression for the store's clock."""
 
@@ -302,6 +302,10 @@ class SqlStore(Store, ABC):
         self._silent_since = 0.0
         # The members of an old version before the last successful `check_migration`.
         self._checked_members: list[Row] | None = None
+
+    @abstractmethod
+    def view_dialect(self) -> Dialect:
+        """Return the database's statements about views, which are loaded on first use."""
 
     @abstractmethod
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:

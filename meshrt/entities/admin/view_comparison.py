@@ -11,7 +11,7 @@ from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.interface import ViewDefinition, encode_key
 from meshrt.store.queries.view_catalogue import version_of
 from meshrt.store.statements import Row
-from meshrt.store.view_tables import Dialect, column_names, dialect_of, row_key
+from meshrt.store.view_tables import Dialect, column_names, row_key
 
 # The statuses of a view. Only the first allows a comparison with the states.
 COMPARED: Final = "compared"
@@ -91,7 +91,9 @@ def find_views(
     for entry in snapshot.store.records(_Entry, snapshot.query(_COMPLETE)):
         definition = definitions.get(entry.type)
         if definition is not None and version_of(definition) == entry.version:
-            views.append(CompleteView(entry.id, entry.type, definition, dialect_of(snapshot.store)))
+            views.append(
+                CompleteView(entry.id, entry.type, definition, snapshot.store.view_dialect())
+            )
         else:
             statuses[entry.name] = OTHER_BUILD
     return views, statuses | {view.definition.name: COMPARED for view in views}
@@ -99,7 +101,7 @@ def find_views(
 
 def withdraw_views(transaction: Transaction) -> None:
     """Make all views incomplete, as `view_catalogue.withdraw` does. No member may exist."""
-    dialect = dialect_of(transaction.store)
+    dialect = transaction.store.view_dialect()
     relation = dialect.RELATION.format(name="entry.name")
     sql = f"SELECT name FROM _mesh_store_views AS entry WHERE {relation} = entry.id"
     for (name,) in transaction.query(sql):

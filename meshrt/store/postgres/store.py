@@ -47,9 +47,10 @@ from meshrt.store.tables import SqlStore
 
 if TYPE_CHECKING:
     from meshrt.store.postgres.connection import Connection
+    from meshrt.store.view_tables import Dialect
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.store.view_tables",)
+__mesh_preload__ = ("meshrt.store.postgres.views",)
 
 # The hosts and the database of a URL. The pattern is strict, so that it never takes a part of a
 # password with unescaped characters for them.
@@ -236,7 +237,6 @@ class PostgresStore(SqlStore):
         lock_timeout: The milliseconds for which a commit, an eviction or a read waits for a lock.
     """
 
-    DIALECT = "postgres"
     NOW = _NOW
     CONTAINS = "position({part}::bytea IN {data}) > 0"
     SCAN_TIMERS = tables.SCAN_TIMERS.format(hint="", same_due="due BETWEEN $2 AND $2")
@@ -305,6 +305,11 @@ class PostgresStore(SqlStore):
 
     async def _query(self, sql: str, *parameters: Any) -> list[Row]:
         return await self._run(sql, parameters)
+
+    def view_dialect(self) -> Dialect:
+        from meshrt.store.postgres.views import POSTGRES
+
+        return POSTGRES
 
     async def _has_tables(self) -> bool:
         return self.finds_tables(await self._query(FIND_SCHEMA))
@@ -436,7 +441,7 @@ def _write_states(states: str, mark: str = "0") -> str:
 
 
 def _states_with_views(commit: Commit, parameters: _Parameters) -> dict[str, str]:
-    from meshrt.store.view_tables import POSTGRES
+    from meshrt.store.postgres.views import POSTGRES
 
     parts, marks = {}, ""
     # Each order of the views would be a statement to prepare.

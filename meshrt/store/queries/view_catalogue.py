@@ -15,7 +15,7 @@ from typing import Any, Final, NamedTuple
 from meshrt.store.interface import ViewDefinition
 from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.tables import SqlStore, storable
-from meshrt.store.view_tables import PREFIX, dialect_of, quote, table_name
+from meshrt.store.view_tables import PREFIX, quote, table_name
 
 PAGE: Final = 2000
 """The number of rows that one statement reads or deletes."""
@@ -145,7 +145,7 @@ def version_of(definition: ViewDefinition) -> str:
 
 async def read(store: SqlStore) -> list[Entry]:
     """Return all views, the least recently used first."""
-    dialect = dialect_of(store)
+    dialect = store.view_dialect()
     sql = _READ.format(
         now=store.NOW,
         has_table=dialect.HAS_TABLE.format(table=f"'{PREFIX}' || entry.id"),
@@ -161,16 +161,16 @@ async def read_hosts(store: SqlStore, member: int = 0) -> list[Writing]:
 
 async def is_foreign(store: SqlStore, name: str) -> bool:
     """Return whether an object that does not belong to the store has the name of a relation."""
-    sql = f"SELECT {dialect_of(store).RELATION.format(name='$1')}"
-    if store.version < SCHEMA_VERSION and store.DIALECT == "sqlite":
+    sql = f"SELECT {store.view_dialect().RELATION.format(name='$1')}"
+    if store.version < SCHEMA_VERSION:
         # A command can read a store that has no catalogue yet.
-        sql = f"WITH _mesh_store_views (id) AS (SELECT NULL) {sql}"
+        sql = store.view_dialect().WITHOUT_CATALOGUE + sql
     return await store.select(sql, name) == [(FOREIGN,)]
 
 
 async def create(store: SqlStore, type: str, definition: ViewDefinition) -> None:
     """Create an incomplete view, unless that version exists."""
-    dialect, id = dialect_of(store), secrets.randbits(47) + 1
+    dialect, id = store.view_dialect(), secrets.randbits(47) + 1
     texts = type, definition.name, definition.key_type, version_of(definition)
     values = ", ".join("NULL" if text is None else dialect.literal(text) for text in texts)
     insertion = f"""
@@ -195,7 +195,7 @@ async def withdraw(store: SqlStore, view: Entry, *, retires: bool = False) -> bo
     sql = _swap(view, f"complete = 0, used = {used}{', version = NULL' if retires else ''}")
     if retires and view.has_table:
         sql += f" AND NOT {_HAS_HOST}"
-    statements = dialect_of(store).withdrawal(view.name) if view.relation == view.id else []
+    statements = store.view_dialect().withdrawal(view.name) if view.relation == view.id else []
     return await store.write_if((f"{sql} RETURNING 1", ()), *[(ddl, ()) for ddl in statements])
 
 
@@ -215,7 +215,7 @@ async def publish(store: SqlStore, view: Entry, definition: ViewDefinition) -> N
     Either the view is complete, or the caller has made two checks since it read `view`: no member
     opposes the view, and after that, it has no stale row. The relation must not be `FOREIGN`.
     """
-    dialect = dialect_of(store)
+    dialect = store.view_dialect()
     statements = [f"DELETE FROM _mesh_store_view_failures WHERE view_id = {view.id}"]
     if view.relation != view.id:
         statements += dialect.publication(view.id, definition, view.relation is not None)
@@ -231,7 +231,7 @@ async def record_problem(store: SqlStore, view: Entry, problem: str) -> None:
 
 async def drop(store: SqlStore, view: Entry) -> None:
     """Remove a retired view that no member writes, or the next page of its rows."""
-    dialect, table = dialect_of(store), table_name(view.id)
+    dialect, table = store.view_dialect(), table_name(view.id)
     if dialect.DROPS_IN_PAGES and view.has_table:
         page = f"SELECT key FROM {table} LIMIT {PAGE}"
         sql = f"DELETE FROM {table} WHERE {{guard}} AND key IN ({page}) RETURNING 1"

@@ -43,12 +43,13 @@ from meshrt.system.forking import close_on_fork
 
 if TYPE_CHECKING:
     from meshrt.store.sqlite.database import Reply, Step
+    from meshrt.store.view_tables import Dialect
 
     Request = tuple[bool, Sequence[Step], int]
     """The arguments of `Database.run`."""
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.store.view_tables",)
+__mesh_preload__ = ("meshrt.store.sqlite.views",)
 
 _CHILD: Final = """\
 import sys
@@ -117,7 +118,6 @@ class SqliteStore(SqlStore):
     `path` is the path of a file, or `:memory:`. `clock` replaces the system's time.
     """
 
-    DIALECT = "sqlite"
     NOW = _NOW
     CONTAINS = "instr({data}, {part}) > 0"
     # Without `unlikely`, the choice between `due = $2` and `due > 0` depends on the width of a row.
@@ -197,6 +197,11 @@ class SqliteStore(SqlStore):
             os.close(os.open(self.path, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600))
             return True
         return False
+
+    def view_dialect(self) -> Dialect:
+        from meshrt.store.sqlite.views import SQLITE
+
+        return SQLITE
 
     async def _has_tables(self) -> bool:
         return bool(await self._query(FIND_TABLES))
@@ -412,7 +417,7 @@ def creation() -> list[str]:
 
 
 def _states_with_views(commit: Commit) -> list[Step]:
-    from meshrt.store.view_tables import SQLITE
+    from meshrt.store.sqlite.views import SQLITE
 
     age, marks = commit.member.age, {view.type: view.id for view in commit.views}
     rows = [(*row, age, marks.get(row.type, 0)) for row in commit.states]

@@ -144,7 +144,8 @@ def install(removed: str) -> None:
     from meshrt.entities.rules.owner import Owner
     from meshrt.entities.rules.replies import Replies
     from meshrt.entities.rules.settings import Settings
-    from meshrt.store import tables, view_tables
+    from meshrt.store import tables
+    from meshrt.store.sqlite.views import SQLITE
 
     economize()
     store, lease = runtime.configured_store, Settings.from_environment().lease
@@ -171,11 +172,11 @@ def install(removed: str) -> None:
     elif removed == "read gate":
         Owner.defer_reply = reply_to_reads_at_once
     elif removed == "view update":
-        steps = view_tables.SQLITE.steps
-        view_tables.SQLITE.steps = lambda view: steps(view)[1:]
+        steps = SQLITE.steps
+        SQLITE.steps = lambda view: steps(view)[1:]
     elif removed == "view deletion":
-        steps = view_tables.SQLITE.steps
-        view_tables.SQLITE.steps = lambda view: steps(view)[:1]
+        steps = SQLITE.steps
+        SQLITE.steps = lambda view: steps(view)[:1]
 
 
 def use_build(build: str) -> None:

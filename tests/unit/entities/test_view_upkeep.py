@@ -13,6 +13,7 @@ from meshrt.entities.rules.protocol import OK, REFUSED
 from meshrt.entities.views import keeper
 from meshrt.store.interface import StoreFailure, StoreUnavailable, encode_key
 from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.postgres.views import POSTGRES
 from meshrt.store.queries import view_catalogue
 from tests.support.postgres import databases
 from tests.support.tiers import sampled
@@ -274,7 +275,7 @@ def test_dropped_relation_or_table_is_created_again(cluster: ViewCluster) -> Non
 
 
 def is_postgres(cluster: ViewCluster) -> bool:
-    return bool(cluster.store.DIALECT == "postgres")
+    return cluster.store.view_dialect() is POSTGRES
 
 
 def test_name_moves_to_another_entity_type(cluster: ViewCluster) -> None:
