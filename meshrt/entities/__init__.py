@@ -2,8 +2,7 @@
 
     rules          the state machines, without I/O
     schemas        the check of a build against the store
-    admin          the operations of `meshc entities`
-    bulk           the operations of `meshc store`
+    admin          the operations of `meshc entities` and `meshc store verify`
     definition     entity types, and the client functions that generated code calls
     gateway        the calls that a node makes for its clients
     client_check   the check of a client's call against the members' builds

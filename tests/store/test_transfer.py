@@ -18,7 +18,6 @@ import trio
 
 from meshc.cli import main
 from meshc.cli.output.terminal import Meter
-from meshrt.entities.bulk.transfer import snapshot_of
 from meshrt.store.bulk import export_format
 from meshrt.store.bulk.contents import DERIVED, TABLES
 from meshrt.store.interface import (
@@ -35,6 +34,7 @@ from meshrt.store.interface import (
 from meshrt.store.opening import command_store
 from meshrt.store.sqlite import database as sqlite_database
 from meshrt.store.tables import SqlStore
+from meshrt.store.transfer import snapshot_of
 from tests.store.stores import Store, joined, using
 from tests.support import forking
 from tests.support.full_disk import file_size_limit

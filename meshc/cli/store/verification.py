@@ -17,7 +17,6 @@ from meshc.cli.workflows.project import Project, load_project
 from meshc.tools.values.term_text import value_text
 from meshrt.entities.admin import view_comparison
 from meshrt.entities.admin.verification import Finding, Verifier
-from meshrt.entities.bulk.transfer import snapshot_of
 from meshrt.entities.runtime import TYPES
 from meshrt.entities.schemas.check import start_check
 from meshrt.entities.schemas.tasks import complete
@@ -25,6 +24,7 @@ from meshrt.schema.registry import current_schema
 from meshrt.store.interface import INTERNAL_PREFIX, StoreFailure
 from meshrt.store.opening import existing_store
 from meshrt.store.tables import SqlStore
+from meshrt.store.transfer import snapshot_of
 from meshrt.system import settings
 from meshrt.system.redaction import hide_passwords
 from meshrt.system.terminal import escape_controls

@@ -1,12 +1,13 @@
-"""The operations of `meshc entities`. They use the store without joining the cluster.
+"""The operations of `meshc entities` and `meshc store verify`. They do not join the cluster.
 
-statements  the pace and the parameters of their statements
-messages    selection, retry and removal of stored messages
-states      counts, lists and upgrades of stored states
-deletion    deletion of entities, with or without a running owner
-views       the status of views
-package     the package name that the store records
-offline     execution of a program's code without a scheduler
+pace             the sizes of their statements, and the pauses between them
+messages         selection, retry and removal of stored messages
+states           the known entity types, and upgrades of their states
+deletion         deletion of entities, with or without a running owner
+views            the status of views
+offline          execution of a program's code without a scheduler
+view_comparison  the comparison of stored views with the loaded build
+verification     the check of every row against the loaded build
 
 Every function that takes a store raises `StoreError`.
 """

@@ -21,7 +21,7 @@ from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.messages import NO_ARGUMENTS
 from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.entities.admin.pace import Progress
-from meshrt.entities.admin.view_comparison import CompleteView, find_views
+from meshrt.entities.admin.view_comparison import difference, find_views
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.rules.placement import shard_of
@@ -33,6 +33,7 @@ from meshrt.schema.model import InvalidSchema
 from meshrt.store.bulk import contents
 from meshrt.store.bulk.contents import CLAIMS, JOURNAL, MESSAGES, REQUESTS, RUNS, SCHEMAS, Table
 from meshrt.store.bulk.transaction import Transaction
+from meshrt.store.bulk.views import CompleteView
 from meshrt.store.interface import (
     DELETE,
     REWRITE,
@@ -56,14 +57,6 @@ _TYPE_NAMES: Final = {int: "an integer", float: "a real number", str: "text", by
 
 # The order of the rows of one entity.
 _STATE, _VIEW, _RUN, _ENTRY = range(4)
-
-_HIDDEN_ENTRIES: Final = """
-SELECT type, key, stream, start FROM _mesh_store_trims AS trimmed WHERE EXISTS (
-    SELECT 1 FROM _mesh_store_journal WHERE type = trimmed.type AND key = trimmed.key
-    AND stream = trimmed.stream AND position < trimmed.start) LIMIT 1000"""
-
-_TIMER: Final = """
-SELECT 1 FROM _mesh_store_messages WHERE type = $1 AND key = $2 AND timer IS NOT NULL LIMIT 1"""
 
 
 class Finding(NamedTuple):
@@ -159,7 +152,7 @@ class Verifier:
     def lacks_timer(self, address: Address) -> bool:
         """Return whether an entity is known to have no named timer."""
         with suppress(StoreFailure):
-            return not self._snapshot.look_up(_TIMER, *address)
+            return not self._snapshot.has_timer(address)
         return False
 
     def arguments_problem(self, message: Message) -> str:
@@ -226,9 +219,9 @@ class Verifier:
         self._check_rows(CLAIMS, problem_of)
 
     def _check_trims(self) -> None:
-        for type_, key, stream, start in self._snapshot.look_up(_HIDDEN_ENTRIES):
-            reason = f"_mesh_store_trims hides its rows below the position {start}"
-            self._report(Finding(JOURNAL.name, (type_, key), f"stream {stream}", reason))
+        for trim in self._snapshot.wrong_trims():
+            address = trim.type, trim.key
+            self._report(Finding(JOURNAL.name, address, f"stream {trim.stream}", trim.reason))
 
     def _behaviour(self, type: str) -> Behaviour | None:
         """Return the type of a row, or count the row as not hosted."""
@@ -257,7 +250,7 @@ class Verifier:
         """Compare an entity's row in its view with its state, which is None if that is unknown."""
         view = self._views.get(address[0])
         if view is not None and state is not None:
-            name, reason = _view_name(view), view.difference(row, state.view_row)
+            name, reason = _view_name(view), difference(view, row, state.view_row)
             if reason and self._unreadable.isdisjoint((name, STATES.name)):
                 self._report(Finding(name, address, "", reason))
 

@@ -3,7 +3,6 @@
 contents       the tables and columns that hold data, and those that are derived
 export_format  the lines of an export
 transaction    the interface of a long transaction
-lookups        the queries of a verification
 views          the tables of complete views, and their withdrawal
 
 Unlike the operations of a node, these block, and their memory does not grow with the store.

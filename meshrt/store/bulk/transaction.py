@@ -4,11 +4,34 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, Final, NamedTuple
 
 from meshrt.store.bulk.contents import Table
+from meshrt.store.interface import Address
 from meshrt.store.statements import Row
 from meshrt.store.tables import SqlStore
+
+_HIDDEN_ENTRIES: Final = """
+SELECT type, key, stream, start FROM _mesh_store_trims AS trimmed WHERE EXISTS (
+    SELECT 1 FROM _mesh_store_journal WHERE type = trimmed.type AND key = trimmed.key
+    AND stream = trimmed.stream AND position < trimmed.start) LIMIT 1000"""
+
+_TIMER: Final = """
+SELECT 1 FROM _mesh_store_messages WHERE type = $1 AND key = $2 AND timer IS NOT NULL LIMIT 1"""
+
+
+class WrongTrim(NamedTuple):
+    """A stream of a journal that still has rows below its recorded `start`."""
+
+    type: str
+    key: bytes
+    stream: str
+    start: int
+
+    @property
+    def reason(self) -> str:
+        """The description for an operator."""
+        return f"_mesh_store_trims hides its rows below the position {self.start}"
 
 
 class Transaction(ABC):
@@ -66,6 +89,14 @@ class Transaction(ABC):
     @abstractmethod
     def skip_message_ids(self, last: int) -> None:
         """Make the ids of new messages greater than `last`."""
+
+    def has_timer(self, entity: Address) -> bool:
+        """Return whether an entity has a named timer."""
+        return bool(self.look_up(_TIMER, *entity))
+
+    def wrong_trims(self) -> list[WrongTrim]:
+        """Return up to a thousand streams that have rows which no read would find."""
+        return [WrongTrim(*row) for row in self.look_up(_HIDDEN_ENTRIES)]
 
     def structural_damage(self) -> list[str]:
         """Return the faults that the database finds in its own pages and indexes."""

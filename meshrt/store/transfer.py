@@ -6,13 +6,12 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, contextmanager
 from typing import Final
 
-from meshrt.entities.admin.pace import Progress
-from meshrt.entities.admin.view_comparison import withdraw_views
 from meshrt.sql.postgres.lazy_open import NOT_INSTALLED
 from meshrt.store.bulk import contents
 from meshrt.store.bulk.contents import CLAIMS, SCHEMAS, STATES, TABLES, Table
 from meshrt.store.bulk.export_format import Header, InvalidExport, Line, Reader, Writer
 from meshrt.store.bulk.transaction import Transaction
+from meshrt.store.bulk.views import withdraw_views
 from meshrt.store.interface import StoreFailure
 from meshrt.store.opening import migration_needed
 from meshrt.store.postgres.store import PostgresStore
@@ -94,11 +93,14 @@ def export_lines(snapshot: Transaction, writer: Writer, counts: dict[str, int]) 
 
 
 def import_rows(
-    store: SqlStore, reader: Reader, progress: Progress, before_commit: Callable[[], None]
+    store: SqlStore,
+    reader: Reader,
+    progress: Callable[[int], None],
+    before_commit: Callable[[], None],
 ) -> None:
     """Fill a missing or empty store in one transaction, which any exception rolls back.
 
-    Raises `StoreError` or `InvalidExport`.
+    `progress` receives the number of rows so far. Raises `StoreError` or `InvalidExport`.
     """
     with closing(_transaction(store)) as transaction:
         transaction.begin_writing()
