@@ -14,11 +14,9 @@ from meshrt.entities.view_waits import ViewWaits
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.sql.read_only.pool import ReadOnlyPool
-from meshrt.sql.read_only.postgres import PrimaryOpener
 from meshrt.sql.read_only.session import FailedQuery, Policy
-from meshrt.sql.read_only.sqlite import CopyOpener, FileOpener
-from meshrt.store.interface import StoreError
-from meshrt.store.opening import existing_file, postgres_url, store_for_reading
+from meshrt.store.opening import store_for_reading
+from meshrt.store.pools import PoolFactory
 from meshrt.system.settings import QUERY_TIMEOUT_MS, STORE, InvalidSetting
 from meshrt.values import Err
 from meshrt.values.panic import Panic
@@ -30,7 +28,6 @@ if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.database import Connection, Dialect
     from meshrt.sql.instrument import Steps
-    from meshrt.sql.pool import Opener
     from meshrt.store.tables import SqlStore
 
 _CONNECTIONS: Final = 8
@@ -46,34 +43,19 @@ class _Reader:
 
     def __init__(self, sandbox: runtime.Sandbox | None) -> None:
         self.sandbox = sandbox
-        self._timeout = timeout = QUERY_TIMEOUT_MS.seconds()
+        timeout = QUERY_TIMEOUT_MS.seconds()
         self._setting = STORE.get()
-        url = None if sandbox else postgres_url(self._setting)
-        opener: Opener = self._open_file
-        if sandbox is not None:
-            opener = CopyOpener(sandbox.store.connection, timeout)
-        elif url is not None:
-            opener = PrimaryOpener(url, timeout)
-        self._files: FileOpener | None = None
+        pools = PoolFactory(self._setting, sandbox.store if sandbox else None, timeout)
         expiry = Err(
             f"the query or its transaction did not finish within {QUERY_TIMEOUT_MS.get()} ms "
             f"({QUERY_TIMEOUT_MS})"
         )
-        dialect: Dialect = "sqlite" if url is None else "postgresql"
         policy = Policy(timeout, _READ_ONLY, expiry, _report)
         # Waiting transactions may hold all connections of the main pool.
-        self._catalogue = ReadOnlyPool("store catalogue", dialect, opener, 1, policy)
+        self._catalogue = pools.create("store catalogue", 1, policy)
         self._views = ViewWaits(self._catalogue, self._opened_store, timeout)
         policy = policy._replace(recover=self._views.recover)
-        self.pool = ReadOnlyPool("store", dialect, opener, _CONNECTIONS, policy)
-
-    def _open_file(self, me: Process, seconds: float) -> Steps:
-        if self._files is None:
-            try:
-                self._files = FileOpener(existing_file(self._setting), self._timeout)
-            except StoreError as error:
-                return Err(str(error))
-        return (yield from self._files(me, seconds))
+        self.pool = pools.create("store", _CONNECTIONS, policy)
 
     def _opened_store(self) -> AbstractAsyncContextManager[SqlStore]:
         return nullcontext(self.sandbox.store) if self.sandbox else store_for_reading(self._setting)

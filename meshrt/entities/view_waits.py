@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from math import inf
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
@@ -17,6 +17,7 @@ from meshrt.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
 from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.rules.turn import Behaviour, enclosing_turn
 from meshrt.store.interface import StoreError
+from meshrt.store.pools import ViewVersion, may_lack_view, read_views
 from meshrt.store.queries.view_catalogue import version_of
 from meshrt.values import Err
 
@@ -29,12 +30,6 @@ if TYPE_CHECKING:
     from meshrt.sql.read_only.session import FailedQuery
     from meshrt.store.tables import SqlStore
 
-_CATALOGUE: Final = """
-SELECT type, name, version, complete FROM _mesh_store_views WHERE version IS NOT NULL"""
-
-# The errors of a missing or an incomplete relation. PostgreSQL keeps the relation of the previous
-# version during a fill, so a query can also fail for a column that is missing or has another type.
-_SYMPTOM: Final = re.compile(r"no such table: |(42P01|55000|42703|42883|42804|22P02)\t")
 
 # The first and the longest interval between two reads of the catalogue, in seconds.
 _FIRST_INTERVAL: Final = 0.01
@@ -43,14 +38,6 @@ _MAX_INTERVAL: Final = 0.25
 # Counting the progress reads every key. These are its timeout and the lifetime of its result.
 _STATUS_TIMEOUT: Final = 2.0
 _STATUS_LIFETIME: Final = 5.0
-
-
-class _Version(NamedTuple):
-    """A version of the view `name` of the entity type `type`."""
-
-    type: str
-    name: str
-    version: str
 
 
 class ViewWaits:
@@ -84,7 +71,7 @@ class ViewWaits:
         type can read the store of a running one.
         """
         types, hosted, due = dict(runtime.TYPES), _hosted_versions(), monotonic() + self._timeout
-        versions = yield from self._read(me)
+        versions = yield from read_views(me, self._catalogue)
         complete = {
             version
             for version, is_complete in (versions or {}).items()
@@ -109,7 +96,9 @@ class ViewWaits:
     def recover(self, me: Process, query: FailedQuery) -> Generator[Any, Any, Err | None]:
         """Wait for the views that a query lacks, as `Policy.recover` describes."""
         text = query.error._0
-        if not _SYMPTOM.match(text) or (versions := (yield from self._read(me))) is None:
+        if not may_lack_view(text):
+            return query.error
+        if (versions := (yield from read_views(me, self._catalogue))) is None:
             return query.error
         words = set(re.findall(r"\w+", f"{query.sql} {text}".lower()))
         hosted = [version for version in _hosted_versions() if version.name in words]
@@ -132,17 +121,10 @@ class ViewWaits:
             while (left := query.due - monotonic()) > 0:
                 yield from me.trio(trio.sleep, min(interval, left))
                 interval = min(2 * interval, _MAX_INTERVAL)
-                versions = (yield from self._read(me)) or {}
+                versions = (yield from read_views(me, self._catalogue)) or {}
                 if not (missing := [version for version in hosted if not versions.get(version)]):
                     return None
         return (yield from self._explain(me, missing[0].name))
-
-    def _read(self, me: Process) -> Generator[Any, Any, dict[_Version, bool] | None]:
-        """Return whether each version is complete, or None if the catalogue cannot be read."""
-        result: Any = yield from self._catalogue.query(me, _CATALOGUE, ())
-        if isinstance(result, Err):
-            return None
-        return {_Version(*row.values()[:3]): row["complete"] == "1" for row in result._0}
 
     def _explain(self, me: Process, name: str) -> Generator[Any, Any, Err]:
         yield from me.trio(self._count)
@@ -163,9 +145,9 @@ class ViewWaits:
                         return
 
 
-def _hosted_versions() -> list[_Version]:
+def _hosted_versions() -> list[ViewVersion]:
     return [
-        _Version(name, view.definition.name, version_of(view.definition))
+        ViewVersion(name, view.definition.name, version_of(view.definition))
         for name, behaviour in runtime.TYPES.items()
         if (view := behaviour.view) is not None
     ]

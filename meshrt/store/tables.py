@@ -349,6 +349,10 @@ class SqlStore(Store, ABC):
     ) -> tuple[list[Row], list[Row]]:
         """Return the casts and the timers for `fetch`, in the form that `_find` uses."""
 
+    def files(self, *, follows_links: bool = False) -> list[str]:
+        """Return the paths of the files that may hold the data. A database server has none."""
+        return []
+
     async def select_records(self, kind: type[Record], sql: str, *parameters: Any) -> list[Record]:
         """Return the rows of a query whose columns are named like the fields of `kind`."""
         return self.records(kind, await self.select(sql, *parameters))

@@ -18,7 +18,6 @@ from meshc.reporting.reporter import Reporter
 from meshrt.store.bulk.contents import TABLES
 from meshrt.store.bulk.export_format import InvalidExport, Reader, Writer
 from meshrt.store.opening import command_store, existing_store
-from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.store.transfer import export_lines, import_rows, members, snapshot_of
 from meshrt.system import settings
@@ -103,10 +102,8 @@ def _warning_about(programs: list[str]) -> str:
 def _output(options: argparse.Namespace, store: SqlStore) -> Iterator[BinaryIO]:
     """Yield the destination of an export. Convert its errors to `Rejected`."""
     path, is_file = options.file, options.file != _STANDARD_STREAM
-    if is_file and isinstance(store, SqliteStore):
-        files = [os.path.realpath(store.path) + suffix for suffix in ("", "-wal", "-shm")]
-        if os.path.realpath(path) in files:
-            raise Rejected(f"{path} is a file of the store itself. Choose another name")
+    if is_file and os.path.realpath(path) in store.files(follows_links=True):
+        raise Rejected(f"{path} is a file of the store itself. Choose another name")
     try:
         if is_file:
             with creating_private(path, may_replace=options.force) as file:

@@ -9,7 +9,6 @@ from meshrt.entities.admission import Candidate
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.check import Finding, Location
 from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
-from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE
 
@@ -32,11 +31,11 @@ def refusal_lines(
         yield "That skips the compensations of runs. To run them, cancel while the old build runs:"
     for type_ in runs:
         yield f"  meshc workflows cancel {shlex.quote(type_.removeprefix(WORKFLOW_PREFIX))} --all"
-    if isinstance(store, SqliteStore) and not (candidate.node and STORE.is_set()):
-        files = [store.path + suffix for suffix in ("", "-wal", "-shm")]
+    files = store.files()
+    if files and not (candidate.node and STORE.is_set()):
         yield "During development, you can start with an empty store. This deletes all of its data:"
         yield f"  {shlex.join(['rm', '-f', *files])}"
-    elif not isinstance(store, SqliteStore):
+    elif not files:
         yield f"During development, you can set {STORE} to a new database: `CREATE DATABASE NAME`."
     if _is_safe_to_force(findings):
         yield f"In an emergency, {SCHEMA_CHECK}=warn starts the build anyway."

@@ -190,6 +190,10 @@ class SqliteStore(SqlStore):
                 raise self.error(code, str(error.strerror)) from None
         return await super().open()
 
+    def files(self, *, follows_links: bool = False) -> list[str]:
+        path = os.path.realpath(self.path) if follows_links else self.path
+        return [path + suffix for suffix in ("", "-wal", "-shm")]
+
     def create_file(self) -> bool:
         """Create an empty file unless there is one, and return whether it did. Raises `OSError`."""
         # SQLite would make the file readable by all users. Its WAL files copy the permissions.
