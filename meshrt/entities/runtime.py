@@ -28,6 +28,8 @@ from meshrt.entities.rules.turn import Behaviour, defer_effect, enclosing_turn
 from meshrt.entities.schemas.step import SchemaStep, check_migration
 from meshrt.loading.loader import EVALUATING_LETS, LAZY_GLOBALS
 from meshrt.node.client.current import is_client, may_become_client
+from meshrt.node.static_peers import configured_peers
+from meshrt.node.wire.names import InvalidName
 from meshrt.observe import health
 from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import REFRESHERS, Sample, collector
@@ -41,7 +43,8 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.schema import registry
-from meshrt.store.opening import configured_store, memory_store
+from meshrt.store import opening
+from meshrt.store.tables import SqlStore
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CONNECT, STORE, InvalidSetting
 from meshrt.system.wall_clock import wall_clock
@@ -72,7 +75,7 @@ class Sandbox:
 
     def __init__(self) -> None:
         wall_clock.stop()
-        self.store = memory_store(wall_clock.now)
+        self.store = opening.memory_store(wall_clock.now)
 
 
 _driver: Final[RunLocal[Driver]] = RunLocal()
@@ -136,6 +139,16 @@ def require_store() -> None:
             'cluster, call `meshrt.python.connect("host:4370")` or set MESH_CONNECT. To host the '
             f"entities and workflows in this program, set {STORE}, for example to sqlite:store.db"
         )
+
+
+def configured_store() -> SqlStore:
+    """Return the store for this member, without opening it. Raises `InvalidSetting`."""
+    try:
+        hosts = [peer.host for peer in configured_peers()]
+    except InvalidName:
+        # The start of the node reports an invalid list.
+        hosts = []
+    return opening.configured_store(hosts)
 
 
 def current_driver() -> Driver:

@@ -15,8 +15,6 @@ import trio
 
 from meshrt import log
 from meshrt.loading.loader import package_name
-from meshrt.node.static_peers import configured_peers
-from meshrt.node.wire.names import InvalidName
 from meshrt.store.interface import Commit, Receipt, StoreError, StoreFailure
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.schema import SCHEMA_VERSION
@@ -34,13 +32,16 @@ _COMMAND_TIMEOUT: Final = 60.0
 _COMMAND_LOCK_TIMEOUT: Final = 5000
 
 
-def configured_store() -> SqlStore:
-    """Return the store that the environment selects. Raises `InvalidSetting`."""
+def configured_store(peer_hosts: Iterable[str] = ()) -> SqlStore:
+    """Return the store that the environment selects. Raises `InvalidSetting`.
+
+    `peer_hosts` are the hosts in `MESH_PEERS`. The default store fails to open if one is remote.
+    """
     setting = STORE.get()
     if (url := postgres_url(setting)) is not None:
         store: SqlStore = PostgresStore(url)
     else:
-        store = _LocalStore(setting, DISCOVERY_SEED.get())
+        store = _LocalStore(setting, DISCOVERY_SEED.get(), peer_hosts)
 
     def note(text: str) -> Callable[[], None]:
         return lambda: log.write("warning", f"entities: {text}", logger="mesh.entities")
@@ -204,20 +205,19 @@ async def store_for_reading(setting: str | None) -> AsyncIterator[SqlStore]:
 class _LocalStore(SqliteProcessStore):
     """The SQLite store of a program. It checks the settings before it creates anything."""
 
-    def __init__(self, setting: str | None, seed: str) -> None:
+    def __init__(self, setting: str | None, seed: str, peer_hosts: Iterable[str]) -> None:
         super().__init__(_sqlite_path(setting))
         self._setting = setting
         self._seed = seed
+        self._peer_hosts = list(peer_hosts)
 
     async def open(self) -> str:
         if self.may_create and self._setting is None:
             _check_default_path()
             if self._seed:
                 await _check_host(DISCOVERY_SEED, self._seed)
-            # The start of the node reports an invalid list.
-            with suppress(InvalidName):
-                for peer in configured_peers():
-                    await _check_host(PEERS, peer.host)
+            for host in self._peer_hosts:
+                await _check_host(PEERS, host)
         return await super().open()
 
     def create_file(self) -> bool:
