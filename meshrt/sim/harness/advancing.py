@@ -82,6 +82,7 @@ def _clock_of(incarnation: Incarnation) -> Iterator[None]:
 
 def _next_work(incarnation: Incarnation, driver: Driver, after: float) -> float:
     """Return the store's time at which a member has work, ignoring the work before `after`."""
+    from meshrt.store.sqlite.inspection import work_times
     from meshrt.workflows.rules.record import LANES, RUNNING
 
     host = driver.host
@@ -95,13 +96,9 @@ def _next_work(incarnation: Incarnation, driver: Driver, after: float) -> float:
     if connection is not None:
         # Any machine may own a timer, so it counts as due when it is on the slowest clock.
         skew = min(other.machine.skew for other in _running_machines()) * 1000
-        states = ", ".join(map(repr, (RUNNING, *LANES)))
-        sql = f"""
-            SELECT min(due) FROM _mesh_store_messages WHERE type = ?1 AND due >= ?2 UNION ALL
-            SELECT 0 FROM _mesh_store_runs WHERE type = ?1 AND state IN ({states}) LIMIT 2"""
         for name in host.types:
-            rows = connection.execute(sql, (name, after + skew)).fetchall()
-            times += [due - skew for (due,) in rows if due is not None]
+            due_times = work_times(connection, name, after + skew, (RUNNING, *LANES))
+            times += [due - skew for due in due_times]
     return float(min([due for due in times if due >= after], default=inf))
 
 

@@ -23,7 +23,6 @@ if TYPE_CHECKING:
 
 _STORE_OUTAGE: Final = sqlite3.SQLITE_BUSY, outages.ERROR
 
-_MESSAGES: Final = "_mesh_store_messages"
 
 # For each store's file, the due time of its first message. A write of messages empties this.
 _first_due_times: Final[dict[str, float]] = {}
@@ -43,8 +42,10 @@ def first_due_time() -> float:
     if connection is None or connection.file is None:
         return -inf
     if connection.file not in _first_due_times:
+        from meshrt.store.sqlite.inspection import first_due
+
         try:
-            (due,) = connection.execute(f"SELECT min(due) FROM {_MESSAGES}").fetchone()
+            due = first_due(connection)
         except sqlite3.Error:
             return -inf
         _first_due_times[connection.file] = inf if due is None else due
@@ -75,6 +76,8 @@ def _patch_store_database(module: Any) -> None:
 
 @patches.each_copy("meshrt.store.sqlite.store")
 def _patch_store(module: Any) -> None:
+    from meshrt.store.sqlite.inspection import uses_messages
+
     queues: dict[object, RequestQueue] = {}
 
     def lock_timeout(reply: Reply | None) -> float:
@@ -95,7 +98,7 @@ def _patch_store(module: Any) -> None:
         def call() -> Reply:
             if outages.fails_request(name):
                 return _STORE_OUTAGE
-            if writes and any(_MESSAGES in sql for sql, _ in steps):
+            if writes and uses_messages(steps):
                 _first_due_times.clear()
             reply = database.run(*request)
             # The first step of a write is its guard, which returns no row for an evicted member.
@@ -127,14 +130,12 @@ def _expect_new_store(_incarnation: object) -> None:
 
 @patches.each_copy("meshrt.store.sqlite.store")
 def _shorten_polls(module: Any) -> None:
-    # A heartbeat has only the statement that starts every commit.
-    templates = module.tables.FENCE, module.tables.MEMBERS
-    polls = [module.number_parameters(t.format(guard="true", now=module._NOW)) for t in templates]
+    from meshrt.store.sqlite.inspection import is_poll
 
     async def transact(store: SqliteProcessStore, request: Request, allowance: float) -> Any:
         _, steps, _ = request
         # After a timeout, the queue may still have an earlier request.
-        if len(steps) > 1 or steps[0][0] not in polls or outages.ACTIVE or store._timeout_factors:
+        if not is_poll(steps) or outages.ACTIVE or store._timeout_factors:
             return await real(store, request, allowance)
         reply = store._database.run(*request)
         if isinstance(reply, tuple) and reply[0] == sqlite3.SQLITE_BUSY:
