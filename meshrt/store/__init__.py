@@ -1,14 +1,17 @@
-"""The store of entities and leases. docs/internals/entity-store.md describes the design.
+"""The store of entities, leases and workflows. It has all of their SQL.
 
-interface            the operations, records and errors
-schema               the tables and indexes, and their migrations
-tables               the operations that are the same in both databases
-sqlite_database      transactions on an SQLite file, and the program of the child process
-sqlite               the SQLite store, in this OS process or in a child process
-postgres_connection  statements with binary parameters on a PostgreSQL connection
-postgres             the PostgreSQL store
-view_tables          the SQL for the table and the relation of a view
-view_hosts           the records of the view that each member writes
-view_catalogue       the versions of views, and their creation, publication and removal
-opening              selection of the store by `MESH_STORE`
+interface    the operations of a member, their records and the errors
+schema       the tables and indexes, and their migrations
+statements   statements, their parameters and their untyped rows
+view_tables  the SQL for the table of a view, and the interface of a database's own part
+tables       the base class of the stores, with the operations that they share
+queries      the statements of workflows, views, schema checks and repairs
+bulk         long transactions, and the format of an export
+sqlite       everything that is specific to SQLite
+postgres     everything that is specific to PostgreSQL
+opening      selection of the store by `MESH_STORE`
+pools        read-only pools for a program's own queries
+transfer     snapshots, export and import
+
+docs/internals/entity-store.md describes the design, and how to add a database.
 """

@@ -257,7 +257,7 @@ class _TimerRow(NamedTuple):
 
 
 class SqlStore(Store, ABC):
-    """The base class of the stores.
+    """The base class of the stores. Only `meshrt.store` may call the methods that take SQL.
 
     Attributes:
         name: The store's name in messages, such as "the store /srv/store.db". It has no password.

@@ -18,7 +18,7 @@
     limiters     the entity type that enforces the limits of steps
     pages        the rows of a list that is too long for the state of a limiter or a run
     schedules    the entity type that starts the runs of cron schedules
-    queries      the SQL that finds runs
+    queries      the searches for runs, and the reading of journals
     evidence     the rows of runs, for the check of a build against the store
     metrics      the census of the unfinished runs
     logs         the names of runs in logs and crash reports, and the log of their failures

@@ -82,6 +82,7 @@ def test_overview_lists_the_layers_from_the_bottom_up(package: str) -> None:
         ("type-checker.md", "Module of `meshc.types`", "meshc.types"),
         ("entities.md", "Module", "meshrt.entities"),
         ("entities.md", "Module of `rules`", "meshrt.entities.rules"),
+        ("entity-store.md", "Module", "meshrt.store"),
         ("workflows.md", "Module", "meshrt.workflows"),
         ("workflows.md", "Module of `rules`", "meshrt.workflows.rules"),
     ],

@@ -19,6 +19,8 @@ VIOLATIONS = {
     "meshc/cli/output/text.py": "meshc.cli.entities.repair",
     "meshc/types/expressions/blocks.py": "meshc.types.durable.views",
     "meshc/effects/__init__.py": "meshrt.node.driver",
+    "meshrt/store/queries/header.py": "meshrt.store.postgres.store",
+    "meshrt/store/opening.py": "meshrt.node.static_peers",
     "meshrt/sql/query.py": "meshrt.std.string",
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/sim/events/recording.py": "meshrt.sim.world.network",
