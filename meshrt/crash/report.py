@@ -39,6 +39,9 @@ _T = TypeVar("_T")
 EXAMINE: list[Callable[[BaseException], object]] = []
 """Hooks that are called with each reported failure, such as the post-mortem debugger."""
 
+ON_TEST_FAILURE: list[Callable[[str, tuple[str, int] | None], None]] = []
+"""Hooks that get the `message` and the `place` of `std.test.record_failed`. They may raise."""
+
 # The opcode at which a function begins, and at which CPython runs pending signal handlers.
 _RESUME = (lambda: None).__code__.co_code[0]
 

@@ -158,6 +158,9 @@ def _parameters(signature: str) -> tuple[list[str], str]:
 
 LIBRARY: dict[str, LibraryFunction] = {}
 
+WRAPPERS: Final[list[Callable[[LibraryFunction, Any], Callable[..., Any]]]] = []
+"""The simulator's hooks. Each takes a new entry and its function, and returns that or a wrapper."""
+
 PARKS: Final[set[CodeType]] = set()
 """The code objects of the functions that may park the running process."""
 
@@ -227,6 +230,8 @@ def mesh(
         )
         if parks:
             PARKS.add(function.__code__)
+        for wrap in WRAPPERS:
+            function = wrap(LIBRARY[name], function)  # type: ignore[assignment]
         return function
 
     return register

@@ -27,6 +27,7 @@ client_window               flow control for the entity calls of a client
 client_operations           the registry of the operations that clients can request
 gateway                     the operations on services, names and groups
 service_requests            requests to a global name, and casts with a confirmation
+instrument                  the events to which the simulator listens
 metrics                     the metrics of the cluster and its connections
 spans                       the tracing of remote calls and casts
 observe_queries             the admin queries of `meshc observe`

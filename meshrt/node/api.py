@@ -23,6 +23,7 @@ from meshrt.node.client.current import (
     may_become_client,
 )
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
+from meshrt.node.instrument import INSTRUMENTS
 from meshrt.node.joining import wait_for_peers
 from meshrt.node.remote_pid import RemotePid, pid_to_triple, reason_from_wire
 from meshrt.node.state.calls import TIMEOUT
@@ -316,6 +317,9 @@ def register(me: Process, name: str, pid: Pid) -> IntLater:
     code: int = yield from node.call(
         me, lambda key: node.cluster.register(name, triple, key, _now())
     )
+    if code == 0:
+        for instrument in INSTRUMENTS:
+            instrument.name_registered(name, pid)
     return code
 
 

@@ -36,6 +36,9 @@ FIRST_PAUSE = 0.1
 MAX_EARLY_PAUSE = 1.0
 """The range of the seconds between two lookups while a starting node has not reached all peers."""
 
+SEED_FILTERS: list[Callable[[str, str], str]] = []
+"""Hooks that map the name of a starting node and its seed to the seed to use, or "" for none."""
+
 
 class Host(Protocol):
     """The part of the node that discovery uses."""
@@ -178,6 +181,8 @@ class DiscoveryTask:
 def configured_discovery(host: Host, wire: TransportConfig) -> DiscoveryTask | None:
     """Create the discovery task. Return None if no seed is set or the port is invalid."""
     seed = DISCOVERY_SEED.get()
+    for choose in SEED_FILTERS:
+        seed = choose(wire.identity.name, seed)
     if not seed:
         return None
     try:

@@ -30,11 +30,12 @@ from meshrt.node.client_server import ClientServer
 from meshrt.node.discovery_task import DiscoveryTask, configured_discovery, outcome_of
 from meshrt.node.group_events import GroupEvents
 from meshrt.node.groups import SERVICE, Groups
+from meshrt.node.instrument import INSTRUMENTS
 from meshrt.node.main_exit import report_losses
 from meshrt.node.metrics import measure
 from meshrt.node.pending_requests import Requests
 from meshrt.node.preload import preload
-from meshrt.node.receiving import receive
+from meshrt.node.receiving import receive, receive_instrumented
 from meshrt.node.remote_pid import (
     pid_to_triple,
     reason_from_wire,
@@ -65,6 +66,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
 from meshrt.system.allocator import reuse_large_buffers
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.terms.primitives import PidTriple
@@ -102,6 +104,7 @@ class Node:
         # samples.
         epoch = max(time.time_ns() - int(trio.current_time() * 1e9) for _ in range(5))
         self.cluster = Cluster(Settings.from_environment(), self.watch_exit, epoch)
+        self.cluster.sessions.instruments = INSTRUMENTS
         self.find = PROCESSES.get
         self._attended: set[int] = set()
         # The replacement of `nodedown` for each node monitor, by process number and node name.
@@ -208,7 +211,9 @@ class Node:
         from meshrt.node.wire.handshake import Identity
         from meshrt.terms.codec import TermCodec
 
-        preload()
+        # The simulator preloads once for all machines.
+        if not RUN_MODE.is_simulated:
+            preload()
         reuse_large_buffers()
         creation = secrets.randbits(32) or 1
         try:
@@ -463,7 +468,8 @@ class Node:
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
         """Deliver messages from a connection's reader task."""
-        scheduler.hooks.in_turn(receive, self, connection, messages)
+        deliver = receive_instrumented if INSTRUMENTS else receive
+        scheduler.hooks.in_turn(deliver, self, connection, messages)
 
     def push(self) -> None:
         """Write queued control messages now, as far as the sockets accept them."""
@@ -472,6 +478,8 @@ class Node:
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
         """Fail the request or reply `message`, which contained the unknown type `name`."""
+        for instrument in INSTRUMENTS:
+            instrument.message_dropped(connection, message, name)
         if isinstance(message, Spawn):
             text = f"unknown type {name} in an argument of {message.name}"
             self.cluster.process_started(connection, message, None, text)
@@ -488,6 +496,8 @@ class Node:
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Handle a closed connection. Its task calls this after delivering all messages."""
+        for instrument in INSTRUMENTS:
+            instrument.connection_lost(connection, reason)
         self._connections.discard(connection)
         self._unpushed.pop(connection, None)
         self.cluster.connection_lost(connection, reason, self.now)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 from weakref import WeakValueDictionary
 
 from meshrt.node import responsiveness
+from meshrt.node.instrument import INSTRUMENTS
 from meshrt.node.sending import unsendable_message
 from meshrt.node.wire.messages import CallReply, Request, Send
 from meshrt.process.behaviours.call_failure import CallFailed
@@ -117,6 +118,8 @@ class Groups:
             except Exception as error:
                 raise Panic(unsendable_message(error)) from None
             responsiveness.enforce_hard_limit(session.connection)
+        for instrument in INSTRUMENTS:
+            instrument.publication_sent(self._sessions(), key, message)
 
     def publish(self, key: Key, message: object) -> None:
         """Send a message to the members on all nodes, with backpressure from the peers."""

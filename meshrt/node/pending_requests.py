@@ -20,6 +20,7 @@ from weakref import WeakKeyDictionary
 import trio
 
 from meshrt.node import responsiveness
+from meshrt.node.instrument import INSTRUMENTS
 from meshrt.node.sending import unsendable_message
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.effects import NOCONNECTION, NOPROC
@@ -171,7 +172,10 @@ class Requests:
         """Call a function on a peer, or on this node if `session` is None."""
         name, arity, signature, result = function
         call = Call(next(self._keys), me.number, name, arity, signature, result, args)
-        return self._exchange(me, session, call, timeout)
+        steps = self._exchange(me, session, call, timeout)
+        for instrument in INSTRUMENTS:
+            steps = instrument.function_called(session, call, steps)
+        return steps
 
     def request(
         self,
@@ -187,7 +191,10 @@ class Requests:
         triple = pid.triple
         session = cluster.session_with(triple)
         if session is None:
-            return None, (NOPROC if triple.node == cluster.name else NOCONNECTION).text
+            text = (NOPROC if triple.node == cluster.name else NOCONNECTION).text
+            for instrument in INSTRUMENTS:
+                instrument.call_failed(pid, handler, args, text)
+            return None, text
         service, name, types = handler
         request = Request(
             next(self._keys), me.number, triple.number, triple.creation, service, name, types, args
@@ -198,7 +205,10 @@ class Requests:
         # A local timeout has request number 0. An error from the peer has the real number.
         timed_out = reply.request == 0 and reply.text == TIMEOUT
         text = record_timeout(handler, ms or 0) if timed_out else reply.text
-        return None, with_crash_site(text, reply.value)
+        text = with_crash_site(text, reply.value)
+        for instrument in INSTRUMENTS:
+            instrument.call_failed(pid, handler, args, text)
+        return None, text
 
     def request_all(
         self,

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol
 
 from meshrt.node.groups import receive_publication
+from meshrt.node.instrument import INSTRUMENTS
 from meshrt.node.wire.messages import (
     Call,
     CallReply,
@@ -111,6 +112,15 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
         # Write the replies before any process resumes. Otherwise a process could announce, for
         # example, that it is connected before the peer knows.
         host.push()
+
+
+def receive_instrumented(host: Host, connection: Connection, messages: list[Message]) -> None:
+    """Call `receive`, and notify the instruments before and after it."""
+    for instrument in INSTRUMENTS:
+        instrument.batch_received(host.cluster, connection, messages)
+    receive(host, connection, messages)
+    for instrument in INSTRUMENTS:
+        instrument.batch_delivered()
 
 
 def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> None:

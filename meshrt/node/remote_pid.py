@@ -8,11 +8,13 @@ the local process. A pid from an earlier incarnation of this node behaves like a
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
 
+from meshrt.node.instrument import INSTRUMENTS
 from meshrt.node.wire.messages import WireReason
 from meshrt.node.wire.outbox import NO_OUTBOX, SMALL_TERM
 from meshrt.process.core.dead_letters import record_dead_letter
+from meshrt.process.core.instrument import preemption_point
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
@@ -20,9 +22,11 @@ from meshrt.system.redaction import abbreviate
 from meshrt.terms.primitives import PidTriple
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Callable, Generator
 
     from meshrt.node.state.cluster import Cluster
+
+    _Send = TypeVar("_Send", bound=Callable[..., None])
 
 MAX_REASON_LENGTH = 4096
 """The maximum length in characters of an exit reason that is sent to or received from a node.
@@ -60,6 +64,17 @@ class Router(Protocol):
 
     def flush(self) -> None:
         """Execute the cluster's pending effects."""
+
+
+def _instrumented(plain: _Send) -> _Send:
+    """Add the event to `send` only if it has a listener, because even a test would slow it down."""
+
+    def send(pid: RemotePid, message: object) -> None:
+        plain(pid, message)
+        for instrument in INSTRUMENTS:
+            instrument.message_sent(pid.router.cluster, pid, pid.triple, message)
+
+    return cast("_Send", send) if INSTRUMENTS else plain
 
 
 class RemotePid(Pid):
@@ -103,6 +118,8 @@ class RemotePid(Pid):
     def maybe_alive(self) -> bool:
         return self.router.cluster.session_with(self.triple) is not None
 
+    @preemption_point
+    @_instrumented
     def send(self, message: object) -> None:
         outbox = self.outbox
         if outbox.room:
@@ -130,6 +147,8 @@ class RemotePid(Pid):
 
     def cast(self, handler: tuple[str, str, str], arguments: tuple[Any, ...]) -> None:
         self.router.cast(self, handler, arguments)
+        for instrument in INSTRUMENTS:
+            instrument.cast_sent(self.router.cluster, self, self.triple, handler, arguments)
 
     def call(
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None

@@ -14,6 +14,7 @@ from typing import Final
 from meshrt.observe.runtime_metrics import LAG, UTILIZATION
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.system.run_mode import RUN_MODE
 
 # The interval between two measurements of the lag, in seconds.
 _PROBE_INTERVAL: Final = 0.1
@@ -50,6 +51,9 @@ def _notify(is_on: bool) -> None:
 
 def _schedule_probe(since: float, cpu_time: float) -> None:
     """Start the timer. The arguments are the clocks at the start of the utilization window."""
+    if RUN_MODE.is_simulated:
+        # The probe would wake each machine ten times in a virtual second.
+        return
     due = monotonic() + _PROBE_INTERVAL
     # The probe waits in the run queue, as a process does after `Timer.sleep`.
     scheduler.timers.start(due, lambda _: scheduler.post(lambda: _probe(due, since, cpu_time)))

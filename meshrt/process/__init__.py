@@ -14,6 +14,8 @@ compiled code. Trio is imported when a program runs, not when this package is im
 
 from __future__ import annotations
 
+from meshrt.process.core import spawning
+from meshrt.process.core.instrument import preemption_point
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import (
     NULL_PID,
@@ -25,16 +27,14 @@ from meshrt.process.core.process import (
 )
 from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import (
-    FUNCTIONS,
-    register_functions,
-    spawn,
-    spawn_link,
-    spawn_value,
-    spawn_value_link,
-    terminating,
-)
+from meshrt.process.core.spawning import FUNCTIONS, register_functions, terminating
 from meshrt.process.core.suspending import Suspending
+
+# Compiled code calls these. The runtime imports the originals, after which it is not preempted.
+spawn = preemption_point(spawning.spawn)
+spawn_link = preemption_point(spawning.spawn_link)
+spawn_value = preemption_point(spawning.spawn_value)
+spawn_value_link = preemption_point(spawning.spawn_value_link)
 
 __all__ = [
     "FUNCTIONS",

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+from meshrt.process.core.process import OBSERVERS
 from meshrt.process.core.run_state import per_run
 
 if TYPE_CHECKING:
@@ -56,6 +57,8 @@ def join(key: Key, process: Process) -> None:
     if not process.alive or key in _joined.get(process, ()):
         return
     if process not in _joined:
+        for observer in OBSERVERS:
+            observer.group_joined()
         _joined[process] = {}
         process.at_exit(_leave_all)
     _joined[process][key] = None
@@ -88,5 +91,11 @@ def _remove(key: Key, process: Process) -> None:
 
 def deliver(key: Key, message: object) -> None:
     """Send a message to the members of a group on this node."""
-    for member in MEMBERS.get(key, ()):
-        member.send(message)
+    for observer in OBSERVERS:
+        observer.publishing(key)
+    try:
+        for member in MEMBERS.get(key, ()):
+            member.send(message)
+    finally:
+        for observer in OBSERVERS:
+            observer.publishing(None)

@@ -40,7 +40,7 @@ from meshrt.process.behaviours.stopping import shut_down
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITIES
-from meshrt.process.core.process import NULL_PID, PROCESSES, Process
+from meshrt.process.core.process import NULL_PID, OBSERVERS, PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state, per_run
 from meshrt.process.core.scheduler import ON_FINISH, Hooks, scheduler
@@ -249,10 +249,14 @@ def _interrupt_all(reason: Reason) -> None:
 
 async def _finish_requests() -> None:
     """Run the `before_shutdown` hooks, including those that requests in flight register."""
+    for observer in OBSERVERS:
+        observer.drain_started(_FINISHING_SECONDS)
     deadline, count = trio.current_time() + _FINISHING_SECONDS, 0
     while hooks := scheduler.last_hooks[count:]:
         count += len(hooks)
         await _call_all(hooks, max(0, deadline - trio.current_time()))
+    for observer in OBSERVERS:
+        observer.drain_finished()
 
 
 async def _stop_in_order() -> None:
@@ -328,7 +332,8 @@ def run(
     async_stdio.install()
     thread_offload.install()
     try:
-        with _interpreter_settings():
+        # Simulated machines share one interpreter.
+        with nullcontext() if RUN_MODE.is_simulated else _interpreter_settings():
             trio.run(program.root)
         status = program.status
     except BaseException as failure:
@@ -393,6 +398,8 @@ def _reset() -> None:
 
 def _status_of(failure: BaseException) -> int:
     """Return the exit status for an exception from Trio's loop, and report unexpected ones."""
+    for observer in OBSERVERS:
+        observer.exit_requested(failure)
     leaves = list(_leaves(failure))
     for leaf in leaves:
         if isinstance(leaf, SystemExit):

@@ -4,19 +4,13 @@ from __future__ import annotations
 
 import signal
 import sys
-from collections.abc import Callable, Generator
 from traceback import walk_stack
-from types import GeneratorType
-from typing import TYPE_CHECKING, Any, Final, NoReturn
+from typing import Any, Final, NoReturn
 
 from meshrt.sim import outages, patches
 from meshrt.sim.kernel import sim
 from meshrt.sim.results import TEST, Position, Truncation
 from meshrt.values.panic import CallPanic, Panic
-from meshrt.values.preemption_marks import preemptible_in_callback
-
-if TYPE_CHECKING:
-    from meshrt.process import Process
 
 ALLOWED: Final[list[str]] = []
 """The arguments of `Sim.allow_panic`."""
@@ -43,7 +37,7 @@ def fail_with(failure: BaseException) -> NoReturn:
     sim.fail("panic", message, position=position_of(failure))
 
 
-def _examine(failure: BaseException) -> None:
+def examine_panic(failure: BaseException) -> None:
     """Fail the run with a panic, unless it is allowed or a fault explains it."""
     from meshrt.crash.report import message_of
 
@@ -93,42 +87,23 @@ def examine_exit(status: int, cause: BaseException | None) -> str:
     return message
 
 
+def _fail_at_assertion(message: str, place: Position | None) -> None:
+    from meshrt.library.functions import LIBRARY
+
+    # Only `assert_raises` gets an exception, because Python code could swallow it. The search
+    # skips `record_failed` and the failed assertion, which may be `assert_raises` itself.
+    callers = (frame.f_code for frame, _ in walk_stack(sys._getframe(3)))
+    if LIBRARY["Test.assert_raises"].function.__code__ in callers:
+        raise Panic(message)
+    sim.fail("assertion", message, position=place)
+
+
 @patches.each_copy("meshrt.crash.report")
-def _examine_panics(module: Any) -> None:
-    module.EXAMINE.append(_examine)
+def _install(_module: object) -> None:
+    from meshrt.crash.report import EXAMINE, ON_TEST_FAILURE
 
-
-@patches.each_copy("meshrt.process.core.carrier")
-def _examine_terminate_clauses(module: Any) -> None:
-    """Examine the panics of `terminate` clauses, which the runtime does not report."""
-
-    @preemptible_in_callback
-    def run_and_examine(clause: Callable[[], Any]) -> Generator[Any, Any, None]:
-        try:
-            if isinstance(result := clause(), GeneratorType):
-                yield from result
-        except Exception as failure:
-            _examine(failure)
-
-    def terminate(process: Process) -> Any:
-        clause: Any = process.on_terminate
-        process.on_terminate = lambda: run_and_examine(clause)
-        return plain(process)
-
-    preemptible_in_callback(module.terminate)
-    plain = patches.replace(module, "terminate", terminate)
-
-
-@patches.each_copy("meshrt.std.test")
-def _fail_at_assertions(module: Any) -> None:
-    def record_failed(message: str, _frame: object, place: Position | None = None) -> None:
-        # Only `assert_raises` gets an exception, because Python code could swallow it.
-        callers = (frame.f_code for frame, _ in walk_stack(sys._getframe(2)))
-        if module.check_raises.__code__ in callers:
-            raise Panic(message)
-        sim.fail("assertion", message, position=place)
-
-    patches.replace(module, "record_failed", record_failed)
+    EXAMINE.append(examine_panic)
+    ON_TEST_FAILURE.append(_fail_at_assertion)
 
 
 def fail_with_deadlock() -> NoReturn:

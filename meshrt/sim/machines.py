@@ -5,8 +5,7 @@ from __future__ import annotations
 import re
 import signal
 import sys
-from collections.abc import Callable, Generator, Iterator
-from contextlib import contextmanager, nullcontext
+from collections.abc import Callable, Generator
 from importlib import import_module
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -236,7 +235,7 @@ def _main(me: Process) -> Generator[Any, Any, None]:
     except (Exception, ExitSignal, SystemExit) as failure:
         if incarnation.name == TEST:
             failures.fail_with(failure)
-        _exit_causes.setdefault(incarnation, failure)
+        note_exit_cause(failure)
         raise
     if incarnation.name == TEST:
         yield from _await_actions(me)
@@ -274,36 +273,16 @@ def _finish() -> None:
     sim.finish()
 
 
-@patches.each_copy("meshrt.process.lifecycle")
-def _patch_lifecycle(module: Any) -> None:
-    @contextmanager
-    def signals(handler: Callable[[int, None], None]) -> Iterator[None]:
-        sim.running.terminate = lambda: handler(signal.SIGTERM, None)
-        yield
-
-    def status_of(request: BaseException) -> Any:
-        _exit_causes.setdefault(sim.running, request)
-        return plain_status_of(request)
-
-    async def finish_requests() -> None:
-        start, seconds = sim.now, module._FINISHING_SECONDS
-        await plain_finish_requests()
-        if sim.now >= start + seconds:
-            text = f"the shutdown gives up on the work in flight after {seconds:g} s"
-            sim.record(sim.running.name, "failure", text)
-
-    plain_finish_requests = patches.replace(module, "_finish_requests", finish_requests)
-    plain_status_of = patches.replace(module, "_status_of", status_of)
-    patches.replace(module, "_signals", signals)
-    patches.replace(module, "discard_when_stalled", lambda: None)
-    patches.replace(module, "_needs_deadline", lambda: False)
-    # The recursion limit and the garbage collector belong to the whole simulation.
-    patches.replace(module, "_interpreter_settings", nullcontext)
+def note_exit_cause(cause: BaseException) -> None:
+    """Keep the first exception that terminates the running machine's program, for the report."""
+    _exit_causes.setdefault(sim.running, cause)
 
 
-@patches.each_copy("meshrt.node.driver")
-def _skip_preloading(module: Any) -> None:
-    patches.replace(module, "preload", lambda: None)
+@patches.each_copy("meshrt.system.run_mode")
+def _set_run_mode(_module: object) -> None:
+    from meshrt.system.run_mode import RUN_MODE
+
+    RUN_MODE.is_simulated = True
 
 
 def _post_when_started(incarnation: Incarnation, action: Callable[[], object]) -> None:

@@ -28,8 +28,9 @@ from meshrt.values import Panic
 _SUBJECTS: Final = (
     "world.trio_loop",
     "world.clocks",
-    # A send must be recorded before a fault or a preemption can follow it.
-    "events.loss_events",
+    "world.signals",
+    "events.process_events",
+    "events.node_events",
     "events.entity_events",
     "events.boundary_hooks",
     "scheduling",

@@ -14,14 +14,19 @@ import gc
 import sys
 from collections import deque
 from collections.abc import Callable
-from contextlib import nullcontext
-from functools import wraps
+from functools import cached_property, wraps
 from types import FrameType
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
 from meshrt.sim import patches
 from meshrt.sim.kernel import sim
 from meshrt.values.preemption_marks import preemptible
+
+if TYPE_CHECKING:
+    from meshrt.library.functions import LibraryFunction
+    from meshrt.process.core.scheduler import Scheduler
+
+_F = TypeVar("_F", bound=Callable[..., Any])
 
 # The virtual seconds that a step of a process takes.
 _STEP: Final = 20e-6
@@ -63,11 +68,17 @@ _INTERCEPTORS: Final = ("meshrt.observe.interception", "meshrt.observe.mailbox_w
 class _RunQueue(deque[Any]):
     """A run queue that draws the next process. Callbacks of the runtime keep their place."""
 
-    def __init__(self, scheduler: Any) -> None:
-        self.scheduler = scheduler
+    def __init__(self) -> None:
         self.priorities: dict[int, float] = {}
         self.demoted, self.delay_ends = 0, 0.0
         self.inline_steps = 0
+
+    @cached_property
+    def scheduler(self) -> Scheduler:
+        # The queue is created before the scheduler.
+        from meshrt.process import scheduler
+
+        return scheduler
 
     @property
     def popleft(self) -> Callable[[], Any]:
@@ -126,18 +137,6 @@ class _RunQueue(deque[Any]):
         return numbers.index(best)
 
 
-@patches.each_copy("meshrt.process.core.scheduler")
-def _patch_run_queue(module: Any) -> None:
-    queue = module.per_run(_RunQueue(module.scheduler))
-    patches.replace(module, "QUEUE", queue)
-    patches.replace(module, "ready", queue.append)
-
-
-@patches.each_copy("meshrt.process.scheduling.preemption")
-def _disable_timer_signal(module: Any) -> None:
-    patches.replace(module, "enabled", nullcontext)
-
-
 def charge_step() -> None:
     """Let the time of a step pass, for work that a fast path has done without one."""
     sys.modules["meshrt.process.core.scheduler"].QUEUE.inline_steps += 1
@@ -156,40 +155,41 @@ def maybe_preempt(frame: FrameType) -> None:
         preemption.scheduler.running.block(True)
 
 
-def _add_preemption(owner: object, name: str) -> None:
-    function = getattr(owner, name)
+class _Policy:
+    """The `SchedulingPolicy` of a machine."""
 
-    # A function that parks its process needs a preemptible caller.
-    @preemptible
-    @wraps(function)
-    def call(*arguments: Any, **keywords: Any) -> Any:
-        result = function(*arguments, **keywords)
-        maybe_preempt(sys._getframe(1))
-        return result
+    def new_run_queue(self) -> deque[Any]:
+        return _RunQueue()
 
-    setattr(owner, name, call)
+    def preempt_after(self, function: _F) -> _F:
+        # A function that parks its process needs a preemptible caller.
+        @preemptible
+        @wraps(function)
+        def call(*arguments: Any, **keywords: Any) -> Any:
+            result = function(*arguments, **keywords)
+            maybe_preempt(sys._getframe(1))
+            return result
 
-
-@patches.each_copy("meshrt.process.core.process")
-def _preempt_after_local_send(module: Any) -> None:
-    _add_preemption(module.Process, "send")
-
-
-@patches.each_copy("meshrt.node.remote_pid")
-def _preempt_after_remote_send(module: Any) -> None:
-    _add_preemption(module.RemotePid, "send")
+        return cast(_F, call)
 
 
-@patches.each_copy("meshrt.process")
-def _preempt_after_spawn(module: Any) -> None:
-    for name in ("spawn", "spawn_link", "spawn_value", "spawn_value_link"):
-        _add_preemption(module, name)
+def _preempt_if_observable(entry: LibraryFunction, function: _F) -> _F:
+    module = entry.python_module.removeprefix("meshrt.std.")
+    is_fault = module == "sim" and entry.python_name in _FAULT_FUNCTIONS
+    if module not in _OBSERVABLE or entry.suspends or is_fault:
+        return function
+    return _Policy().preempt_after(function)
 
 
-@patches.each_copy(*(f"meshrt.std.{name}" for name in _OBSERVABLE))
-def _preempt_after_library_calls(module: Any) -> None:
-    for entry in sys.modules["meshrt.library.functions"].LIBRARY.values():
-        if entry.python_module != module.__name__ or entry.suspends or entry.value:
-            continue
-        if module.__name__ != "meshrt.std.sim" or entry.python_name not in _FAULT_FUNCTIONS:
-            _add_preemption(module, entry.python_name)
+@patches.each_copy("meshrt.process.core.instrument")
+def _install(_module: object) -> None:
+    from meshrt.process.core.instrument import POLICY
+
+    POLICY.append(_Policy())
+
+
+@patches.each_copy("meshrt.library.functions")
+def _preempt_after_library_calls(_module: object) -> None:
+    from meshrt.library.functions import WRAPPERS
+
+    WRAPPERS.append(_preempt_if_observable)

@@ -26,6 +26,9 @@ _LINGER_BYTES: Final = 64 << 20
 STALLED: Final = 60.0
 """The write timeout: seconds for which a client may leave pending output unread."""
 
+BEFORE_SEND: Final[list[Callable[[Connection, bytes], None]]] = []
+"""Hooks that see the data of each `send`, even on a closed connection."""
+
 
 # The shared empty output buffer. It is never mutated, because `send` allocates a new buffer.
 _NOTHING: Final = bytearray()
@@ -170,6 +173,9 @@ class Connection:
 
         Does nothing if the connection is closed.
         """
+        if BEFORE_SEND:
+            for hook in BEFORE_SEND:
+                hook(self, data)
         if self.unsent:
             self.unsent += data
             return

@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 from time import monotonic
 
-from meshrt.crash.report import UnhandledErr, check_end, message_of, position_of
+from meshrt.crash.report import ON_TEST_FAILURE, UnhandledErr, check_end, message_of, position_of
 from meshrt.library.functions import mesh
 from meshrt.values import Panic, equal
 
@@ -316,6 +316,8 @@ def record_failed(
     message: str, frame: FrameType | None, place: tuple[str, int] | None = None
 ) -> None:
     """Record a failure at the current line of `frame`, or at `place` if `frame` is None."""
+    for hook in ON_TEST_FAILURE:
+        hook(message, place)
     if frame is not None:
         place = frame.f_code.co_filename, frame.f_lineno
     file, line = place or ("<unknown>", 0)

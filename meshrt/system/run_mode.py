@@ -13,6 +13,7 @@ class RunMode:
     Attributes:
         is_standalone: Whether the OS process is a Mesh program, and not a Python host.
         is_hosted: Whether a Python program has imported a Mesh package.
+        is_simulated: Whether this copy of the runtime belongs to a machine of `Sim.run`.
         can_start_client: Whether the loaded program has code that starts a client.
         can_serve: Whether the loaded program has code that starts a server or a node.
         is_supervised: Whether the OS process is a node of the launcher, which handles a second
@@ -39,6 +40,7 @@ class RunMode:
         "forbid_restart",
         "hosts_on_demand",
         "is_hosted",
+        "is_simulated",
         "is_standalone",
         "is_supervised",
         "report_can_serve",
@@ -50,6 +52,7 @@ class RunMode:
     def __init__(self) -> None:
         self.is_standalone = False
         self.is_hosted = False
+        self.is_simulated = False
         self.can_serve = self.can_start_client = False
         self.is_supervised = False
         self.hosts_on_demand = False

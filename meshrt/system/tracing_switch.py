@@ -6,6 +6,7 @@ A traced layer checks the switch when it is imported, and only then loads its `s
 from __future__ import annotations
 
 from meshrt.system import settings
+from meshrt.system.run_mode import RUN_MODE
 
 ENDPOINT_VARIABLES = (
     settings.OTEL_EXPORTER_OTLP_TRACES_ENDPOINT,
@@ -19,6 +20,8 @@ _was_off = False
 def is_tracing() -> bool:
     """Return whether a collector is configured, and no OpenTelemetry variable disables traces."""
     global _was_off
+    if RUN_MODE.is_simulated:
+        return False
     is_on = (
         any(variable.is_set() for variable in ENDPOINT_VARIABLES)
         and settings.OTEL_SDK_DISABLED.get().lower() != "true"

@@ -57,6 +57,10 @@ class CallRequests:
                 deadlines[:] = [entry for entry in deadlines if entry[1] in calls]
                 heapify(deadlines)
 
+    def is_pending(self, key: int) -> bool:
+        """Return whether a caller still waits for the reply to the call `key`."""
+        return key in self._calls
+
     def finish(self, session: Session | None, key: int) -> bool:
         """Remove the call `key`, whose reply has arrived on `session`.
 

@@ -21,6 +21,7 @@ once it has passed the barrier of `joins`. Only then does the peer appear in `No
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from math import inf
@@ -203,6 +204,14 @@ class Observer(Protocol):
         """
 
 
+class SessionInstrument(Protocol):
+    """A passive listener. `meshrt.node.instrument` describes the events."""
+
+    def peer_joined(self, name: str) -> None: ...
+
+    def peer_lost(self, name: str, reason: str) -> None: ...
+
+
 @dataclass(slots=True)
 class _Relation:
     """The connection state for one peer name, with its session and pending connects.
@@ -233,6 +242,7 @@ class Sessions:
 
     def __init__(self, emit: Emit, observer: Observer, connect_time: float) -> None:
         self.own_name = ""
+        self.instruments: Sequence[SessionInstrument] = ()
         self._emit = emit
         self._observer = observer
         self._connect_time = connect_time
@@ -487,6 +497,8 @@ class Sessions:
         session = relation.session
         assert session is not None
         session.ready = True
+        for instrument in self.instruments:
+            instrument.peer_joined(session.name)
         self._observer.session_ready(session, now)
         self._resolve_waiters(relation, CONNECTED)
 
@@ -496,6 +508,9 @@ class Sessions:
         relation.session = None
         del self._by_connection[session.connection]
         reason = relation.reason or relation.cause.value
+        if session.ready:
+            for instrument in self.instruments:
+                instrument.peer_lost(relation.name, reason)
         self._emit(Close(session.connection, reason, abort=relation.cause is not Cause.CLOSED))
         self._observer.session_closed(session, relation.cause, now)
         relation.reason = ""

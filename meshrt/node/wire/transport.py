@@ -22,6 +22,7 @@ timeout restarts.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from time import monotonic
 from typing import Final
 
@@ -57,6 +58,9 @@ _WRITE_TIMEOUT: Final = 60.0
 _LINGER: Final = 5.0
 _OPERATIONS_PER_CHECKPOINT: Final = 4
 _DROPS_REPORTED: Final = 100
+
+ON_SEND: Final[list[Callable[[TlsConnection, Message], None]]] = []
+"""Hooks that see each message that `send` has queued, or dropped on a closed connection."""
 
 
 class TlsConnection:
@@ -136,17 +140,19 @@ class TlsConnection:
 
     def send(self, message: Message, sender: int | None = None) -> None:
         """Queue a message. Raises `Unsendable` or `TooLarge`; a closed connection drops it."""
-        if self._close_reason is not None:
-            return
-        self._writer.put(message, sender)
-        if self._writer_parked and not self._corked:
-            self._burst = 0
-            self._send_or_queue()
-        elif message.__class__ is not Send:
-            self._burst += 1
-            if self._burst == PIPELINE_DEPTH:
+        if self._close_reason is None:
+            self._writer.put(message, sender)
+            if self._writer_parked and not self._corked:
                 self._burst = 0
-                self.push()
+                self._send_or_queue()
+            elif message.__class__ is not Send:
+                self._burst += 1
+                if self._burst == PIPELINE_DEPTH:
+                    self._burst = 0
+                    self.push()
+        if ON_SEND:
+            for hook in ON_SEND:
+                hook(self, message)
 
     def _send_or_queue(self) -> None:
         """Write the first message of a dispatcher turn immediately, and batch any further ones.

@@ -18,7 +18,7 @@ from meshrt import log
 from meshrt.process.behaviours.call_failure import OVERLOADED
 from meshrt.process.behaviours.service import Request, Server, StopHandler
 from meshrt.process.core.mailbox import CustomMailbox, Signal, Skipped
-from meshrt.process.core.process import Process, current
+from meshrt.process.core.process import OBSERVERS, Process, current
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.system_messages import SystemMessage
 
@@ -122,6 +122,8 @@ def set_limit(process: Process, limit: int) -> None:
         return
     if not isinstance(process.mailbox, BoundedMailbox):
         process.mailbox = BoundedMailbox(process)
+        for observer in OBSERVERS:
+            observer.mailbox_created(process)
         if isinstance(process.skipped, Skipped):
             # The process is in a selective `receive`, which holds on to this list.
             process.skipped.__class__ = _BoundedSkipped

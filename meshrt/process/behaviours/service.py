@@ -39,7 +39,7 @@ from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import FAST_SEND, Process
+from meshrt.process.core.process import FAST_SEND, OBSERVERS, Process
 from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import ready, scheduler
@@ -66,6 +66,10 @@ _source_names: Final[dict[tuple[str, str, str], tuple[str, str]]] = {}
 
 next_rank: Final = count().__next__
 """Return a number that grows with time. It records the order in which services start."""
+
+_hand_off: Callable[[Process], None] = ready
+for _observer in OBSERVERS:
+    _hand_off = _observer.wrap_handoff(_hand_off)
 
 
 class Request:
@@ -105,6 +109,8 @@ class Request:
 
     def fail(self, reason: str) -> None:
         """Fail the call with `reason` and wake the caller."""
+        for observer in CALL_OBSERVERS:
+            observer.call_failed(self, reason)
         self.handler.record_failure(self.arguments, reason)
         self.failure = reason
         self.reply(None)
@@ -346,10 +352,28 @@ INSTRUMENT: Final[RunLocal[ServiceInstrument]] = RunLocal()
 """The listener of this run. There is at most one, because a handler has one twin."""
 
 
+class CallObserver(Protocol):
+    """A listener for the calls that fail, and for those that need no message."""
+
+    def wrap_inline(self, handler: Handler, function: Callable[..., Any]) -> Callable[..., Any]:
+        """Wrap the function that runs `handler` on a caller's stack, when it is defined."""
+
+    def call_failed(self, request: Request, reason: str) -> None:
+        """Handle the failure of a local request that has been sent."""
+
+    def call_rejected(self, process: Process, service: str, reason: str) -> None:
+        """Handle a request for a process that has exited, or is not an instance of `service`."""
+
+
+CALL_OBSERVERS: Final[list[CallObserver]] = []
+
+
 def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
     """Create the client function of a call, which returns the reply or panics on failure."""
     service, function = handler.service, handler.function
     limit = CALL_TIMEOUT if service.limited else None
+    for observer in CALL_OBSERVERS:
+        function = observer.wrap_inline(handler, function)
 
     def request_at_once(me: Process, pid: Pid, *arguments: Any) -> Generator[Any, Any, Any]:
         if pid.__class__ is not Process:
@@ -404,7 +428,7 @@ def requester(handler: Handler) -> Callable[..., Generator[Any, Any, Any]]:
         if pid.waiting and FAST_SEND and server.handed is None and not server.is_unwatched:
             pid.waiting = False
             pid.resume_value = server.handed = request
-            ready(pid)
+            _hand_off(pid)
         else:
             server.expect(request)
             pid.send(request)
@@ -653,7 +677,7 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
                 # `Process.resume` is inlined here. The dispatcher is running and needs no wakeup.
                 caller.awaiting = None
                 caller.resume_value = reply
-                ready(caller)
+                _hand_off(caller)
         elif handler.replies:
             server.state, reply = result
             message.reply(reply)
@@ -675,10 +699,14 @@ def _call_failure(reason: str) -> Panic:
 def _not_served(process: Process, service: str) -> str:
     """Return the reason why `process` cannot handle a request for `service`."""
     if not process.alive:
-        return with_crash_site(NOPROC.text, getattr(process.exit_reason, "crash_site", ""))
-    if service == STOP[0]:
-        return "noproc: the process is not a service"
-    return f"noproc: the process is not an instance of {_display_name(service)}"
+        reason = with_crash_site(NOPROC.text, getattr(process.exit_reason, "crash_site", ""))
+    elif service == STOP[0]:
+        reason = "noproc: the process is not a service"
+    else:
+        reason = f"noproc: the process is not an instance of {_display_name(service)}"
+    for observer in CALL_OBSERVERS:
+        observer.call_rejected(process, service, reason)
+    return reason
 
 
 def _display_name(service: str) -> str:

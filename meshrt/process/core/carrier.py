@@ -36,6 +36,7 @@ from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
 from meshrt.crash.report import check_end, crash_site, report
 from meshrt.process.core.entry_points import code_of
+from meshrt.process.core.process import OBSERVERS
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
@@ -198,9 +199,12 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
             yield from result
     except (SystemExit, KeyboardInterrupt) as request:
         scheduler.hooks.stop(request)
-    except (Exception, ExitSignal, trio.Cancelled):
+    except Exception as failure:
         # The clause only cleans up. Its failure is not reported and does not change the exit
         # reason.
+        for observer in OBSERVERS:
+            observer.terminate_failed(failure)
+    except (ExitSignal, trio.Cancelled):
         pass
     finally:
         scheduler.timers.cancel(limit)

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable
-from typing import Any, Final, Protocol
+from typing import Any, Final, Protocol, TypeVar
 
 from meshrt.process.core.pid import Pid
+from meshrt.process.core.reason import Reason
 from meshrt.process.core.run_state import per_run
+
+_P = TypeVar("_P", bound=Pid)
+_F = TypeVar("_F", bound=Callable[..., Any])
 
 Work = tuple[Callable[..., Any], tuple[Any, ...]]
 """A function and its arguments."""
@@ -24,3 +29,71 @@ class ProcessInstrument(Protocol):
 
 INSTRUMENTS: Final[list[ProcessInstrument]] = per_run([])
 """The listeners of this run."""
+
+
+class ProcessObserver(Protocol[_P]):
+    """A listener for the life cycle of processes, and for messages that bypass `Process.send`.
+
+    The type parameter is `Process`, whose module imports this one.
+    """
+
+    def mailbox_created(self, process: _P) -> None:
+        """Handle a new mailbox. The listener may replace it with an equal one of a subclass."""
+
+    def batch_queued(self, process: _P, messages: tuple[object, ...]) -> None:
+        """Handle the messages that `send_all` has added to the mailbox."""
+
+    def wrap_handoff(self, ready: Callable[[_P], None]) -> Callable[[_P], None]:
+        """Wrap the function that resumes a process whose `resume_value` is a request or a reply.
+
+        This is called once, because a service call is too fast to test for a listener.
+        """
+
+    def receive_timer_started(self, process: _P, ms: int) -> None:
+        """Handle the start of a `receive` with a timeout of `ms` milliseconds."""
+
+    def receive_timed_out(self, process: _P) -> None:
+        """Handle the timeout of that `receive`."""
+
+    def group_joined(self) -> None:
+        """Handle the first membership of a process."""
+
+    def publishing(self, group: str | tuple[str, str] | None) -> None:
+        """Note that the next sends deliver a publication in `group`. None follows the last one."""
+
+    def process_interrupted(self, process: _P) -> None:
+        """Handle an exit signal that terminates `process`, before it becomes `pending_exit`."""
+
+    def terminate_failed(self, failure: Exception) -> None:
+        """Handle a panic in a `terminate` clause, which the runtime does not report."""
+
+    def process_exited(self, process: _P, reason: Reason) -> None:
+        """Handle an exit, while the process still has its messages."""
+
+    def exit_requested(self, cause: BaseException) -> None:
+        """Handle an exception that stops the program, such as SystemExit."""
+
+    def drain_started(self, seconds: float) -> None:
+        """Handle the start of a shutdown's wait for requests in flight, which has this timeout."""
+
+    def drain_finished(self) -> None:
+        """Handle the completion or the timeout of that wait."""
+
+
+class SchedulingPolicy(Protocol):
+    """An alternative to FIFO order and to preemption by a timer, such as the simulator's."""
+
+    def new_run_queue(self) -> deque[Any]:
+        """Return an empty queue, whose `popleft` chooses the next process."""
+
+    def preempt_after(self, function: _F) -> _F:
+        """Return a wrapper of `function` that may preempt its caller afterwards."""
+
+
+POLICY: Final[list[SchedulingPolicy]] = []
+"""At most one policy. It must be added before the rest of the package is imported."""
+
+
+def preemption_point(function: _F) -> _F:
+    """Mark an operation that other processes can observe. Without a policy, this costs nothing."""
+    return POLICY[0].preempt_after(function) if POLICY else function

@@ -33,7 +33,7 @@ from greenlet import getcurrent
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.exit_signals import send_exit_signals
 from meshrt.process.core.greenlet_guard import may_switch
-from meshrt.process.core.instrument import INSTRUMENTS
+from meshrt.process.core.instrument import INSTRUMENTS, ProcessObserver, preemption_point
 from meshrt.process.core.links import Effect, by_request, from_link
 from meshrt.process.core.mailbox import CLOSED, EMPTY, CustomMailbox, Skipped
 from meshrt.process.core.monitors import Monitors
@@ -67,6 +67,9 @@ NAMES: Final[Names[Process]] = per_run(Names())
 
 ON_MAIN_EXIT: Final[RunLocal[Callable[[Process], None]]] = RunLocal()
 """A function that sees the process of `main` at its exit, while it still has its names."""
+
+OBSERVERS: Final[list[ProcessObserver[Process]]] = []
+"""The listeners of all runs. They must be added before `service` is imported."""
 
 FAST_SEND: Final[list[None]] = [None]
 """A flag that is non-empty while fast paths may deliver messages without calling `send`."""
@@ -206,6 +209,7 @@ class Process(Pid):
 
     # Messages.
 
+    @preemption_point
     def send(self, message: object) -> None:
         if self.waiting:
             self.waiting = False
@@ -217,6 +221,8 @@ class Process(Pid):
             except AttributeError:
                 if self.mailbox is EMPTY:
                     self.mailbox = deque((message,))
+                    for observer in OBSERVERS:
+                        observer.mailbox_created(self)
                 else:
                     self.record_drop()
 
@@ -234,6 +240,10 @@ class Process(Pid):
         except AttributeError:
             if messages:
                 self.mailbox = deque(messages)
+                for observer in OBSERVERS:
+                    observer.mailbox_created(self)
+        for observer in OBSERVERS:
+            observer.batch_queued(self, messages)
 
     def yield_turn(self) -> bool:
         """Refill the exhausted budget. Yield the result to move to the back of the run queue."""
@@ -255,6 +265,8 @@ class Process(Pid):
         self.skipped = ()
         if self.mailbox is EMPTY:
             self.mailbox = deque(passed)
+            for observer in OBSERVERS:
+                observer.mailbox_created(self)
         else:
             self.mailbox.extendleft(reversed(passed))
 
@@ -272,6 +284,8 @@ class Process(Pid):
         """
         if self._timer is not None or ms < 0:
             return
+        for observer in OBSERVERS:
+            observer.receive_timer_started(self, ms)
         if ms:
             due = monotonic() + min(ms, _MAX_TIMEOUT) / 1000
             self._timer = scheduler.timers.start(due, self._expire, awaited=awaited)
@@ -289,6 +303,8 @@ class Process(Pid):
         if self._timer is not timer:
             return
         if self.waiting:
+            for observer in OBSERVERS:
+                observer.receive_timed_out(self)
             self.waiting = False
             self._timer = None
             self.resume_value = TIMEOUT
@@ -441,6 +457,8 @@ class Process(Pid):
             return
         if self.pending_exit is not None and (not killing or self.pending_exit.kind == "killed"):
             return
+        for observer in OBSERVERS:
+            observer.process_interrupted(self)
         self.pending_exit = reason
         self._signal()
         scheduler.wake()
@@ -632,6 +650,9 @@ class Process(Pid):
         """
         reason = self.exit_reason
         assert reason is not None
+        if OBSERVERS:
+            for observer in OBSERVERS:
+                observer.process_exited(self, reason)
         self.mailbox = CLOSED
         self.waiting = False
         # The object lives as long as any copy of the pid, so it must not retain the program's data.

@@ -17,6 +17,7 @@ from collections import OrderedDict, deque
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+from meshrt.process.core.instrument import POLICY
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.timers import Timers
 
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 
     from meshrt.process.core.pid import Pid
 
-QUEUE: Final[deque[Any]] = per_run(deque())
+QUEUE: Final[deque[Any]] = per_run(POLICY[0].new_run_queue() if POLICY else deque())
 ready: Final = QUEUE.append
 
 # The number of queued messages that an actor may receive before it yields the CPU.

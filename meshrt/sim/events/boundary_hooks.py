@@ -1,4 +1,4 @@
-"""The boundaries around replies, remote messages and file changes.
+"""The boundaries around the replies of entities and file changes.
 
 Those around commits, steps, SQL statements, notes and HTTP requests are announced by the modules
 that also record them in the trace.
@@ -7,76 +7,44 @@ that also record them in the trace.
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial, wraps
-from typing import Any, Final
+from functools import wraps
+from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.node.wire.messages import Send, SendMany
 from meshrt.sim import patches
 from meshrt.sim.boundaries import reach, reach_in_process
 from meshrt.sim.events.recording import call_text, record
 from meshrt.values.preemption_marks import preemptible_passthrough
 
+if TYPE_CHECKING:
+    from meshrt.library.functions import LibraryFunction
+
 _FILE_CHANGES: Final = ("write", "write_bytes", "append", "rename", "copy", "delete", "delete_all")
 
 
-def _reach_after(owner: object, name: str, event: Callable[..., str]) -> None:
-    """Announce the event `event(*arguments)` after each call of a function that cannot suspend."""
-    function = getattr(owner, name)
+def _announce_if_change(entry: LibraryFunction, function: Callable[..., Any]) -> Callable[..., Any]:
+    name = entry.python_name
+    if entry.python_module != "meshrt.std.file" or name not in _FILE_CHANGES:
+        return function
 
     @preemptible_passthrough
     @wraps(function)
-    def call(*arguments: Any) -> Any:
-        result = function(*arguments)
-        reach(event(*arguments))
-        return result
-
-    patches.replace(owner, name, call)
-
-
-def _qualified(owner: str, function: str) -> str:
-    return f"{owner}.{function}".removeprefix("Main.")
-
-
-@patches.each_copy("meshrt.std.file")
-def _announce_file_changes(module: Any) -> None:
-    def record_change(name: str, path: str, *arguments: object) -> str:
+    def call(path: str, *arguments: object) -> object:
+        result = function(path, *arguments)
         # The path of a shared file would fill the line.
         text = call_text("File", name, (path.rpartition("../")[2], *arguments))
         record("file", f"calls {text}")
-        return f"after File.{name}"
+        reach(f"after File.{name}")
+        return result
 
-    for name in _FILE_CHANGES:
-        _reach_after(module, name, partial(record_change, name))
-
-
-@patches.each_copy("meshrt.node.remote_pid")
-def _announce_sends(module: Any) -> None:
-    def send_event(_pid: object, message: object) -> str:
-        return f"after send {getattr(message, 'mesh_name', '')}".rstrip()
-
-    def cast_event(_pid: object, handler: tuple[str, str, str], _arguments: object) -> str:
-        return f"after send {_qualified(*handler[:2])}"
-
-    _reach_after(module.RemotePid, "send", send_event)
-    _reach_after(module.RemotePid, "cast", cast_event)
+    return call
 
 
-@patches.each_copy("meshrt.node.driver")
-def _announce_remote_calls(driver: Any) -> None:
-    def receive(node: object, connection: object, messages: list[Any]) -> None:
-        # A network fault at this point loses or delays only the reply.
-        for message in messages:
-            if isinstance(message, driver.Request):
-                reach(f"before call {_qualified(message.service, message.handler)}")
-            elif isinstance(message, driver.Call | driver.Spawn):
-                reach(f"before call {message.name.removeprefix('Main.')}")
-            elif isinstance(message, driver.CallReply):
-                reach("after reply")
-            elif isinstance(message, Send | SendMany):
-                reach("before receive")
-        real(node, connection, messages)
+@patches.each_copy("meshrt.library.functions")
+def _announce_file_changes(_module: object) -> None:
+    from meshrt.library.functions import WRAPPERS
 
-    real = patches.replace(driver, "receive", receive)
+    # A change must be recorded before a preemption can follow it.
+    WRAPPERS.insert(0, _announce_if_change)
 
 
 @patches.each_copy("meshrt.entities.rules.instrument")

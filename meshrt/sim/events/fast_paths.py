@@ -10,12 +10,17 @@ from __future__ import annotations
 import sys
 from collections import deque
 from collections.abc import Callable
-from typing import Any
+from functools import cache
+from typing import TYPE_CHECKING, Any
 
 from meshrt.sim import patches, scheduling
 from meshrt.sim.events import message_events
 from meshrt.sim.kernel import Incarnation, sim
 from meshrt.values.preemption_marks import preemptible
+
+if TYPE_CHECKING:
+    from meshrt.process import Process
+    from meshrt.process.behaviours.service import Handler
 
 
 def _watched(append: Callable[[Any, object], None]) -> Callable[[Any, object], None]:
@@ -35,62 +40,63 @@ def _watched(append: Callable[[Any, object], None]) -> Callable[[Any, object], N
 
 
 class _Mailbox(deque[Any]):
-    """The mailbox that a method of `Process` creates for its own process."""
+    """A copy of the unbounded mailbox of `process`."""
 
-    def __init__(self, messages: Any) -> None:
-        super().__init__(messages)
-        self.process = sys._getframe(1).f_locals["self"]
+    def __init__(self, process: Process) -> None:
+        super().__init__(process.mailbox)
+        self.process = process
 
     append = _watched(deque.append)
+
+
+@cache
+def _watched_subclass(base: type[deque[Any]]) -> type:
+    return type(base.__name__, (base,), {"append": _watched(base.append)})
 
 
 @patches.on_start
 def _choose_paths(_incarnation: Incarnation) -> None:
     from meshrt.observe import interception
-    from meshrt.process.core import process
 
-    if sim.options.uses_fast_paths:
-        patches.replace(process, "deque", _Mailbox)
-    else:
+    if not sim.options.uses_fast_paths:
         interception.disable_fast_send()
 
 
-@patches.each_copy("meshrt.process.behaviours.bounded_mailbox")
-def _watch_bounded_mailboxes(module: Any) -> None:
-    module.BoundedMailbox.append = _watched(module.BoundedMailbox.append)
+def watch_mailbox(process: Process) -> None:
+    """Replace a new mailbox with one that records inlined sends, if this seed has any."""
+    if sim.options.uses_fast_paths:
+        base = process.mailbox.__class__
+        process.mailbox = (_Mailbox if base is deque else _watched_subclass(base))(process)
 
 
-@patches.each_copy("meshrt.process.core.process")
-def _watch_batches(module: Any) -> None:
-    def send_all(process: Any, messages: tuple[Any, ...]) -> None:
-        # A waiting process gets the first message through `send`.
-        queued = messages[1:] if process.waiting else messages
-        real(process, messages)
-        for message in queued:
-            message_events.record_send(process, message)
+def watch_handoff(ready: Callable[[Process], None]) -> Callable[[Process], None]:
+    """Return a `ready` that records a request for an idle service, or a reply for its caller."""
 
-    real = patches.replace(module.Process, "send_all", send_all)
+    def hand_off(process: Process) -> None:
+        from meshrt.process import scheduler
+        from meshrt.process.behaviours.service import Request
+
+        if isinstance(process.resume_value, Request):
+            message_events.record_send(process, process.resume_value)
+        else:
+            message_events.record_reply(process.resume_value, scheduler.running, process)
+        ready(process)
+
+    return hand_off
 
 
-@patches.each_copy("meshrt.process.behaviours.service")
-def _watch_inline_handlers(module: Any) -> None:
-    def requester(handler: Any) -> Any:
-        function = handler.function
+def watch_inline(handler: Handler, function: Callable[..., Any]) -> Callable[..., Any]:
+    """Return a wrapper of `function` that records the call and the reply, and takes a step."""
+    from meshrt.process import scheduler
+    from meshrt.process.behaviours.service import Request
 
-        def run_inline(service: Any, state: object, *arguments: object) -> Any:
-            # If the handler panics, the caller sends the request, which records it.
-            state, reply = function(service, state, *arguments)
-            caller = module.scheduler.running
-            message_events.record_send(service, module.Request(handler, arguments, caller))
-            message_events.record_reply(reply, service, caller)
-            scheduling.charge_step()
-            return state, reply
+    def run_inline(service: Process, state: object, *arguments: object) -> tuple[object, object]:
+        # If the handler panics, the caller sends the request, which records it.
+        state, reply = function(service, state, *arguments)
+        caller = scheduler.running
+        message_events.record_send(service, Request(handler, arguments, caller))
+        message_events.record_reply(reply, service, caller)
+        scheduling.charge_step()
+        return state, reply
 
-        # The client function keeps the function that it finds now, and only calls it inline.
-        handler.function = run_inline
-        try:
-            return real(handler)
-        finally:
-            handler.function = function
-
-    real = patches.replace(module, "requester", requester)
+    return run_inline

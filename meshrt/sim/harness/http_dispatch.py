@@ -5,8 +5,7 @@ A shutdown therefore finishes it or refuses it, as a server would, and its respo
 
 from __future__ import annotations
 
-from collections.abc import Generator
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 import trio
 
@@ -17,57 +16,59 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.process import Process
+    from meshrt.web.http.request_parser import Head
+    from meshrt.web.http.test_client import Dispatch, Steps
 
 # The virtual seconds between two checks of a shutdown, and for which the function of `Sim.on` may
 # continue after its last response.
 _INTERVAL: Final = 0.05
 
 
-@patches.each_copy("meshrt.web.http.test_client")
-def _treat_as_request(module: Any) -> None:
-    from meshrt.process.core.reason import ExitSignal, Reason
-    from meshrt.process.core.scheduler import scheduler
+class _Server:
+    """The `DispatchInstrument` of one incarnation."""
 
-    # The processes whose requests are in flight, each with the route of its request.
-    in_flight: dict[Process, str] = {}
-    last_response = -_INTERVAL
+    def __init__(self) -> None:
+        # The processes whose requests are in flight, each with the route of its request.
+        self._in_flight: dict[Process, str] = {}
+        self._last_response = -_INTERVAL
 
-    async def drain() -> None:
-        while in_flight or sim.now < last_response + _INTERVAL:
+    async def _drain(self) -> None:
+        while self._in_flight or sim.now < self._last_response + _INTERVAL:
             await trio.sleep(_INTERVAL)
 
-    def request(head: Any, recorder: object) -> object:
-        if in_flight.get(scheduler.running) == "":
-            in_flight[scheduler.running] = http_messages.route_of(head)
-        return real_request(head, recorder)
+    def request_routed(self, me: Process, head: Head) -> None:
+        if self._in_flight.get(me) == "":
+            self._in_flight[me] = http_messages.route_of(head)
 
     @preemptible_in_callback
-    def dispatch_bytes(
-        me: Process, router: object, method: str, target: str, body: bytes, headers: Any = None
-    ) -> Generator[Any, Any, object]:
-        nonlocal last_response
+    def dispatch_started(self, me: Process, request: Dispatch, steps: Steps) -> Steps:
+        from meshrt.process import ExitSignal, Reason, scheduler
+
+        method, target, body, headers = request
         incarnation = sim.running
-        name, caller = incarnation.name, machines.CALLERS.get((incarnation, me.number))
-        if caller is None or me in in_flight:
-            return (yield from real(me, router, method, target, body, headers))
+        name = incarnation.name
+        caller = machines.CALLERS.get((incarnation, me.number))
+        if caller is None or me in self._in_flight:
+            return (yield from steps)
         if scheduler.draining:
             raise ExitSignal(Reason("shutdown", "down"))
-        if drain not in scheduler.last_hooks:
-            scheduler.before_shutdown(drain)
+        if self._drain not in scheduler.last_hooks:
+            scheduler.before_shutdown(self._drain)
         head = (
             "".join(f"\r\n{field}: {value}" for field, value in headers.items()) if headers else ""
         )
         key = http_messages.key_line(head.encode(errors="replace"))
         text = http_messages.request_text(method, target, body, key)
         http_messages.record_message(text, caller, name)
-        in_flight[me] = ""
+        self._in_flight[me] = ""
         try:
-            response = yield from real(me, router, method, target, body, headers)
+            response = yield from steps
         finally:
-            route, last_response = in_flight.pop(me), sim.now
+            route = self._in_flight.pop(me)
+            self._last_response = sim.now
         if route:
             yield from boundaries.reach_in_process(me, f"before response {route}")
-        last_response = sim.now
+        self._last_response = sim.now
         text = http_messages.response_text(response.status, response.body)
         if (ms := http_messages.take_drop(incarnation)) is not None:
             answered = http_messages.request_text(method, target)
@@ -77,5 +78,9 @@ def _treat_as_request(module: Any) -> None:
         http_messages.record_message(text, name, caller)
         return response
 
-    real_request = patches.replace(module, "Request", request)
-    real = patches.replace(module, "dispatch_bytes", dispatch_bytes)
+
+@patches.each_copy("meshrt.web.http.test_client")
+def _install(_module: object) -> None:
+    from meshrt.web.http.test_client import INSTRUMENTS
+
+    INSTRUMENTS.append(_Server())

@@ -130,16 +130,15 @@ async def _resolve_seed(seed: str) -> list[str]:
 
 
 @patches.each_copy("meshrt.node.discovery_task")
-def _discover_machines(module: Any) -> None:
-    def configured_discovery(host: object, wire: Any) -> object:
-        _nodes.add(sim.running)
-        has_default_seed = settings.DISCOVERY_SEED.get() == _DEFAULT_SEED
-        # A program that chooses its own name with `Node.start` has not asked for the default seed.
-        if has_default_seed and wire.identity.name != settings.NODE_NAME.get():
-            return None
-        return real(host, wire)
+def _discover_machines(module: object) -> None:
+    from meshrt.node.discovery_task import SEED_FILTERS
 
-    real = patches.replace(module, "configured_discovery", configured_discovery)
+    def choose_seed(node: str, seed: str) -> str:
+        _nodes.add(sim.running)
+        # A program that chooses its own name with `Node.start` has not asked for the default seed.
+        return "" if seed == _DEFAULT_SEED and node != settings.NODE_NAME.get() else seed
+
+    SEED_FILTERS.append(choose_seed)
     patches.replace(module, "_resolve", _resolve_seed)
 
 

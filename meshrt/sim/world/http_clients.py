@@ -9,11 +9,11 @@ from __future__ import annotations
 import socket
 import ssl
 import sys
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from difflib import get_close_matches
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
@@ -22,7 +22,12 @@ from meshrt.sim.kernel import Incarnation, mesh_position, sim
 from meshrt.sim.results import Position
 from meshrt.sim.world import external, guard, network
 from meshrt.sim.world.http_messages import HttpSocket, request_text
-from meshrt.values import Err
+
+if TYPE_CHECKING:
+    from httpx2 import Response
+
+    from meshrt.web.client.instrument import Send
+    from meshrt.web.client.requests import Request
 
 # The method and the URL of the request that the current task is sending.
 _request: Final[ContextVar[str]] = ContextVar("request", default="")
@@ -160,13 +165,31 @@ class _PoolStream:
 
 
 class _Observer:
-    """The `ClientInstrument` that names the request of a task, and reaches its last boundary."""
+    """The `ClientInstrument` and `ClientObserver` of a machine."""
 
-    async def request_started(self, send: Callable[[Any], Awaitable[Any]], request: Any) -> Any:
+    async def request_started(self, send: Send, request: Request) -> Response:
         _request.set(request_text(request.method, request.url))
         response = await send(request)
         boundaries.reach(f"after request {response.request.method} {response.url.host}")
         return response
+
+    def stream_requested(self) -> None:
+        _positions[sim.running] = mesh_position(sys._getframe())
+
+    def operation_started(self) -> None:
+        _request.set("")
+
+    def operation_failed(self, error: str) -> None:
+        request = _request.get() or "an HTTP request"
+        sim.record(sim.running.name, "failure", f"{request} failed: {error}")
+
+
+@patches.each_copy("meshrt.web.client.instrument")
+def _install(_module: object) -> None:
+    from meshrt.web.client.instrument import INSTRUMENTS, OBSERVERS
+
+    INSTRUMENTS.append(_Observer())
+    OBSERVERS.append(_Observer())
 
 
 @patches.each_copy("meshrt.web.client.pool")
@@ -181,46 +204,9 @@ def _connect_pools_in_memory(pool: Any) -> None:
 
     patches.replace(httpcore2.TrioBackend, "connect_tcp", connect_tcp)
     patches.replace(pool, "shared_tls_context", lambda: ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
-    pool.INSTRUMENTS.append(_Observer())
     # All machines share these packages, which would log to the machine that imported them first.
     for package in ("httpx2", "httpcore2"):
         logging.getLogger(package).setLevel(logging.CRITICAL)
-
-
-def _record_failure(request: str, error: str) -> None:
-    sim.record(sim.running.name, "failure", f"{request or 'an HTTP request'} failed: {error}")
-
-
-@patches.each_copy("meshrt.web.client.exchange")
-def _trace_failed_requests(exchange: Any) -> None:
-    async def attempt(*arguments: object) -> object:
-        _request.set("")
-        outcome = await real(*arguments)
-        if isinstance(outcome, Err):
-            _record_failure(_request.get(), outcome._0)
-        return outcome
-
-    real = patches.replace(exchange, "attempt", attempt)
-
-
-@patches.each_copy("meshrt.web.client.streams")
-def _trace_failed_streams(streams: Any) -> None:
-    async def read(stream: Any) -> object:
-        piece = await real(stream)
-        if stream.failure:
-            _record_failure(_request.get(), stream.failure)
-        return piece
-
-    real = patches.replace(streams.Stream, "read", read)
-
-
-@patches.each_copy("meshrt.web.client.streams", "meshrt.web.websocket.client")
-def _remember_positions(module: Any) -> None:
-    def start(*arguments: object) -> object:
-        _positions[sim.running] = mesh_position(sys._getframe())
-        return real(*arguments)
-
-    real = patches.replace(module, "start", start)
 
 
 @patches.each_copy("meshrt.web.websocket.client")

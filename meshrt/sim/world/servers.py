@@ -1,10 +1,10 @@
-"""HTTP and WebSocket servers on the in-memory network, and tracing, which exports nothing."""
+"""HTTP and WebSocket servers on the in-memory network."""
 
 from __future__ import annotations
 
 import sys
 from types import SimpleNamespace
-from typing import Any
+from typing import Any, cast
 
 import trio
 
@@ -53,31 +53,25 @@ def _wait_in_tasks(module: Any) -> None:
 
 
 @patches.each_copy("meshrt.sockets.connection")
-def _observe_responses(module: Any) -> None:
-    # The socket itself would not see the response to a client that has disconnected.
-    def send(connection: Any, data: bytes) -> None:
-        if isinstance(connection.socket, HttpSocket):
-            connection.socket.before_response(data)
-        real(connection, data)
+def _observe_responses(_module: object) -> None:
+    from meshrt.sockets.connection import BEFORE_SEND, Connection
 
-    real = patches.replace(module.Connection, "send", send)
+    # The socket itself would not see the response to a client that has disconnected.
+    def observe(connection: Connection, data: bytes) -> None:
+        sock: object = connection.socket
+        if isinstance(sock, HttpSocket):
+            sock.before_response(data)
+
+    BEFORE_SEND.append(observe)
 
 
 @patches.each_copy("meshrt.web.http.connection")
-def _observe_routes(module: Any) -> None:
-    def request(head: Any, connection: Any, secure: bool) -> object:
-        connection.socket.route = route_of(head)
-        return real(head, connection, secure)
+def _observe_routes(_module: object) -> None:
+    from meshrt.sockets.connection import Connection
+    from meshrt.web.http.connection import ON_HEAD
+    from meshrt.web.http.request_parser import Head
 
-    real = patches.replace(module, "Request", request)
+    def observe(connection: Connection, head: Head) -> None:
+        cast(HttpSocket, connection.socket).route = route_of(head)
 
-
-@patches.each_copy("meshrt.system.tracing_switch")
-def _disable_tracing(module: Any) -> None:
-    patches.replace(module, "is_tracing", lambda: False)
-
-
-@patches.each_copy("meshrt.observe.timing")
-def _measure_no_lag(module: Any) -> None:
-    # The probe of the admin routes would wake each machine ten times in a virtual second.
-    patches.replace(module, "_schedule_probe", lambda _since, _cpu_time: None)
+    ON_HEAD.append(observe)

@@ -18,6 +18,7 @@ from meshrt.web.client import errors
 from meshrt.web.client.body import BodyReader
 from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import RequestError
+from meshrt.web.client.instrument import OBSERVERS
 from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
 from meshrt.web.headers import combine
@@ -66,14 +67,16 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
     """Return `Ok(await action())`, or `Err(message)` if the action fails or times out.
 
     The timeout is `ms` milliseconds. A negative value disables it."""
+    for observer in OBSERVERS:
+        observer.operation_started()
     if pool.is_closed:
-        return Err(errors.CLOSED)
+        return _failure(errors.CLOSED)
     if ms == 0:
-        return Err(errors.timed_out(ms))
+        return _failure(errors.timed_out(ms))
     try:
         with trio.move_on_after(ms / 1000 if ms > 0 else float("inf")):
             return Ok(await action())
-        return Err(errors.timed_out(ms))
+        return _failure(errors.timed_out(ms))
     except (
         httpx2.HTTPError,
         httpx2.InvalidURL,
@@ -84,7 +87,13 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         ImportError,
     ) as error:
         drop_tracebacks(error)
-        return Err(errors.CLOSED if pool.is_closed else errors.text_of(error))
+        return _failure(errors.CLOSED if pool.is_closed else errors.text_of(error))
+
+
+def _failure(error: str) -> Variant:
+    for observer in OBSERVERS:
+        observer.operation_failed(error)
+    return Err(error)
 
 
 async def _receive(pool: Pool, request: Request) -> HttpBytesResponse:

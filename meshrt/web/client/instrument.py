@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import Final, Protocol
+from typing import TYPE_CHECKING, Final, Protocol
 
-import httpx2
+# The WebSocket client imports this module, and does not need `httpx2`.
+if TYPE_CHECKING:
+    import httpx2
 
-from meshrt.web.client.requests import Request
+    from meshrt.web.client.requests import Request
 
-Send = Callable[[Request], Awaitable[httpx2.Response]]
+Send = Callable[["Request"], Awaitable["httpx2.Response"]]
 """A function that sends a request, and returns when the head of the last response has arrived."""
 
 
@@ -20,4 +22,18 @@ class ClientInstrument(Protocol):
         """Return the response of `send` to `request`, or to a copy with additional headers."""
 
 
+class ClientObserver(Protocol):
+    """A listener for the operations of the HTTP and WebSocket clients, such as the simulator."""
+
+    def stream_requested(self) -> None:
+        """Handle a call of the running process for which another task will connect."""
+
+    def operation_started(self) -> None:
+        """Handle the start of a request or a download in the current task."""
+
+    def operation_failed(self, error: str) -> None:
+        """Handle the failure of that operation, or of a read of its response."""
+
+
 INSTRUMENTS: Final[list[ClientInstrument]] = []
+OBSERVERS: Final[list[ClientObserver]] = []

@@ -29,6 +29,7 @@ from meshrt.web.client.body import BodyReader
 from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import INVALID_HANDLE, RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
+from meshrt.web.client.instrument import OBSERVERS
 from meshrt.web.client.requests import NUMBERS, Request
 
 _IS_TRACING = is_tracing()
@@ -105,6 +106,9 @@ class Stream:
                     self.failure = text_of(failure)
                     drop_tracebacks(failure)
                     self.outcome = Err(self.failure)
+        if self.failure:
+            for observer in OBSERVERS:
+                observer.operation_failed(self.failure)
         return "" if self._is_cancelled else piece
 
     async def _read_chunk(self) -> str | bytes:
@@ -148,6 +152,8 @@ def start(
     That process finally calls `on_done` with the `outcome` of the stream. Returns a handle for
     `cancel` when the response begins, or 0 if no response arrives.
     """
+    for observer in OBSERVERS:
+        observer.stream_requested()
     stream = Stream(me, is_binary)
     process = spawn(_run, stream, request, function, on_done)
     process.at_exit(stream.on_exit)

@@ -22,7 +22,7 @@ from meshrt.sockets.connection import CHUNK, STALLED, Connection
 from meshrt.sockets.reactor import NEVER, READ
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
-from meshrt.web.http.request_parser import BODY, CHUNKED, HttpError, Request
+from meshrt.web.http.request_parser import BODY, CHUNKED, Head, HttpError, Request
 from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.response_writer import failure_response, plain, protocol_error_response, render
 
@@ -50,6 +50,9 @@ _GENERATOR: Final = types.GeneratorType
 # request body.
 _SENT: Final = object()
 _MORE: Final = object()
+
+ON_HEAD: Final[list[Callable[[Connection, Head], None]]] = []
+"""Hooks that see the head of each request, once it has been parsed and routed."""
 
 
 class Server:
@@ -249,6 +252,9 @@ class HttpConnection(Connection):
                 return None
             self._begun = False
             head, end = parsed_head
+            if ON_HEAD:
+                for hook in ON_HEAD:
+                    hook(self, head)
             request = Request(head, self, self.server.secure)
             length = head.length
             if not length:

@@ -3,20 +3,44 @@
 from __future__ import annotations
 
 from collections.abc import Generator
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
 
 from meshrt.process.core.suspending import call
 from meshrt.values import Map, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.headers import combine
-from meshrt.web.http.request_parser import BadRequest, HttpError, Request, RequestParser
+from meshrt.web.http.request_parser import BadRequest, Head, HttpError, Request, RequestParser
 from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.response_writer import SWITCHING, rejection, render
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
+
+Steps = Generator[Any, Any, HttpBytesResponse]
+
+
+class Dispatch(NamedTuple):
+    """The request of one call of `dispatch_bytes`."""
+
+    method: str
+    target: str
+    body: bytes
+    headers: Map | None
+
+
+class DispatchInstrument(Protocol):
+    """A listener, such as the simulator."""
+
+    def dispatch_started(self, me: Process, request: Dispatch, steps: Steps) -> Steps:
+        """Return `steps`, or a generator that delegates to it."""
+
+    def request_routed(self, me: Process, head: Head) -> None:
+        """Handle a valid request before its handler runs."""
+
+
+INSTRUMENTS: Final[list[DispatchInstrument]] = []
 
 
 class _Recorder:
@@ -62,14 +86,24 @@ def dispatch(
         raise Panic("HTTP.dispatch: the response is not UTF-8. Use HTTP.dispatch_bytes") from None
 
 
-@preemptible_in_callback
 def dispatch_bytes(
     me: Process, router: Router, method: str, target: str, body: bytes, headers: Map | None = None
-) -> Generator[Any, Any, HttpBytesResponse]:
+) -> Steps:
     """Return the response that a client would receive, without `Date` so that it is repeatable.
 
     Panics if the request is malformed, if the handler panics, or if the response cannot be sent.
     """
+    request = Dispatch(method, target, body, headers)
+    steps = _serve(me, router, *request)
+    for instrument in INSTRUMENTS:
+        steps = instrument.dispatch_started(me, request, steps)
+    return steps
+
+
+@preemptible_in_callback
+def _serve(
+    me: Process, router: Router, method: str, target: str, body: bytes, headers: Map | None
+) -> Steps:
     fields = {"Host": "localhost", **dict(headers.items() if headers is not None else ())}
     lines = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
     head = f"{method} {target} HTTP/1.1\r\n{lines}\r\n"
@@ -82,6 +116,8 @@ def dispatch_bytes(
     if read is None:
         raise Panic(f"HTTP.dispatch: {method} {target} is not a valid request")
     request_head, _ = read
+    for instrument in INSTRUMENTS:
+        instrument.request_routed(me, request_head)
     # A response to an HTTP/1.0 client is never chunked.
     request_head.old = True
     recorder: Any = _Recorder(body)

@@ -37,6 +37,7 @@ from meshrt.system.tracebacks import drop_tracebacks
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client import errors
+from meshrt.web.client.instrument import OBSERVERS
 from meshrt.web.websocket import rooms, shutdown
 from meshrt.web.websocket.backpressure import PEER_TIMEOUT, SLOW_PEER, Backlog, report_slow_peer
 from meshrt.web.websocket.connection import PING_INTERVAL, close_reason, message_loop, parameters
@@ -313,6 +314,8 @@ def start(
     options: Options,
 ) -> Generator[Any, Any, Variant]:
     """Connect to a server. Return `Ok(connection ID)` or `Err(message)`."""
+    for observer in OBSERVERS:
+        observer.stream_requested()
     link = OutboundConnection(me, on_message, on_close, options)
     scheduler.nursery.start_soon(link.run, url)
     me.awaiting = link
