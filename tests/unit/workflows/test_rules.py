@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
@@ -12,7 +12,7 @@ from meshrt.entities.admin.verification import StoredEntity
 from meshrt.entities.rules.serialization import encode_term
 from meshrt.store.interface import JournalRow
 from meshrt.workflows.admin import integrity
-from meshrt.workflows.rules import lifecycle, limits
+from meshrt.workflows.rules import limits
 from meshrt.workflows.rules import record as states
 from meshrt.workflows.rules.commands import (
     PROCEED,
@@ -22,16 +22,15 @@ from meshrt.workflows.rules.commands import (
     Begin,
     Finish,
     Note,
-    Progress,
     Refuse,
     Wait,
 )
 from meshrt.workflows.rules.journal import Operation
-from meshrt.workflows.rules.lifecycle import Lifecycle
 from meshrt.workflows.rules.limits import Limiter, Waiter
 from meshrt.workflows.rules.record import ISOLATED, READY, SUSPECT, Address, PageRange
-from meshrt.workflows.rules.requests import Notify, NotifyPage, Request, StartRun
+from meshrt.workflows.rules.requests import Notify, NotifyPage
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
+from tests.unit.workflows.owner import Owner
 
 A, B = Lane("a", READY), Lane("b", READY)
 
@@ -154,58 +153,6 @@ def test_renewed_permit_goes_before_the_queue() -> None:
     queue.fill(100, 1, 0)
     queue.apply(Limiter.renew, "0", Waiter("again", "type", "0"))
     assert queue.granted == ["0", "again"]
-
-
-class Owner:
-    """A `lifecycle.Context` for the member 1, which has a slot unless it `is_full`."""
-
-    address = Address("type", "id")
-    now, member, node, retention = 0, 1, "first", 1000
-    may_compensate = False
-
-    def __init__(self, hosts: Sequence[int] = (1,)) -> None:
-        self._hosts = hosts
-        self.lanes: list[str] = []
-        self.rows: list[bytes] = []
-        self.released: list[bytes] = []
-        self.casts: list[Request[None]] = []
-        self.is_full = self.is_deleted = False
-        self.record = lifecycle.start(self, None, StartRun("()", "()", b"\x90"), "")
-        self.rules = Lifecycle(self.record, self)
-
-    def hosts(self) -> Sequence[int]:
-        return self._hosts
-
-    def new_uid(self) -> str:
-        return "uid"
-
-    def admit(self, lane: str) -> int:
-        self.lanes.append(lane)
-        return 0 if self.is_full else len(self.lanes)
-
-    def cast(self, address: Address, request: Request[None]) -> None:
-        self.casts.append(request)
-
-    def append(self, stream: str, position: int, data: bytes) -> None:
-        self.rows.append(data)
-
-    def trim(self, stream: str, before: int) -> None:
-        pass
-
-    def delete(self) -> None:
-        self.is_deleted = True
-
-    def release_request(self, type: str, key: bytes, id: bytes) -> None:
-        self.released.append(id)
-
-    def set_timer(self, ms: int | None) -> None:
-        self.timer = ms
-
-    def progress(self, *entries: bytes) -> Progress:
-        return Progress(self.record.member, self.record.attempt, self.record.position, entries)
-
-    def begin(self, progress: Progress) -> str:
-        return self.rules.advance(progress, Begin(Operation("step", "a")))
 
 
 def test_superseded_attempt_cannot_append() -> None:
