@@ -8,9 +8,10 @@ from typing import Any
 
 import pytest
 
+from meshrt.store.queries import run_index
 from meshrt.values import Err, Ok
 from meshrt.values.structs.workflows import Run
-from meshrt.workflows import api, queries
+from meshrt.workflows import api
 from meshrt.workflows.registry import TailCall
 from tests.unit.workflows.program import (
     CANCELLED,
@@ -163,7 +164,7 @@ def test_forced_cancellation_lets_a_step_finish_and_compensates_nothing(program:
 def test_cancellation_reaches_all_children_and_no_other_run(
     program: Program, stop: Callable[[RunHandle], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(queries, "PAGE_SIZE", 2)
+    monkeypatch.setattr(run_index, "PAGE_SIZE", 2)
     child = program.workflow(receive, name="child")
     program.start(child, "d")
     run = program.run(lambda: [start(id_, child) for id_ in "abcd"], program.step("pay"), receive)

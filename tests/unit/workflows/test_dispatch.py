@@ -8,8 +8,8 @@ import pytest
 
 from meshrt.entities import runtime
 from meshrt.process.core.quiescence import begin_work
+from meshrt.store.queries import run_index
 from meshrt.values import Ok
-from meshrt.workflows import queries
 from meshrt.workflows.registry import Failover
 from tests.unit.workflows.program import (
     HOUR,
@@ -28,7 +28,7 @@ def one_slot(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_backlog_of_several_pages_runs_in_order(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(queries, "PAGE_SIZE", 2)
+    monkeypatch.setattr(run_index, "PAGE_SIZE", 2)
     pay = program.step("pay", is_slow=True)
     flow = program.workflow(pay)
     for id_ in "fedcba":
