@@ -48,7 +48,7 @@ TIMEOUT: Final = CALL_TIMEOUT / 1000
 # The seconds after which a long poll is renewed, so that a caller that has exited is forgotten.
 _POLL_TIME: Final = 60.0
 
-_LONG_POLLS: Final = (AwaitResult, AwaitCancellation)
+_LONG_POLLS: Final = (AwaitResult.TAG, AwaitCancellation.TAG)
 
 ROUND_TRIP: Final = 1.0
 """The seconds that a short `await` still allows for one round trip."""
@@ -109,8 +109,8 @@ def send(
         call.set_origin(origin)
     elif seconds == TIMEOUT:
         call.default_timeout = TIMEOUT
-    call.is_repeatable = not isinstance(request, SignalRun) or id is not None
-    call.is_long_poll = isinstance(request, _LONG_POLLS)
+    call.is_repeatable = request.TAG != SignalRun.TAG or id is not None
+    call.is_long_poll = request.TAG in _LONG_POLLS
     yield from driver.call(me, call)
     if call.status != protocol.OK:
         assert call.status is not None
@@ -149,7 +149,7 @@ def deliver(
     me: Process, driver: Driver, address: Address, request: Request[T]
 ) -> Generator[Any, Any, T]:
     """Send an idempotent request until it has a reply, and return that. Raises `Stopped`."""
-    seconds = _POLL_TIME if isinstance(request, _LONG_POLLS) else inf
+    seconds = _POLL_TIME if request.TAG in _LONG_POLLS else inf
     return persistently(me, driver, partial(send, me, driver, address, request, seconds))
 
 

@@ -31,12 +31,13 @@ from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
 from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import (
     BLOCKED,
+    RUNNING,
     SETTLED,
     STATE_TYPE,
     Address,
     LaneState,
     Record,
-    is_running,
+    has_state,
     short_name,
 )
 from meshrt.workflows.rules.slots import Lane, Slot
@@ -252,7 +253,7 @@ def _await(turn: _Turn, _request: requests.AwaitResult) -> Term:
 
 
 def _is_settled(state: Term | None, _request: object) -> bool:
-    return not state or Record.from_term(state).state in SETTLED
+    return not state or has_state(SETTLED, state)
 
 
 # Requests of executors.
@@ -376,7 +377,7 @@ def host(workflow: Workflow) -> EntityType:
         workflow.type, lambda _me, _key: (), key_type="String", state_type=STATE_TYPE
     )
     # A run that waits must not use memory.
-    records.stays_active = is_running
+    records.stays_active = partial(has_state, (RUNNING,))
     for tag, handler in _HANDLERS.items():
         records.call(tag, handler, inline=True, guard=_GUARDS.get(tag))
     records.cast(requests.NotifyPage.TAG, _notify_page, suspends=True)

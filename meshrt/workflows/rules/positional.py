@@ -40,9 +40,10 @@ class Positional:
 
     TAG: ClassVar[str]
     _NAMES: ClassVar[tuple[str, ...]]
+    _COUNT: ClassVar[int]
     _REQUIRED: ClassVar[int]
-    # The position, the name and the class of each field with parts, and whether it is a list.
-    _PARTS: ClassVar[list[tuple[int, str, Any, bool]]]
+    # The position and the class of each field with parts, and whether it is a list.
+    _PARTS: ClassVar[list[tuple[int, Any, bool]]]
 
     unknown_fields: Term = field(default=(), kw_only=True)
 
@@ -54,10 +55,11 @@ class Positional:
             dataclass(eq=False, repr=False)(cls)
         cls.TAG = tag
         cls._NAMES = tuple(annotations)
-        cls._REQUIRED = len(annotations) if required is None else required
+        cls._COUNT = len(annotations)
+        cls._REQUIRED = cls._COUNT if required is None else required
         cls._PARTS = [
-            (position, name, part, isinstance(annotation, GenericAlias))
-            for position, (name, annotation) in enumerate(annotations.items())
+            (position, part, isinstance(annotation, GenericAlias))
+            for position, annotation in enumerate(annotations.values())
             for part in getattr(annotation, "__args__", [annotation])
             if hasattr(part, "_fields")
         ]
@@ -65,22 +67,24 @@ class Positional:
     @classmethod
     def from_term(cls, term: object) -> Self:
         """Invert `to_term`. Raises `TypeError` if a tuple is missing or too short."""
-        if not isinstance(term, tuple) or len(term) < cls._REQUIRED:
+        if type(term) is not tuple or (size := len(term)) < cls._REQUIRED:
             raise TypeError(f"the term lacks the fields of `{cls.__name__}`")
-        self = object.__new__(cls)
-        values = self.__dict__ = dict(zip(cls._NAMES, term, strict=False))
-        self.unknown_fields = term[len(values) :]
-        for _, name, part, is_list in cls._PARTS:
-            if value := values.get(name):
-                values[name] = decode_parts(part, value) if is_list else decode_part(part, value)
+        values = [*term[: cls._COUNT]]
+        for position, part, is_list in cls._PARTS:
+            if position >= size:
+                break
+            if value := values[position]:
+                values[position] = (decode_parts if is_list else decode_part)(part, value)
             elif not is_list:
-                values[name] = None
+                values[position] = None
+        self = cls(*values)
+        self.unknown_fields = term[cls._COUNT :]
         return self
 
     def to_term(self) -> Term:
         """Return the values of the fields, followed by the unknown ones."""
         values: list[Any] = [*map(self.__getattribute__, self._NAMES), *self.unknown_fields]
-        for position, _, _, is_list in self._PARTS:
+        for position, _, is_list in self._PARTS:
             if value := values[position]:
                 values[position] = encode_parts(value) if is_list else encode_part(value)
             else:

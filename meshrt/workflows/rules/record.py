@@ -6,6 +6,7 @@ grows with the run is therefore in rows of its own: the arguments, the journal a
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
 from meshrt.entities.rules.placement import WORKFLOW_PREFIX
@@ -234,9 +235,9 @@ class Record(Positional, required=36):
 _STATE_POSITION: Final = Record._NAMES.index("state")
 
 
-def is_running(state: Term) -> bool:
-    """Return whether an entity's state is that of a `RUNNING` run, without decoding all of it."""
-    return bool(state) and state[_STATE_POSITION] == RUNNING
+def has_state(states: tuple[State, ...], term: Term) -> bool:
+    """Return whether an encoded run exists and has one of `states`, without decoding all of it."""
+    return bool(term) and term[_STATE_POSITION] in states
 
 
 def is_clustered_work(type: str) -> bool:
@@ -244,6 +245,7 @@ def is_clustered_work(type: str) -> bool:
     return type.startswith(TYPE_PREFIX + INTERNAL_PREFIX)
 
 
+@lru_cache(1024)
 def short_name(name: str) -> str:
     """Return the name of a step, a workflow or a workflow's entity type in metrics and commands."""
     return name.removeprefix(TYPE_PREFIX).removeprefix("Main.")
