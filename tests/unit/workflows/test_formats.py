@@ -1,0 +1,279 @@
+"""The bytes of states and requests, and the fields that a later release appends to them."""
+
+from __future__ import annotations
+
+import tomllib
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, get_args
+from unittest.mock import Mock
+
+import pytest
+
+from meshrt.entities import runtime
+from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
+from meshrt.values import Ok, Some
+from meshrt.workflows import client
+from meshrt.workflows.rules import commands, limits, requests, schedule
+from meshrt.workflows.rules.journal import Entry, Operation
+from meshrt.workflows.rules.lifecycle import Lifecycle
+from meshrt.workflows.rules.limits import LimiterState, Waiter
+from meshrt.workflows.rules.positional import Positional, Term
+from meshrt.workflows.rules.record import Address, PageRange, Parent, Record, SignalCount
+from meshrt.workflows.rules.schedule import Gap, Schedule
+from tests.unit.workflows.program import HOUR, Program, receive
+
+GOLDEN = {
+    name: bytes.fromhex(text)
+    for name, text in tomllib.loads(Path(__file__).with_name("formats.toml").read_text()).items()
+}
+LATER = "later"
+
+# Keywords make a change in the order of the fields visible.
+RUN = Address(type="type", id="id")
+PARENT = Parent(type="type", id="parent", uid="uid", base=1)
+STEP = Operation(kind="step", name="pay", types="()", digest=b"d")
+WAITER = Waiter(ticket="ticket", type="type", id="id")
+NEW_RECORD = Record(
+    uid="u", parameters="(Int)", result_type="Bool", digest=b"d", parent=None, trace="t", created=1
+)
+RECORD = replace(
+    NEW_RECORD,
+    parent=PARENT,
+    state="waiting",
+    since=2,
+    member=3,
+    node="n",
+    attempt=4,
+    base=5,
+    position=6,
+    operation=STEP,
+    reached=7,
+    due=8,
+    is_protected=True,
+    failures=9,
+    crashes=10,
+    error="e",
+    limiter="l",
+    ticket=11,
+    is_granted=True,
+    signals=(SignalCount(name="go", unread=2),),
+    signal_count=12,
+    watchers=(RUN,),
+    cancellation=1,
+    has_children=True,
+    refused=(13,),
+    result=b"r",
+    input=b"i",
+    first_compensation=14,
+    watcher_pages=PageRange(start=15, stop=16),
+)
+VALUES = {
+    "new record": NEW_RECORD,
+    "record": RECORD,
+    "compensating record": replace(RECORD, is_compensating=True),
+    "new limiter": LimiterState(),
+    "limiter": LimiterState(
+        concurrency=1,
+        rate=2,
+        starting=(Waiter("a", *RUN),),
+        running=(Waiter("b", *RUN),),
+        expiries=(9,),
+        front=(Waiter("c", *RUN),),
+        back=(Waiter("d", *RUN),),
+        first_page=3,
+        next_page=4,
+        is_refilling=True,
+        timer=5,
+        granted_at=6,
+    ),
+    "schedule": Schedule(
+        covered=2 * HOUR, cron="0 * * * *", zone="UTC", gaps=(Gap(start=0, end=2 * HOUR),)
+    ),
+    "reply": commands.AdvanceReply(
+        verdict="proceed", reached=1, failures=2, crashes=3, error="e", trace="t"
+    ),
+}
+PROGRESS = commands.Progress(
+    member=1,
+    attempt=2,
+    position=3,
+    entries=(b"e",),
+    signal=commands.ReceivedSignal(name="go", position=4),
+    request=commands.AnsweredRequest(type="type", key=b"k", id=b"i"),
+    has_compensations=True,
+)
+MESSAGES = [
+    requests.StartRun(parameters="(Int)", result_type="Bool", arguments=b"a", parent=PARENT),
+    requests.SignalRun(name="go", data=b"v"),
+    requests.CancelRun(is_forced=True, parent_uid="uid"),
+    requests.ResumeRun(),
+    requests.ReadStatus(),
+    requests.ReadResult(),
+    requests.AwaitResult(),
+    requests.Claim(member=1, node="n", attempt=2),
+    requests.Lose(member=1, is_alone=True),
+    requests.AwaitCancellation(),
+    requests.Wake(),
+    requests.Grant(step="pay", ticket="ticket"),
+    requests.Subscribe(RUN),
+    requests.Notify(),
+    requests.NotifyPage(1),
+    requests.Disown(uid="uid", base=1, child=RUN, child_uid="c"),
+    requests.Expire("uid"),
+    requests.ForgetCrashes(),
+    limits.Acquire(waiter=WAITER, concurrency=1, rate=2),
+    limits.Renew(ticket="old", waiter=WAITER),
+    limits.Start(ticket="ticket", concurrency=1, rate=2),
+    limits.Release("ticket"),
+    limits.Refill(1),
+    limits.Tick(),
+    schedule.Fire(parameters="(Int)", result_type="Bool", cron="c", zone="UTC", age=1),
+    commands.Begin(operation=STEP, concurrency=1, rate=2, is_interruptible=True),
+    commands.Wait(operation=STEP, ms=1, target=RUN),
+    commands.Retry(error="e", ms=1),
+    commands.Release(),
+    commands.Note("e"),
+    commands.CancelChildren((RUN,)),
+    commands.Fail("e"),
+    commands.Refuse("e"),
+    commands.Restart(b"a"),
+    commands.Finish(None),
+]
+
+
+def name_of(message: Positional) -> str:
+    return f"{type(message).__module__.rpartition('.')[2]} {message.TAG}"
+
+
+def stored(value: Positional) -> Term:
+    return value.to_state() if isinstance(value, Record) else value.to_term()
+
+
+def later(value: Any) -> Any:
+    """Return the term of a later release, which has appended a field to each class."""
+    if isinstance(value, commands.Advance):
+        return later(value.progress), value.command.TAG, later(value.command), LATER
+    if isinstance(value, Schedule):
+        return value.covered, value.cron, value.zone, *later(value.gaps), LATER
+    if isinstance(value, Positional):
+        pairs = zip(value._NAMES, value.to_term(), strict=False)
+        return *(term and later(getattr(value, name)) for name, term in pairs), LATER
+    if type(value) is tuple:
+        return tuple(map(later, value))
+    return (*value, LATER) if isinstance(value, tuple) else value
+
+
+@pytest.mark.parametrize("name", VALUES)
+def test_value_keeps_its_bytes(name: str) -> None:
+    value = VALUES[name]
+    assert encode_term(stored(value)) == GOLDEN[name]
+    assert value.from_term(decode_term(GOLDEN[name])) == value
+
+
+@pytest.mark.parametrize("name", VALUES)
+def test_later_fields_are_written_back_and_do_not_affect_equality(name: str) -> None:
+    value = VALUES[name]
+    decoded = value.from_term(later(value))
+    assert decoded == value
+    assert stored(replace(decoded)) == later(value)
+
+
+@pytest.mark.parametrize("message", MESSAGES, ids=name_of)
+def test_request_keeps_its_bytes_and_may_have_later_fields(message: Any) -> None:
+    is_command = isinstance(message, commands.Command)
+    request = commands.Advance(PROGRESS, message) if is_command else message
+    data = GOLDEN[name_of(message)]
+    assert client.message_to(RUN, request).arguments == data
+    assert request.from_term(*decode_term(data)) == request
+    assert request.from_term(later(request)) == request
+
+
+def test_each_request_and_command_has_golden_bytes(program: Program) -> None:
+    run = program.run(int)
+    names = {f"commands {cls.TAG}" for cls in get_args(commands.Command)}
+    for module, type_ in (("requests", run.address.type), ("limits", limits.TYPE)):
+        names |= {f"{module} {tag}" for tag in runtime.TYPES[type_].handlers}
+    assert names - set(map(name_of, MESSAGES)) == {"requests advance"}
+
+
+def test_entry_keeps_its_bytes_and_may_have_later_fields() -> None:
+    entry = Entry(STEP, outcome="failed", data=b"v", started=1, finished=2, attempts=3, error="e")
+    assert entry.encode() == GOLDEN["entry"]
+    fields = decode_term(GOLDEN["entry"])
+    assert Entry.decode(encode_term((*fields, LATER))) == entry
+    with pytest.raises(UnreadableState):
+        Entry.decode(encode_term(fields[:-1]))
+
+
+def test_values_differ_in_any_known_field_and_in_their_class() -> None:
+    assert replace(RECORD, watcher_pages=None) != RECORD
+    assert commands.Fail("e") != commands.Refuse("e")
+
+
+@pytest.mark.parametrize(
+    "state",
+    [7, "x" * 37, NEW_RECORD.to_state()[:-1], replace(RECORD, parent=("type",)).to_state()],
+    ids=["number", "string", "short record", "short parent"],
+)
+def test_record_without_its_fields_is_unreadable(state: object) -> None:
+    with pytest.raises(UnreadableState, match="it is not the record of a run"):
+        Record.from_stored(state)
+
+
+@pytest.mark.parametrize("message", MESSAGES[:3], ids=name_of)
+def test_operators_can_read_a_stored_request_with_later_fields(message: Positional) -> None:
+    assert requests.decode_change(message.TAG, encode_term((later(message),))) == message
+    assert requests.decode_change(message.TAG, encode_term(((),))) is None
+
+
+def test_changed_parts_of_a_record_keep_their_later_fields() -> None:
+    record = Record.from_term(later(replace(RECORD, state="running")))
+    context = Mock(now=0, address=RUN)
+    rules = Lifecycle(record, context)
+    rules.signal("go", b"")
+    rules.subscribe(RUN)
+    rules.subscribe(long := Address("type", "x" * 60_000))
+    context.append.assert_called_with("u/watchers", 16, encode_term((later(RUN), long)))
+    rules.notify_page([], 17)
+    for command in (commands.Begin(STEP), commands.Fail("e")):
+        rules.advance(commands.Progress(record.member, record.attempt, record.position), command)
+    assert record.operation == STEP._replace(digest=b"")
+    assert (record.signals, record.watcher_pages) == ((("go", 3),), (16, 17))
+    assert record.to_state() == later(record)
+
+
+def test_changed_schedule_keeps_its_later_fields() -> None:
+    before = Schedule.from_term(later(Schedule(9 * HOUR, "0 * * * *", "UTC", (Gap(0, 9 * HOUR),))))
+    after = schedule.decide(before, "0 * * * *", "UTC", 0, 5 * HOUR).state
+    assert after.gaps == ((0, 5 * HOUR), (5 * HOUR, 9 * HOUR))
+    assert after.to_term() == later(after)
+
+
+def test_runs_and_limiters_of_a_later_release_continue_with_their_fields(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def states(type_: str) -> list[Any]:
+        sql = "SELECT state FROM _mesh_store_states WHERE type = ?"
+        return [*map(decode_term, program.sql(sql, type_))]
+
+    monkeypatch.setattr(limits, "PAGE_SIZE", 2)
+    step = program.step("pay", is_slow=True, concurrency=1)
+    workflow = program.workflow(step, receive)
+    with monkeypatch.context() as patch:
+        for cls in (Record, LimiterState):
+            patch.setattr(
+                cls, "to_term", lambda self: (*Positional.to_term(self)[: self._COUNT], LATER)
+            )
+        patch.setattr(limits.Acquire, "to_term", lambda self: (later(self.waiter), 1, 0, LATER))
+        runs = [program.start(workflow, id_) for id_ in "abcde"]
+    assert program.sql("SELECT data FROM _mesh_store_journal WHERE type = ?", limits.TYPE)
+    for run in runs:
+        (state,) = states(limits.TYPE)
+        limiter = LimiterState.from_term(state)
+        assert [holder.id for holder in limiter.running] == [run.run.id]
+        assert state == later(limiter)
+        step.finish()
+        run.signal(7)
+        assert run.result == Ok(Some(7))
+    assert [state[-2:] for state in states(workflow.type)] == [((), LATER)] * len(runs)
