@@ -18,14 +18,14 @@ from meshrt.continuity.event_log import log_event
 from meshrt.continuity.record import LOST, NO_CONNECTION, RUNNING, Record
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import UNAVAILABLE
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import current_turn, defer_effect
 from meshrt.entities.runtime import current_driver
 from meshrt.process.core.run_state import per_run
 from meshrt.store.interface import Message
+from meshrt.store.shards import shard_of
 from meshrt.system.settings import CLUSTER_RETENTION_MS
+from meshrt.terms.stored import encode_term
 from meshrt.values import entity_error
 from meshrt.workflows import client
 from meshrt.workflows.rules.positional import Term

@@ -18,7 +18,6 @@ from meshrt.continuity.entity import RUN_TYPES, Records, Settle, workflow_name
 from meshrt.continuity.record import NO_CONNECTION
 from meshrt.crash.report import check_end
 from meshrt.entities.lease_driver import LOST
-from meshrt.entities.rules.serialization import decode_term
 from meshrt.entities.rules.turn import current_turn
 from meshrt.entities.runtime import TYPES
 from meshrt.node.remote_pid import text_to_wire
@@ -31,6 +30,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.system.settings import CLUSTER_DRAIN_MS
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.terms.stored import decode_term
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.workflows import client
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT

@@ -22,18 +22,8 @@ from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.gateway import stored_keys
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import CallFields
-from meshrt.entities.rules.serialization import UnreadableState, decode_term, unknown_fields_of
-from meshrt.entities.rules.source_names import SOURCE_NAMES, handler_title
-from meshrt.entities.rules.turn import (
-    RUNNING,
-    Behaviour,
-    Handler,
-    current_turn,
-    encode_name,
-    serialize,
-)
+from meshrt.entities.rules.turn import RUNNING, Behaviour, Handler, current_turn, encode_name
 from meshrt.entities.runtime import TYPES, current_driver, register
 from meshrt.node.client.current import Client, current_client, exchange
 from meshrt.node.client.requests import Delivery, Request
@@ -41,6 +31,7 @@ from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.schema.registry import call_schema_text
+from meshrt.schema.source_names import SOURCE_NAMES, handler_title
 from meshrt.store.interface import (
     Key,
     Message,
@@ -48,7 +39,9 @@ from meshrt.store.interface import (
     decode_key,
     encode_key,
 )
+from meshrt.store.shards import shard_of
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.terms.stored import UnreadableState, decode_term, serialize, unknown_fields_of
 from meshrt.values import Some
 from meshrt.values.collections.list import List
 from meshrt.values.panic import NoStorePanic, Panic

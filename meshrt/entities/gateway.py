@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call, ClientOrigin
-from meshrt.entities.rules.placement import shard_name
 from meshrt.entities.rules.protocol import CallFields
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.runtime import TYPES, current_driver
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
 from meshrt.store.interface import Store, StoreUnavailable
+from meshrt.store.shards import shard_name
+from meshrt.terms.stored import encode_term
 from meshrt.values.collections.list import List
 from meshrt.values.panic import Panic
 

@@ -8,8 +8,8 @@ from typing import Final
 
 from meshrt.entities.rules.batch import Batch
 from meshrt.entities.rules.host import Host
-from meshrt.entities.rules.placement import shards_of
 from meshrt.observe import runtime_metrics as metrics
+from meshrt.store.shards import shards_of
 
 _OPERATIONS: Final = (
     "open",

@@ -20,7 +20,6 @@ from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.instrument import INSTRUMENTS, EntityInstrument, Steps
 from meshrt.entities.rules.protocol import Item, Request
-from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Cast, Turn
 from meshrt.observe.tracing.spans import (
     CLIENT,
@@ -35,6 +34,7 @@ from meshrt.observe.tracing.spans import (
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.schema.source_names import handler_title
 from meshrt.store.interface import Message
 from meshrt.values.preemption_marks import preemptible_in_callback
 

@@ -9,10 +9,10 @@ from typing import Any, Final
 from meshrt.calendar.civil import LAST
 from meshrt.entities import runtime
 from meshrt.entities.driver import Driver
-from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import RUNNING
 from meshrt.process.core.process import Process
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.schema.source_names import handler_title
 from meshrt.store.opening import MemoryStore
 from meshrt.system.wall_clock import wall_clock
 from meshrt.values.panic import Panic

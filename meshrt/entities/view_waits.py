@@ -14,8 +14,8 @@ import trio
 
 from meshrt.entities import runtime
 from meshrt.entities.admin.views import NOT_HOSTED, ViewStatus, view_status
-from meshrt.entities.rules.source_names import type_title
 from meshrt.entities.rules.turn import Behaviour, enclosing_turn
+from meshrt.schema.source_names import type_title
 from meshrt.store.interface import StoreError
 from meshrt.store.pools import ViewVersion, may_lack_view, read_views
 from meshrt.store.queries.view_catalogue import version_of

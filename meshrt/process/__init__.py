@@ -9,6 +9,7 @@ compiled code. Trio is imported when a program runs, not when this package is im
     groups             the members of process groups on this node
     lifecycle          start-up, signal handling, shutdown and the exit status of a program
     shutdown_deadline  exits a program whose shutdown is stuck
+    offline            runs a program's code in a command, without a scheduler
     cluster_functions  the registry of `@cluster` functions and clustered routes
 """
 

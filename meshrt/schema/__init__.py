@@ -1,6 +1,7 @@
 """The schemas of builds and their comparison. This package performs no I/O.
 
 registry     the schemas that the modules of the running program define
+source_names the names of entity types, handlers and workflows in messages
 model        a schema as plain data
 json_form    the conversion of that data to and from JSON
 evidence     descriptions of the stored data that a change endangers

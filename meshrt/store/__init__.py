@@ -1,6 +1,8 @@
 """The store of entities, leases and workflows. It has all of their SQL.
 
 interface    the operations of a member, their records and the errors
+shards       the shard of a key
+checksums    detection of damaged rows
 schema       the tables and indexes, and their migrations
 statements   statements, their parameters and their untyped rows
 view_tables  the SQL for the table of a view, and the interface of a database's own part
@@ -10,6 +12,7 @@ bulk         long transactions, and the format of an export
 sqlite       everything that is specific to SQLite
 postgres     everything that is specific to PostgreSQL
 opening      selection of the store by `MESH_STORE`
+pace         the sizes of an operator's statements, and the pauses between them
 pools        read-only pools for a program's own queries
 transfer     snapshots, export and import
 

@@ -130,10 +130,10 @@ class StateRow(NamedTuple):
     Attributes:
         shard: The name of the claim that covers the entity.
         state_type: The Mesh type of the state, as the compiler prints it.
-        state: The result of `serialization.encode_state`, or None in a tombstone. A tombstone is
+        state: The result of `terms.stored.encode_state`, or None in a tombstone. A tombstone is
             the row of an entity that has no state but still has replies.
         replies: The replies that deduplicate retries.
-        checksum: See `meshrt.entities.rules.checksums`. The store does not verify it.
+        checksum: See `meshrt.store.checksums`. The store does not verify it.
     """
 
     type: str
@@ -159,7 +159,7 @@ class Message(NamedTuple):
         timer: The timer's name in UTF-8, or None.
         handler: The name of the cast handler.
         signature: The handler's parameter types, as the compiler prints them.
-        arguments: The result of `serialization.encode_term` for the tuple of arguments.
+        arguments: The result of `terms.stored.encode_term` for the tuple of arguments.
         attempts: The number of failed deliveries.
         checksum: As in `StateRow`.
         sent: The time at which the message was committed.

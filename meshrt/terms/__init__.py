@@ -2,4 +2,6 @@
 
 primitives  the types that terms share with the messages of the wire protocol
 codec       the encoder and the decoder
+stored      the codec for the store, which rejects pids
+digest      comparison of serialized values across builds
 """

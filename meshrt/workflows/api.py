@@ -14,7 +14,7 @@ from typing import Any, NoReturn
 
 from meshrt import log
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.turn import RUNNING, encode_name, serialize
+from meshrt.entities.rules.turn import RUNNING, encode_name
 from meshrt.entities.runtime import current_driver
 from meshrt.node.client.current import Client, current_client
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
@@ -23,6 +23,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store.interface import encode_key
+from meshrt.terms.stored import serialize
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import client, gateway, outcomes, steps

@@ -18,9 +18,6 @@ from meshrt.entities.lease_driver import LOST, start_while_member
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import CallFields
-from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
-from meshrt.entities.rules.source_names import handler_title
-from meshrt.entities.rules.turn import serialize
 from meshrt.observe.runtime_metrics import (
     WORKFLOW_MISMATCHES,
     WORKFLOW_STEP_DURATION,
@@ -32,10 +29,12 @@ from meshrt.process.core.quiescence import await_quiescence
 from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
+from meshrt.schema.source_names import handler_title
 from meshrt.store.interface import decode_key, encode_key
 from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import redact
+from meshrt.terms.stored import UnreadableState, decode_term, encode_term, serialize
 from meshrt.values import NONE, Err, Ok, Some
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run

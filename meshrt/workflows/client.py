@@ -17,15 +17,15 @@ from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call, ClientOrigin
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import CallFields
-from meshrt.entities.rules.serialization import decode_term, encode_term
-from meshrt.entities.rules.source_names import handler_title
 from meshrt.entities.rules.turn import Turn
 from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
+from meshrt.schema.source_names import handler_title
 from meshrt.store.interface import Message, StoreError, encode_key
+from meshrt.store.shards import shard_of
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import decode_term, encode_term
 from meshrt.values.structs.workflows import Run
 from meshrt.workflows.rules.lifecycle import NOT_FOUND
 from meshrt.workflows.rules.positional import Term

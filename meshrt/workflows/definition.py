@@ -12,9 +12,9 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 from meshrt.entities import runtime
-from meshrt.entities.rules.source_names import SOURCE_NAMES
 from meshrt.entities.schemas.step import BEFORE_SEARCH
 from meshrt.process.core.process import Process
+from meshrt.schema.source_names import SOURCE_NAMES
 from meshrt.workflows import gateway as _gateway  # noqa: F401 - it registers the clients' operations
 from meshrt.workflows import limiters, records
 from meshrt.workflows.dispatcher import current_dispatcher

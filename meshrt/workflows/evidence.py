@@ -9,12 +9,12 @@ from __future__ import annotations
 from functools import partial
 from typing import Final
 
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.schemas.facts import Fact
 from meshrt.entities.schemas.search import SOURCES, Contents, Source
 from meshrt.schema.evidence import RUN, SIGNAL, STEP, VALUE_KINDS
 from meshrt.store.interface import JournalRow, Message, StateRow
 from meshrt.store.queries import row_pages
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.record import FINISHED, Record, split_signal_name

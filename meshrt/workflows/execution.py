@@ -13,15 +13,14 @@ from typing import Any, Final, NamedTuple, TypeVarTuple
 from meshrt.crash.report import message_of, position_of, report
 from meshrt.entities.definition import RECORDED_CALLERS
 from meshrt.entities.rules.protocol import CallFields
-from meshrt.entities.rules.request_digest import content_digest
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
-from meshrt.entities.rules.turn import serialize
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.system.muting import MUTED
 from meshrt.terms.codec import without_unknown_fields
+from meshrt.terms.digest import content_digest
+from meshrt.terms.stored import UnreadableState, decode_term, serialize
 from meshrt.values import Err, display
 from meshrt.values.panic import CallPanic, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough

@@ -14,12 +14,12 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.entities.driver import Driver
-from meshrt.entities.rules.serialization import UnreadableState
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.store.interface import encode_key
+from meshrt.terms.stored import UnreadableState
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.workflows import client, logs, queries
 from meshrt.workflows.attempt import SHUTDOWN_TIMEOUT, Assignment, Attempt

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.gateway import checked_driver, origin_of
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
 from meshrt.node.client.current import Client, exchange
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
@@ -18,6 +17,7 @@ from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
 from meshrt.store.interface import encode_key
+from meshrt.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.workflows import client
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Record, split_signal_name
 from meshrt.workflows.rules.requests import CancelRun, Change, ReadStatus, SignalRun, StartRun

@@ -6,10 +6,10 @@ from collections.abc import Callable, Generator
 from typing import Any, assert_never, get_args
 
 from meshrt.entities.definition import EntityType
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import current_turn
 from meshrt.entities.runtime import current_driver
 from meshrt.process.core.process import Process
+from meshrt.terms.stored import encode_term
 from meshrt.workflows import client
 from meshrt.workflows.pages import read_page
 from meshrt.workflows.rules import limits

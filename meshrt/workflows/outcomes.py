@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.values import Err, Ok, workflow_error, workflow_state
 from meshrt.values.panic import Panic
 from meshrt.values.structs.workflows import Run, RunStatus

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any
 
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import Refusal, current_turn
 from meshrt.entities.runtime import current_driver
 from meshrt.process.core.process import Process
 from meshrt.store.interface import StoreError
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import client, queries
 from meshrt.workflows.rules.positional import P, decode_parts
 

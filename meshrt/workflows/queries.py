@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from meshrt.entities.rules.checksums import MISMATCH, is_intact
-from meshrt.entities.rules.serialization import UnreadableState
+from meshrt.store.checksums import MISMATCH, is_intact
 from meshrt.store.interface import JournalRow
 from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import LANES, OFFERED, QUEUED, RETRYING, RUNNING, Record
 

@@ -12,13 +12,13 @@ from functools import partial
 from typing import Any, Final, TypeVar
 
 from meshrt.entities.definition import EntityType
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import Incompatible, Refusal, current_turn, defer_effect
 from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
 from meshrt.process.core.process import Process
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import client, logs
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.dispatcher import current_dispatcher

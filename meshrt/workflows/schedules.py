@@ -25,7 +25,6 @@ from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.driver import Driver
 from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal, current_turn, defer_effect
 from meshrt.loading.loader import untested_modules
 from meshrt.node.client.current import may_become_client
@@ -37,6 +36,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
 from meshrt.system.run_mode import RUN_MODE
+from meshrt.terms.stored import encode_term
 from meshrt.workflows import client
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import schedule

@@ -23,7 +23,6 @@ from typing import Any, NoReturn
 import pytest
 import trio
 
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.node.client import target
 from meshrt.node.client.current import HOST_CLIENT
 from meshrt.node.client.requests import Delivery, Request
@@ -55,6 +54,7 @@ from meshrt.python.asyncio import by_asyncio
 from meshrt.python.inbound_calls import in_process, submit
 from meshrt.python.thread import aside
 from meshrt.terms.codec import MAX_ARRAY
+from meshrt.terms.stored import encode_term
 from tests.clients.bank_nodes import BANK, COOKIE, BankNode
 from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy

@@ -20,9 +20,9 @@ from pathlib import Path
 from typing import ClassVar, Self, TypeVar
 from urllib.parse import urlsplit
 
-from meshrt.entities.rules.placement import shard_of, shards_of
 from meshrt.node.placement import rank_nodes
 from meshrt.store.interface import encode_key
+from meshrt.store.shards import shard_of, shards_of
 from tests.cluster.mesh_programs import TIMEOUT, Program, describe_all, killing_programs
 from tests.support.free_ports import reserved_ports
 from tests.support.postgres import databases

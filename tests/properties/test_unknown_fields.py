@@ -14,7 +14,7 @@ import msgpack
 import pytest
 
 from meshc.optimize.pipeline import ALL_PASSES
-from meshrt.entities.rules.serialization import decode_term, encode_term
+from meshrt.terms.stored import decode_term, encode_term
 from tests.unit.entities.two_builds import Build
 from tests.unit.entities.two_builds import build as build
 

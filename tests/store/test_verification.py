@@ -12,12 +12,12 @@ import pytest
 import trio
 
 from meshrt.entities.admin.verification import Verifier
-from meshrt.entities.rules.checksums import with_checksum
-from meshrt.entities.rules.placement import shard_of
-from meshrt.entities.rules.serialization import encode_term
+from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow, encode_key
 from meshrt.store.opening import existing_store
+from meshrt.store.shards import shard_of
 from meshrt.store.transfer import snapshot_of
+from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules import limits
 from tests.store.stores import Store, joined, using
 

@@ -21,10 +21,10 @@ from meshc.cli.commands.observe import overview_lines
 from meshc.cli.output import terminal
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.json.decode import JsonMismatch
 from meshrt.store.opening import existing_store
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import encode_term
 from meshrt.workflows.admin import replay, requests, runs
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.requests import SignalRun, StartRun

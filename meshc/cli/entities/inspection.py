@@ -17,7 +17,7 @@ from meshc.cli.output.reports import (
 )
 from meshc.tools.values.term_text import term_text, value_text
 from meshrt.entities.admin import messages, states, views
-from meshrt.entities.rules.checksums import MISMATCH, is_intact
+from meshrt.store.checksums import MISMATCH, is_intact
 from meshrt.store.interface import INTERNAL_PREFIX, Key, encode_key
 from meshrt.store.queries import message_table, state_table
 from meshrt.store.queries.message_table import MessageFilter, Pending

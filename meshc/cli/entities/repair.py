@@ -23,10 +23,10 @@ from meshc.cli.entities.inspection import (
 from meshc.cli.output.reports import Rejected, Report, counted, key_value, message_row
 from meshc.cli.output.terminal import Meter, changing, confirm, show
 from meshrt.entities.admin import deletion, messages
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.rules.settings import Settings
 from meshrt.store.interface import encode_key
 from meshrt.store.queries import header
+from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 

@@ -12,8 +12,8 @@ from typing import Final
 
 from meshc.cli.output.reports import Rejected, Report, as_text
 from meshc.cli.output.text import try_write
-from meshrt.entities.admin.pace import Progress
 from meshrt.store.interface import StoreError
+from meshrt.store.pace import Progress
 from meshrt.store.tables import SqlStore
 
 # The seconds between two lines of progress.

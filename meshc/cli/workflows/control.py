@@ -14,8 +14,8 @@ from meshc.cli.output.reports import Rejected, Report, counted
 from meshc.cli.output.terminal import Meter, changing
 from meshc.cli.workflows.inspection import run_row
 from meshc.cli.workflows.selection import named_run, run_filter
-from meshrt.entities.admin.pace import BATCH
 from meshrt.store.interface import Address
+from meshrt.store.pace import BATCH
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import hide_passwords
 from meshrt.workflows.admin import requests, runs

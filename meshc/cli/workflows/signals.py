@@ -12,10 +12,11 @@ from meshc.cli.workflows.selection import named_run
 from meshc.discovery import project_root
 from meshc.tools.values.json_values import UnknownType, value_of
 from meshc.tools.values.term_text import term_text
-from meshrt.entities.rules.turn import encode_name, serialize
+from meshrt.entities.rules.turn import encode_name
 from meshrt.json.decode import JsonMismatch
 from meshrt.json.strict_parser import JsonSyntaxError
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import serialize
 from meshrt.values.panic import Panic
 from meshrt.workflows.admin import runs
 from meshrt.workflows.rules import journal

@@ -1,11 +1,9 @@
 """The operations of `meshc entities` and `meshc store verify`. They do not join the cluster.
 
-pace             the sizes of their statements, and the pauses between them
 messages         selection, retry and removal of stored messages
 states           the known entity types, and upgrades of their states
 deletion         deletion of entities, with or without a running owner
 views            the status of views
-offline          execution of a program's code without a scheduler
 view_comparison  the comparison of stored views with the loaded build
 verification     the check of every row against the loaded build
 

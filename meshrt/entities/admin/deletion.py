@@ -21,17 +21,18 @@ from typing import Final, NamedTuple
 import trio
 
 from meshrt.entities.admin import messages
-from meshrt.entities.admin.pace import BATCH, PAGE, POLL_INTERVAL, Progress, yield_lock
-from meshrt.entities.rules.checksums import is_intact, with_checksum
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.rules.placement import is_pinned, shard_of
+from meshrt.entities.rules.placement import is_pinned
 from meshrt.entities.rules.replies import Replies
-from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.settings import Settings
+from meshrt.store.checksums import is_intact, with_checksum
 from meshrt.store.interface import DELETE, StateRow, StoreError, StoreUnavailable
+from meshrt.store.pace import BATCH, PAGE, POLL_INTERVAL, Progress, yield_lock
 from meshrt.store.queries import entity_removal, message_table, state_table
 from meshrt.store.queries.message_table import MessageFilter
+from meshrt.store.shards import shard_of
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState, encode_term
 
 _CHANGED: Final = "it has changed since it was selected"
 _BACKLOG: Final = "older casts are waiting for it. Discard them, or raise --timeout-ms"

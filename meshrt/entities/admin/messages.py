@@ -12,9 +12,9 @@ from typing import Final
 
 import trio
 
-from meshrt.entities.admin.pace import BATCH, PAGE, POLL_INTERVAL, Progress, yield_lock
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.store.interface import StoreUnavailable
+from meshrt.store.pace import BATCH, PAGE, POLL_INTERVAL, Progress, yield_lock
 from meshrt.store.queries import message_table
 from meshrt.store.queries.message_table import Match, MessageFilter, Pending
 from meshrt.store.tables import SqlStore

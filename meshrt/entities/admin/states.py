@@ -8,12 +8,12 @@ from typing import Final
 import trio
 
 from meshrt.entities.admin.messages import NO_ARGUMENTS
-from meshrt.entities.admin.pace import POLL_INTERVAL
-from meshrt.entities.rules.placement import shards_of
 from meshrt.store.interface import StoreUnavailable
+from meshrt.store.pace import POLL_INTERVAL
 from meshrt.store.queries import header, message_table
 from meshrt.store.queries.message_table import Pending
 from meshrt.store.queries.state_table import has_rows, list_states
+from meshrt.store.shards import shards_of
 from meshrt.store.tables import SqlStore
 
 # The number of rows that an upgrade queues at a time.

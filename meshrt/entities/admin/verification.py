@@ -19,21 +19,18 @@ from typing import Any, Final, NamedTuple
 
 from meshrt.crash.report import message_of, position_of
 from meshrt.entities.admin.messages import NO_ARGUMENTS
-from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
-from meshrt.entities.admin.pace import Progress
 from meshrt.entities.admin.view_comparison import difference, find_views
 from meshrt.entities.rules.activation import Activation
-from meshrt.entities.rules.checksums import is_intact
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import OK, Request
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.entities.rules.turn import ABSENT, RUNNING, Behaviour, State, Turn
 from meshrt.entities.schemas.records import parse_schema
+from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.schema.model import InvalidSchema
 from meshrt.store.bulk import contents
 from meshrt.store.bulk.contents import CLAIMS, JOURNAL, MESSAGES, REQUESTS, RUNS, SCHEMAS, Table
 from meshrt.store.bulk.transaction import Transaction
 from meshrt.store.bulk.views import CompleteView
+from meshrt.store.checksums import is_intact
 from meshrt.store.interface import (
     DELETE,
     REWRITE,
@@ -46,7 +43,10 @@ from meshrt.store.interface import (
     StoreFailure,
     decode_key,
 )
+from meshrt.store.pace import Progress
+from meshrt.store.shards import shard_of
 from meshrt.store.statements import Row
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.values.panic import Panic
 
 STATES: Final = contents.STORED_STATES

@@ -18,13 +18,10 @@ replies         deduplication of retries
 client_floors   the acknowledgements of clients
 request_digest  comparison of requests with the same `id:`
 membership      the view of the members, and failure detection
-placement       the shard of a key, and the node of a shard
+placement       the node of a shard
 leases          the rules that let one process at a time hold a name
 protocol        the messages between members
-serialization   the encoding of stored values
-checksums       detection of damaged rows
 failure_log     the rate limit of the log lines about single entities
-source_names    the names of entity types and handlers in messages
 instrument      the events to which tracing and the simulator listen
 settings        the limits and timeouts of a member
 """

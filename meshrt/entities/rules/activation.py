@@ -12,15 +12,13 @@ from collections.abc import Callable
 from operator import attrgetter
 from typing import Any, Final
 
-from meshrt.entities.rules.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import OVERLOADED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
 from meshrt.entities.rules.replies import DROPPED, MAX_CALLERS, MAX_RETAINED_BYTES, Replies
 from meshrt.entities.rules.request_digest import mismatch, request_digest
-from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
+from meshrt.store.checksums import MISMATCH, is_intact, with_checksum
 from meshrt.store.interface import (
     DELETE,
     REWRITE,
@@ -30,6 +28,8 @@ from meshrt.store.interface import (
     StateRow,
     decode_key,
 )
+from meshrt.store.shards import shard_of
+from meshrt.terms.stored import UnreadableState, encode_term
 from meshrt.values.panic import Panic
 
 _KEY_CLASSES: Final = {"String": str, "Int": int, None: type(None)}

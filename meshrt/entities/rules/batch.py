@@ -6,11 +6,11 @@ from operator import attrgetter
 from typing import Any, Final
 
 from meshrt.entities.rules.activation import Activation
-from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.protocol import OK
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.row_changes import RowChanges
 from meshrt.entities.rules.turn import Cast, Turn
+from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import (
     NEVER,
     Address,

@@ -8,9 +8,9 @@ from itertools import islice
 from typing import Final
 
 from meshrt.entities.rules.activation import Activation, IdRecord
-from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.placement import is_pinned
+from meshrt.store.checksums import is_intact
 from meshrt.store.interface import Address, Loaded
 
 _IDLE_TIME: Final = 120.0

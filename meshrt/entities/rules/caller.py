@@ -17,7 +17,6 @@ from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import (
     INCOMPATIBLE,
     NODE_IS_FULL,
@@ -33,6 +32,7 @@ from meshrt.entities.rules.protocol import (
 )
 from meshrt.process.behaviours.call_failure import with_crash_site
 from meshrt.store.interface import Address
+from meshrt.store.shards import shard_of
 
 MAX_LOST_OWNERS: Final = 2
 """The number of members that may fail while they have a call, before the call fails."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
-from meshrt.entities.rules.source_names import type_title
+from meshrt.schema.source_names import type_title
 from meshrt.store.interface import Address, decode_key
 from meshrt.system.redaction import abbreviate
 

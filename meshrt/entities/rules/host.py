@@ -18,12 +18,12 @@ from meshrt.entities.rules.inbox import FETCH_LIMIT, Inbox
 from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.owner import Owner
-from meshrt.entities.rules.placement import SHARDING, shards_to_claim, shards_to_release
+from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
 from meshrt.entities.rules.protocol import Acknowledgement, Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
-from meshrt.entities.rules.source_names import handler_name
 from meshrt.entities.rules.turn import Behaviour, Turn
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
+from meshrt.schema.source_names import handler_name
 from meshrt.store.interface import (
     NEVER,
     READ_BYTES,
@@ -32,6 +32,7 @@ from meshrt.store.interface import (
     StoreError,
     ViewChanges,
 )
+from meshrt.store.shards import SHARDING
 
 # The seconds after which a rebalancing member closes further shards.
 _HANDOVER_INTERVAL: Final = 0.1

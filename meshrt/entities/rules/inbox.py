@@ -17,11 +17,11 @@ from math import inf
 from typing import Final, NamedTuple
 
 from meshrt.entities.rules.owner import Owner
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import REDIRECTED, Request
 from meshrt.entities.rules.scanner import Scanner
 from meshrt.entities.rules.turn import Behaviour, Turn
 from meshrt.store.interface import Address, Fetched, Message, Queue
+from meshrt.store.shards import shard_of
 
 FETCH_LIMIT: Final = 256
 """The maximum number of entities in a fetch, and of the casts and the timers of each."""

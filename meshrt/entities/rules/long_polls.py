@@ -11,9 +11,9 @@ from heapq import heapify, heappop, heappush
 from itertools import count
 from typing import Final
 
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.turn import State, Turn
 from meshrt.store.interface import Address
+from meshrt.store.shards import shard_of
 
 MAX_PARKED_TIME: Final = 300.0
 """The seconds after which a parked request is redirected, so that its caller must send it again.

@@ -18,11 +18,12 @@ from meshrt.entities.rules.cache import Cache, Load
 from meshrt.entities.rules.instrument import INSTRUMENTS
 from meshrt.entities.rules.long_polls import LongPolls
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.rules.placement import is_pinned, pin_of, shard_of
+from meshrt.entities.rules.placement import is_pinned, pin_of
 from meshrt.entities.rules.protocol import NODE_IS_FULL, OK, OVERLOADED, PARKED, REDIRECTED, REFUSED
 from meshrt.entities.rules.quarantine import Quarantine
 from meshrt.entities.rules.turn import Turn
 from meshrt.store.interface import Address, Loaded, Message
+from meshrt.store.shards import shard_of
 from meshrt.values.panic import Panic
 
 MAX_QUEUE: Final = 1000

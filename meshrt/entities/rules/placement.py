@@ -1,4 +1,4 @@
-"""Placement: the shard of a key, and the node on which a shard belongs.
+"""Placement: the node on which a shard belongs.
 
 Every member computes the same placement from the same rows, so there is no coordinator. Placement
 is only a preference. The claims in the store decide which member owns a shard.
@@ -7,53 +7,13 @@ is only a preference. The claims in the store decide which member owns a shard.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import cache, lru_cache
-from typing import Final
+from functools import lru_cache
 from zlib import crc32
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.node.placement import rank_nodes
 from meshrt.store.interface import Address
-
-
-class _Sharding:
-    """The numbers of shards. A simulation reduces them before the first use.
-
-    Attributes:
-        count: The shards of each entity type. Stored rows depend on it.
-        handover: The shards that a rebalancing member closes at a time.
-    """
-
-    count = 256
-    handover = 32
-
-
-SHARDING: Final = _Sharding()
-
-WORKFLOW_PREFIX: Final = "@workflow "
-"""The start of the name of the entity type that has the runs of a workflow.
-
-Such a type has a quarter of the shards. A program may have dozens of workflows, and each member
-reads all claims whenever one changes.
-"""
-
-
-@cache
-def shards_of(type_name: str) -> tuple[str, ...]:
-    """Return the names of the claims of an entity type."""
-    count = SHARDING.count // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDING.count
-    return tuple(shard_name(type_name, number) for number in range(count))
-
-
-def shard_name(type_name: str, number: int) -> str:
-    """Return the name of a claim. Unlike `shards_of`, this caches nothing for an unknown type."""
-    return f"shard:{type_name}:{number}"
-
-
-def shard_of(type_name: str, key: bytes) -> str:
-    """Return the name of the claim that covers an entity."""
-    shards = shards_of(type_name)
-    return shards[crc32(key) % len(shards)]
+from meshrt.store.shards import shards_of
 
 
 def pin_of(address: Address) -> int:

@@ -18,8 +18,8 @@ import msgpack
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.rules.protocol import REPLY_LIFETIME, Request
-from meshrt.entities.rules.serialization import UnreadableState
 from meshrt.node.wire.messages import FINAL_FLOOR
+from meshrt.terms.stored import UnreadableState
 
 # `msgpack.packb` would allocate a large buffer for each row.
 _pack: Final = msgpack.Packer().pack

@@ -9,7 +9,6 @@ from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.crash.report import crash_site
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.protocol import (
     INCOMPATIBLE,
     MAX_NAME,
@@ -23,22 +22,24 @@ from meshrt.entities.rules.protocol import (
 )
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.row_changes import RowChanges, check_indexed_text
-from meshrt.entities.rules.serialization import (
-    UnreadableState,
-    decode_state,
-    decode_term,
-    encode_state,
-    encode_term,
-)
-from meshrt.entities.rules.source_names import handler_title, type_title
 from meshrt.node.wire.statuses import MATCH_BUILDS
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
+from meshrt.schema.source_names import handler_title, type_title
 from meshrt.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
+from meshrt.store.shards import shard_of
 from meshrt.system.redaction import abbreviate
 from meshrt.terms.codec import Unsendable, without_unknown_fields
+from meshrt.terms.stored import (
+    UnreadableState,
+    decode_state,
+    decode_term,
+    encode_state,
+    encode_term,
+    serialize,
+)
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback, preemptible_passthrough
 
@@ -632,18 +633,6 @@ def defer_effect(effect: Callable[[], None]) -> bool:
         turn.effects = []
     turn.effects.append(effect)
     return True
-
-
-def serialize(value: object, description: str, limit: int) -> bytes:
-    """Serialize a value of at most `limit` bytes. `description` names it in a `Panic`."""
-    try:
-        # The decoder allows one level less than the encoder, and a journal may add `Some` or `Ok`.
-        data = encode_term([[value]])[2:]
-    except Unsendable as error:
-        raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
-    if len(data) > limit:
-        raise Panic(f"{description} would take {len(data)} bytes, but the limit is {limit}")
-    return data
 
 
 def encode_name(name: str, description: str) -> bytes:

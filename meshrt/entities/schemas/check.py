@@ -10,7 +10,6 @@ from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
 from meshrt.entities.rules.failure_log import key_text
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import Entry, History
 from meshrt.entities.schemas.search import SOURCES, Search, limited_to, types_of
 from meshrt.entities.schemas.tasks import Task
@@ -22,6 +21,7 @@ from meshrt.schema.model import Schema
 from meshrt.schema.record import FORCED, FORCED_DEFAULT
 from meshrt.store.interface import Address
 from meshrt.store.queries import view_catalogue
+from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.redaction import abbreviate
 

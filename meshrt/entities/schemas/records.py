@@ -11,11 +11,11 @@ from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
 
-from meshrt.entities.rules.checksums import MISMATCH, schema_checksum
 from meshrt.entities.schemas.tasks import Task
 from meshrt.schema.evidence import Evidence, evidence_from_json, evidence_to_json
 from meshrt.schema.model import InvalidSchema, Schema
 from meshrt.schema.record import UNRELATED, Record
+from meshrt.store.checksums import MISMATCH, schema_checksum
 from meshrt.store.queries import schema_table
 from meshrt.store.tables import SqlStore
 

@@ -6,9 +6,9 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
 from meshrt.entities.admission import Candidate
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.check import Finding, Location
 from meshrt.schema.evidence import MESSAGE, RUN, SIGNAL, STATE, Evidence
+from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK, STORE
 

@@ -11,12 +11,11 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.rules.checksums import is_intact
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader, is_instance
 from meshrt.entities.schemas.tasks import Task
 from meshrt.schema.evidence import ENTITY, MESSAGE, RUN, STATE, VALUE_KINDS, WITHOUT_KEY, Evidence
 from meshrt.schema.model import Schema
+from meshrt.store.checksums import is_intact
 from meshrt.store.interface import (
     DELETE,
     REWRITE,
@@ -26,6 +25,7 @@ from meshrt.store.interface import (
     StoreFailure,
 )
 from meshrt.store.queries import row_pages
+from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 
 Contents = tuple[Sequence[Fact], Sequence[bytes]]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.records import History
 from meshrt.entities.schemas.tasks import Task
 from meshrt.entities.schemas.unrecorded import hosted_types, stored_types
 from meshrt.schema.model import Schema
 from meshrt.store.queries import state_table
+from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 
 

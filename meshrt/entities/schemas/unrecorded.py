@@ -10,7 +10,6 @@ from collections.abc import Collection
 from functools import partial
 from typing import Final
 
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
 from meshrt.entities.schemas.facts import Fact, TermReader
 from meshrt.entities.schemas.search import Search, any_data, limited_to
 from meshrt.entities.schemas.tasks import Task
@@ -20,6 +19,7 @@ from meshrt.schema.model import Definition, Endpoint, Entity, Schema
 from meshrt.schema.renames import rename_advice, short_name
 from meshrt.store.interface import INTERNAL_PREFIX, NEVER, Address
 from meshrt.store.queries import state_table
+from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.store.tables import SqlStore
 
 _EVERYTHING: Final = [Evidence(kind) for kind in (STATE, MESSAGE, RUN, STRUCT, VARIANT)]

@@ -20,8 +20,8 @@ _uncommitted: Final[dict[Incarnation, Batch]] = {}
 
 def handler_label(type_: str, handler: str) -> str:
     """Return the name of a handler in an event, such as `Order.pay` or `checkout.start`."""
-    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
-    from meshrt.entities.rules.source_names import handler_title
+    from meshrt.schema.source_names import handler_title
+    from meshrt.store.shards import WORKFLOW_PREFIX
 
     label = handler_title(type_, handler).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
     return label.removesuffix(".advance") if type_.startswith(WORKFLOW_PREFIX) else label

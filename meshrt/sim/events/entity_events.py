@@ -28,14 +28,14 @@ _LONG_STATES: Final = 100
 
 # These are generators, so that `show` handles data that cannot be decoded.
 def _arguments(data: bytes) -> Iterator[object]:
-    from meshrt.entities.rules.serialization import decode_term
+    from meshrt.terms.stored import decode_term
 
     yield from decode_term(data)
 
 
 def _reply(outcome: Call | Reply | Turn) -> Iterator[object]:
     from meshrt.entities.rules.caller import Call
-    from meshrt.entities.rules.serialization import decode_term
+    from meshrt.terms.stored import decode_term
 
     if outcome.data is not None:
         yield decode_term(outcome.data)
@@ -44,13 +44,13 @@ def _reply(outcome: Call | Reply | Turn) -> Iterator[object]:
 
 
 def _is_run(type_: str) -> bool:
-    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
+    from meshrt.store.shards import WORKFLOW_PREFIX
 
     return type_.startswith(WORKFLOW_PREFIX)
 
 
 def _request_text(type_: str, key: bytes, handler: str, values: Iterable[Any]) -> str:
-    from meshrt.entities.rules.source_names import handler_name
+    from meshrt.schema.source_names import handler_name
 
     entity = entity_text(type_, key)
     if not _is_run(type_):

@@ -42,9 +42,9 @@ def message_text(message: Any) -> str:
 
 def entity_text(type_: str, key: bytes) -> str:
     """Return the name of an entity or a run, such as `Account("ann")`."""
-    from meshrt.entities.rules.placement import WORKFLOW_PREFIX
-    from meshrt.entities.rules.source_names import type_title
+    from meshrt.schema.source_names import type_title
     from meshrt.store.interface import decode_key
+    from meshrt.store.shards import WORKFLOW_PREFIX
 
     name = type_title(type_).removeprefix(WORKFLOW_PREFIX).removeprefix("Main.")
     return f"{name}({show((decode_key(key),)) if key else ''})"

@@ -93,7 +93,7 @@ def _command_text(command: Command, show: Show) -> str:
 
 def _decoded(data: bytes, *, is_sequence: bool = False) -> Iterator[object]:
     # This is a generator, so that `show` handles data that cannot be decoded.
-    from meshrt.entities.rules.serialization import decode_term
+    from meshrt.terms.stored import decode_term
 
     value = decode_term(data)
     yield from value if is_sequence else (value,)

@@ -56,9 +56,9 @@ def _take_shortcuts(_module: object) -> None:
     ON_START.append(on_start)
 
 
-@patches.each_copy("meshrt.entities.rules.placement")
+@patches.each_copy("meshrt.store.shards")
 def _use_fewer_shards(_module: object) -> None:
-    from meshrt.entities.rules.placement import SHARDING
+    from meshrt.store.shards import SHARDING
 
     SHARDING.count //= _SHARD_DIVISOR
     # A handover must take as many steps as in production, so that a fault can interrupt it.

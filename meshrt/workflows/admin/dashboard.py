@@ -12,13 +12,13 @@ from typing import Any, Final
 
 import trio
 
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.observe.crash_context import Previews
 from meshrt.observe.value_preview import message_name
 from meshrt.process.core.run_state import RunLocal
 from meshrt.store.interface import StoreError
 from meshrt.store.opening import configured_store
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import Cursor, StoredRun
 from meshrt.workflows.rules import journal

@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from meshrt.entities.rules.placement import shard_of
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.interface import Address, JournalRow, Message, StoreUnavailable
 from meshrt.store.queries import message_table, run_index
 from meshrt.store.queries.message_table import Pending
+from meshrt.store.shards import shard_of
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import queries
 from meshrt.workflows.admin.runs import StoredRun, find_run
 from meshrt.workflows.rules.journal import FAILED, Entry

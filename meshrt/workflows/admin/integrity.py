@@ -8,9 +8,9 @@ from itertools import groupby
 from operator import attrgetter
 
 from meshrt.entities.admin.verification import Finding, StoredEntity, Verifier, term_problem
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.store.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
 from meshrt.store.interface import Address, JournalRow, Message
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import (

@@ -11,11 +11,11 @@ from collections.abc import AsyncGenerator, Collection, Mapping
 from typing import Final, NamedTuple
 
 from meshrt.entities.admin import messages
-from meshrt.entities.admin.offline import CpuTimeout, as_process, cpu_limit
-from meshrt.entities.admin.pace import BATCH
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
+from meshrt.store.pace import BATCH
 from meshrt.store.queries.message_table import MessageFilter, Pending
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows import queries
 from meshrt.workflows.admin import details, runs
 from meshrt.workflows.admin.runs import StoredRun

@@ -12,9 +12,9 @@ from typing import Final, NamedTuple
 import trio
 
 from meshrt.entities.admin import messages
-from meshrt.entities.admin.pace import BATCH, POLL_INTERVAL, Progress, yield_lock
-from meshrt.entities.rules.checksums import with_checksum
+from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import Address
+from meshrt.store.pace import BATCH, POLL_INTERVAL, Progress, yield_lock
 from meshrt.store.queries import message_table
 from meshrt.store.queries.message_table import MessageFilter
 from meshrt.store.tables import SqlStore

@@ -13,12 +13,12 @@ from collections.abc import AsyncGenerator, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-from meshrt.entities.admin.pace import BATCH, PAGE
-from meshrt.entities.rules.checksums import MISMATCH, is_intact
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.store.checksums import MISMATCH, is_intact
 from meshrt.store.interface import Address, StateRow, encode_key
+from meshrt.store.pace import BATCH, PAGE
 from meshrt.store.queries import header, run_lists
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules.record import FINISHED, PUBLIC_STATES, TYPE_PREFIX, Record
 
 STATUSES: Final = ("queued", "running", "waiting", "blocked", "completed", "cancelled")

@@ -12,8 +12,8 @@ from typing import Final, Literal, NamedTuple
 
 import msgpack
 
-from meshrt.entities.rules.request_digest import is_same_content
-from meshrt.entities.rules.serialization import UnreadableState, encode_term
+from meshrt.terms.digest import is_same_content
+from meshrt.terms.stored import UnreadableState, encode_term
 
 MAX_VALUE: Final = 1_024_000
 """The size limit of arguments, a result or a signal, in bytes. A request has room for one."""

@@ -18,10 +18,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Final, Protocol, assert_never
 
-from meshrt.entities.rules.request_digest import content_digest, is_same_content
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Refusal
 from meshrt.node.wire.statuses import REUSED_RUN_ID
+from meshrt.terms.digest import content_digest, is_same_content
+from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules import commands, journal, limits, requests
 from meshrt.workflows.rules.commands import (
     CANCEL,

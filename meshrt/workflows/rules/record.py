@@ -9,10 +9,10 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
-from meshrt.entities.rules.placement import WORKFLOW_PREFIX
-from meshrt.entities.rules.serialization import UnreadableState
-from meshrt.entities.rules.source_names import type_title
+from meshrt.schema.source_names import type_title
 from meshrt.store.interface import INTERNAL_PREFIX
+from meshrt.store.shards import WORKFLOW_PREFIX
+from meshrt.terms.stored import UnreadableState
 from meshrt.workflows.rules.journal import Operation
 from meshrt.workflows.rules.positional import Positional, Term
 

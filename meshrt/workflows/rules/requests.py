@@ -8,7 +8,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Generic, TypeVar, cast
 
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.workflows.rules.positional import Positional
 from meshrt.workflows.rules.record import Address, Parent, Record
 

@@ -20,7 +20,6 @@ from meshc.tools.compat import contract_of
 from meshrt import values
 from meshrt.entities import runtime
 from meshrt.entities.admin.states import rewrite_states
-from meshrt.entities.rules.source_names import SOURCE_NAMES
 from meshrt.entities.schemas import start_up
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.tasks import Task
@@ -30,6 +29,7 @@ from meshrt.program import startup as program
 from meshrt.schema.comparison import differences
 from meshrt.schema.difference import Difference
 from meshrt.schema.registry import SCHEMA_TEXTS
+from meshrt.schema.source_names import SOURCE_NAMES
 from meshrt.store.interface import Member
 from meshrt.store.opening import MemoryStore
 from meshrt.system.wall_clock import wall_clock

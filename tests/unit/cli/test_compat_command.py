@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli import main
-from meshrt.entities.rules.serialization import UnreadableState, decode_state, encode_state
+from meshrt.terms.stored import UnreadableState, decode_state, encode_state
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
 from tests.unit.entities import two_builds

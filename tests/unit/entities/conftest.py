@@ -10,6 +10,7 @@ from meshrt.entities import runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import placement
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.store import shards
 from tests.unit.entities.entity_box import BOX, HANDLERS
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 
@@ -27,10 +28,10 @@ def few_shards(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Give each entity type 8 shards, which makes a simulated cluster several times faster."""
 
     def clear_caches() -> None:
-        placement.shards_of.cache_clear()
+        shards.shards_of.cache_clear()
         placement._homes.cache_clear()
 
-    monkeypatch.setattr(placement.SHARDING, "count", 8)
+    monkeypatch.setattr(shards.SHARDING, "count", 8)
     clear_caches()
     yield
     clear_caches()

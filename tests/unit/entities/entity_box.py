@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from meshrt.entities.rules import protocol
-from meshrt.entities.rules.placement import shard_of
 from meshrt.entities.rules.turn import Turn
 from meshrt.store.interface import Commit, encode_key
+from meshrt.store.shards import shard_of
 from meshrt.values.panic import Panic
 from tests.unit.entities.entity_cluster import Cluster, Node, cast, complete
 

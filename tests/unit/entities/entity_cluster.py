@@ -17,14 +17,14 @@ from meshrt.entities.admission import Admission, Step
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.host import Host
-from meshrt.entities.rules.placement import shard_of
-from meshrt.entities.rules.serialization import decode_state, decode_term, encode_term
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Behaviour, Handler, Turn
 from meshrt.entities.views.hosting import ViewHosting
 from meshrt.entities.writer import Writer
 from meshrt.store.interface import Message, StoreError, StoreUnavailable, encode_key
 from meshrt.store.opening import memory_store
+from meshrt.store.shards import shard_of
+from meshrt.terms.stored import decode_state, decode_term, encode_term
 from meshrt.values.panic import Panic
 
 TICK = 0.01

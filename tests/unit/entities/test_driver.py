@@ -13,8 +13,6 @@ from meshrt.entities import definition, runtime
 from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import Call
-from meshrt.entities.rules.checksums import MISMATCH
-from meshrt.entities.rules.serialization import UnreadableState, encode_term
 from meshrt.entities.rules.turn import Turn, defer_effect
 from meshrt.process import Process, spawn
 from meshrt.process.behaviours import job
@@ -24,7 +22,9 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.program.startup import run
 from meshrt.std import entity
+from meshrt.store.checksums import MISMATCH
 from meshrt.store.interface import StoreUnavailable, encode_key
+from meshrt.terms.stored import UnreadableState, encode_term
 from meshrt.values import Ok, Panic, entity_error
 from tests.unit.entities.driving import Steps, failure_of, increment, result_of
 

@@ -8,8 +8,8 @@ import pytest
 
 from meshrt.entities.rules import host
 from meshrt.entities.rules.caller import Call
-from meshrt.entities.rules.placement import SHARDING
 from meshrt.entities.rules.protocol import OK, PANICKED
+from meshrt.store.shards import SHARDING
 from tests.unit.entities.entity_box import (
     BOX,
     cast_all,

@@ -10,11 +10,11 @@ import pytest
 
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.protocol import OK, REFUSED, UNKNOWN
-from meshrt.entities.rules.serialization import decode_term
 from meshrt.entities.rules.turn import Turn
 from meshrt.store.interface import (
     StoreUnavailable,
 )
+from meshrt.terms.stored import decode_term
 from tests.support.tiers import sampled
 from tests.unit.entities.entity_box import (
     HANDLERS,

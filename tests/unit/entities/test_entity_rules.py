@@ -8,11 +8,10 @@ import pytest
 
 from meshrt.entities import writer
 from meshrt.entities.rules import owner, protocol, replies
-from meshrt.entities.rules.checksums import with_checksum
 from meshrt.entities.rules.protocol import OK, OVERLOADED, PANICKED, REFUSED, UNAVAILABLE, UNKNOWN
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.rules.turn import Turn
+from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import (
     REWRITE,
     Commit,
@@ -24,6 +23,7 @@ from meshrt.store.interface import (
 from meshrt.store.opening import memory_store
 from meshrt.store.sqlite import store as sqlite
 from meshrt.store.tables import PURGE_LIMIT
+from meshrt.terms.stored import encode_term
 from tests.support.environment import only_variables
 from tests.unit.entities.entity_box import BOX, HANDLERS, LARGE, OTHER, ask, rows
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour, complete

@@ -17,8 +17,8 @@ from meshrt.entities.rules.protocol import (
     UNKNOWN,
     Reply,
 )
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.store.interface import encode_key
+from meshrt.terms.stored import encode_term
 from tests.unit.entities.entity_box import BOX, OTHER, ask, cast_all, shard
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour
 

@@ -9,9 +9,9 @@ import pytest
 from meshrt.entities.rules import owner, protocol
 from meshrt.entities.rules import turn as turns
 from meshrt.entities.rules.caller import Call
-from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.rules.row_changes import MAX_INDEXED_TEXT, check_indexed_text
 from meshrt.entities.rules.turn import Handler, Turn
+from meshrt.store.checksums import is_intact
 from meshrt.store.interface import ID_LIFETIME, NEVER, Commit, Member, encode_key
 from meshrt.store.tables import allowance
 from meshrt.values.panic import Panic

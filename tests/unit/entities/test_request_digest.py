@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 from meshrt.calendar.civil import from_microseconds
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.request_digest import mismatch, request_digest
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.terms.codec import DECIMAL, LIST, MAP, MAX_ARRAY, STRUCT
+from meshrt.terms.stored import encode_term
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Some
 from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.range import Range

@@ -10,14 +10,14 @@ from typing import Any
 import msgpack
 import pytest
 
-from meshrt.entities.rules.serialization import (
+from meshrt.terms.codec import TermCodec, UnknownType, Unsendable
+from meshrt.terms.stored import (
     UnreadableState,
     decode_state,
     decode_term,
     encode_state,
     encode_term,
 )
-from meshrt.terms.codec import TermCodec, UnknownType, Unsendable
 from tests.unit.entities.two_builds import (
     INNER_FIELD,
     NEW_VARIANT,
@@ -142,7 +142,7 @@ end""")
 def test_library_types_can_be_loaded_before_the_program_creates_one() -> None:
     script = """
 import importlib
-import meshrt.entities.rules.serialization
+import meshrt.terms.stored
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.values import TYPES
 

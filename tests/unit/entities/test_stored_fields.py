@@ -7,8 +7,8 @@ from typing import Any
 import msgpack
 import pytest
 
-from meshrt.entities.rules.serialization import UnreadableState, decode_term
 from meshrt.terms.codec import STRUCT
+from meshrt.terms.stored import UnreadableState, decode_term
 from meshrt.values import NONE, Struct
 
 

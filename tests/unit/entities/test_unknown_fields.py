@@ -13,20 +13,20 @@ import pytest
 from meshrt import log
 from meshrt.entities import definition
 from meshrt.entities.rules.protocol import OK, REFUSED, Request
-from meshrt.entities.rules.request_digest import content_digest, is_same_content
-from meshrt.entities.rules.serialization import (
-    UnreadableState,
-    decode_state,
-    encode_state,
-    unknown_fields_of,
-)
 from meshrt.entities.rules.turn import Behaviour, Handler, State, Turn
 from meshrt.multicore import serialization as multicore
 from meshrt.python.classes import MeshType
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.terms import codec as terms
 from meshrt.terms.codec import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
+from meshrt.terms.digest import content_digest, is_same_content
 from meshrt.terms.primitives import ProtocolError
+from meshrt.terms.stored import (
+    UnreadableState,
+    decode_state,
+    encode_state,
+    unknown_fields_of,
+)
 from meshrt.values import Atom, equal, hash_value, inspect, order, update
 from meshrt.workflows import execution
 from tests.unit.entities.two_builds import INNER_FIELD, OLD, OUTER_FIELDS, RETYPED, Build

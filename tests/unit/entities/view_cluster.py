@@ -11,12 +11,12 @@ import trio
 
 from meshrt.entities.admin.views import ViewStatus, view_status
 from meshrt.entities.rules.protocol import OK
-from meshrt.entities.rules.serialization import decode_state
 from meshrt.entities.rules.turn import Behaviour
 from meshrt.entities.rules.view import View
 from meshrt.store.interface import StoreError, decode_key
 from meshrt.store.queries import view_catalogue
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import decode_state
 from meshrt.values import NONE
 from meshrt.values.panic import Panic
 from tests.unit.entities.entity_cluster import Cluster, Node, behaviour, complete

@@ -12,7 +12,6 @@ import trio
 from trio.testing import wait_all_tasks_blocked
 
 from meshrt.entities import gateway, runtime  # noqa: F401 - `gateway` registers its operations
-from meshrt.entities.rules.placement import shards_of
 from meshrt.node import client_server
 from meshrt.node.client_operations import OPERATIONS
 from meshrt.node.client_server import MAX_TOTAL_UNREAD, MAX_UNREAD, ClientServer
@@ -33,6 +32,7 @@ from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.program.startup import run
+from meshrt.store.shards import shards_of
 from tests.unit.node_client.fake_connection import FakeConnection
 
 

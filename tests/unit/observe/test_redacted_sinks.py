@@ -12,7 +12,6 @@ from meshc.cli.output.reports import message_row
 from meshrt import log
 from meshrt.entities.rules.failure_log import entity_name
 from meshrt.entities.rules.protocol import Request
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.rules.turn import Turn
 from meshrt.node import admin_client
 from meshrt.node.remote_pid import MAX_REASON_LENGTH, text_to_wire
@@ -27,6 +26,7 @@ from meshrt.store.interface import encode_key
 from meshrt.store.queries.message_table import Pending
 from meshrt.system.redaction import abbreviate, redact
 from meshrt.terms.primitives import PidTriple
+from meshrt.terms.stored import encode_term
 from meshrt.testing.diff import difference
 from meshrt.values.panic import Panic
 from meshrt.web.http import admin

@@ -14,8 +14,7 @@ import trio
 
 from meshc.cli import main
 from meshc.tools.values.term_text import term_text
-from meshrt.entities.rules.checksums import with_checksum
-from meshrt.entities.rules.serialization import encode_term
+from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import (
     Commit,
     Key,
@@ -28,6 +27,7 @@ from meshrt.store.interface import (
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import encode_term
 from meshrt.values import NONE, Atom, Some
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map

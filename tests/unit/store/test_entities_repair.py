@@ -17,13 +17,13 @@ import trio
 
 from meshrt.entities.admin import deletion, messages
 from meshrt.entities.admin.views import NOT_HOSTED
-from meshrt.entities.rules.checksums import is_intact, with_checksum
 from meshrt.entities.rules.membership import Membership
-from meshrt.entities.rules.placement import pin_of, shard_of, shards_of
+from meshrt.entities.rules.placement import pin_of
 from meshrt.entities.rules.protocol import Request
 from meshrt.entities.rules.quarantine import MAX_CRASHES
 from meshrt.entities.rules.replies import Replies
 from meshrt.entities.rules.settings import Settings
+from meshrt.store.checksums import is_intact, with_checksum
 from meshrt.store.interface import (
     DELETE,
     NEVER,
@@ -42,6 +42,7 @@ from meshrt.store.interface import (
 )
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import view_catalogue, view_hosts
+from meshrt.store.shards import shard_of, shards_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from tests.unit.store.rows import CENTS, published_view

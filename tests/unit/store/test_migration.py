@@ -25,9 +25,9 @@ import pytest
 import trio
 
 from meshrt.entities.admission import BuildRefused
-from meshrt.entities.rules.checksums import is_intact
 from meshrt.entities.schemas.start_up import permit_migration
 from meshrt.store import schema, tables
+from meshrt.store.checksums import is_intact
 from meshrt.store.interface import (
     Member,
     Queue,

@@ -15,14 +15,12 @@ import trio
 
 from meshc.cli import main
 from meshrt.entities.admission import BuildRefused, Candidate, Round
-from meshrt.entities.rules.checksums import with_checksum
-from meshrt.entities.rules.placement import shard_of
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.entities.schemas import step
 from meshrt.entities.schemas.start_up import admit
 from meshrt.entities.schemas.step import SchemaStep
 from meshrt.entities.schemas.tasks import Rounds, Task, complete
 from meshrt.schema.model import Schema
+from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import (
     REWRITE,
     Commit,
@@ -38,9 +36,11 @@ from meshrt.store.interface import (
 )
 from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.queries import row_pages
+from meshrt.store.shards import shard_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
 from meshrt.terms.codec import LIST, RETIRED_FIELDS, STRUCT, VARIANT
+from meshrt.terms.stored import encode_term
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
 from meshrt.workflows.rules.journal import Entry, Operation

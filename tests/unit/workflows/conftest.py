@@ -9,6 +9,7 @@ import pytest
 from meshrt.entities import runtime
 from meshrt.entities.rules import placement
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.store import shards
 from meshrt.workflows.registry import WORKFLOWS
 from tests.unit.workflows.program import Program
 
@@ -28,10 +29,10 @@ def program(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[Pr
     """Return a program in virtual time. It has few shards, so that it starts quickly."""
 
     def clear_caches() -> None:
-        placement.shards_of.cache_clear()
+        shards.shards_of.cache_clear()
         placement._homes.cache_clear()
 
-    monkeypatch.setattr(placement.SHARDING, "count", 4)
+    monkeypatch.setattr(shards.SHARDING, "count", 4)
     clear_caches()
     yield Program(monkeypatch)
     clear_caches()

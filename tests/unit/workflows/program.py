@@ -19,7 +19,6 @@ from meshrt.entities.definition import EntityType
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.inbox import Inbox
-from meshrt.entities.rules.serialization import decode_term
 from meshrt.process import Process
 from meshrt.process.core.process import PROCESSES, current
 from meshrt.process.core.scheduler import scheduler
@@ -28,6 +27,7 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.store.interface import encode_key
 from meshrt.system.wall_clock import wall_clock
+from meshrt.terms.stored import decode_term
 from meshrt.values import Err, Panic, workflow_error
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client

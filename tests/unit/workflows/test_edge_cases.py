@@ -7,13 +7,12 @@ from typing import Any
 import pytest
 
 from meshrt.entities import runtime
-from meshrt.entities.rules.serialization import decode_term, encode_term
-from meshrt.entities.rules.turn import serialize
 from meshrt.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.std import entity
 from meshrt.system.wall_clock import wall_clock
+from meshrt.terms.stored import decode_term, encode_term, serialize
 from meshrt.values import Err, Ok, Panic, Some, workflow_error
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, client

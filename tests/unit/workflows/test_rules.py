@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from meshrt.entities.admin.verification import StoredEntity
-from meshrt.entities.rules.serialization import encode_term
 from meshrt.store.interface import JournalRow
+from meshrt.terms.stored import encode_term
 from meshrt.workflows.admin import integrity
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules import record as states

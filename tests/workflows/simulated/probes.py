@@ -137,8 +137,8 @@ def _select(sql: str) -> list[Any]:
 
 
 def _records() -> Iterator[tuple[tuple[str, str], Any]]:
-    from meshrt.entities.rules.serialization import decode_term
     from meshrt.store.interface import decode_key
+    from meshrt.terms.stored import decode_term
     from meshrt.workflows.rules.record import Address, Record
 
     tables = "_mesh_store_runs JOIN _mesh_store_states AS entity USING (type, key)"
@@ -203,7 +203,7 @@ def _limit_violations() -> Iterator[str]:
 
 
 def _leftovers() -> Iterator[str]:
-    from meshrt.entities.rules.serialization import decode_term
+    from meshrt.terms.stored import decode_term
 
     for address, record in _records():
         if record.state not in ("completed", "cancelled"):
@@ -226,8 +226,8 @@ def _leftovers() -> Iterator[str]:
 
 
 def _observe(commit: Any) -> None:
-    from meshrt.entities.rules.serialization import decode_term
     from meshrt.store.interface import decode_key
+    from meshrt.terms.stored import decode_term
 
     for message in commit.messages:
         if (message.type, message.handler) == ("@step", "start"):

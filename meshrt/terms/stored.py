@@ -1,4 +1,4 @@
-"""Serialization of the states, arguments and replies that entities store.
+"""Serialization of the states, arguments and replies that entities and workflows store.
 
 The format is the term encoding of the cluster protocol (`meshrt.terms.codec`), without pids.
 """
@@ -20,6 +20,7 @@ from meshrt.terms.codec import (
 )
 from meshrt.terms.primitives import PidTriple, ProtocolError
 from meshrt.values import TYPES, Struct
+from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_passthrough
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
@@ -109,6 +110,18 @@ def decode_term(data: bytes) -> Any:
         raise UnreadableState(_printable(f"this build does not know {error.name}")) from None
     except ProtocolError as error:
         raise UnreadableState(_printable(f"the stored data is corrupt ({error})")) from None
+
+
+def serialize(value: object, description: str, limit: int) -> bytes:
+    """Serialize a value of at most `limit` bytes. `description` names it in a `Panic`."""
+    try:
+        # The decoder allows one level less than the encoder, and a journal may add `Some` or `Ok`.
+        data = encode_term([[value]])[2:]
+    except Unsendable as error:
+        raise Panic(f"{description} cannot be serialized: found {error.kind}") from None
+    if len(data) > limit:
+        raise Panic(f"{description} would take {len(data)} bytes, but the limit is {limit}")
+    return data
 
 
 def unknown_fields_of(value: object) -> set[tuple[str, str]]:

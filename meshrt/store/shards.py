@@ -1,0 +1,47 @@
+"""Shards: the groups of entities that one claim covers."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Final
+from zlib import crc32
+
+
+class _Sharding:
+    """The numbers of shards. A simulation reduces them before the first use.
+
+    Attributes:
+        count: The shards of each entity type. Stored rows depend on it.
+        handover: The shards that a rebalancing member closes at a time.
+    """
+
+    count = 256
+    handover = 32
+
+
+SHARDING: Final = _Sharding()
+
+WORKFLOW_PREFIX: Final = "@workflow "
+"""The start of the name of the entity type that has the runs of a workflow.
+
+Such a type has a quarter of the shards. A program may have dozens of workflows, and each member
+reads all claims whenever one changes.
+"""
+
+
+@cache
+def shards_of(type_name: str) -> tuple[str, ...]:
+    """Return the names of the claims of an entity type."""
+    count = SHARDING.count // 4 if type_name.startswith(WORKFLOW_PREFIX) else SHARDING.count
+    return tuple(shard_name(type_name, number) for number in range(count))
+
+
+def shard_name(type_name: str, number: int) -> str:
+    """Return the name of a claim. Unlike `shards_of`, this caches nothing for an unknown type."""
+    return f"shard:{type_name}:{number}"
+
+
+def shard_of(type_name: str, key: bytes) -> str:
+    """Return the name of the claim that covers an entity."""
+    shards = shards_of(type_name)
+    return shards[crc32(key) % len(shards)]
