@@ -14,10 +14,12 @@ from meshrt.continuity.event_log import events_as_json
 from meshrt.continuity.held_keys import HeldKeys
 from meshrt.continuity.record import LOST, REJECTED, RUNNING, Record, undefined_work_error
 from meshrt.continuity.runs import Runs, await_main
-from meshrt.entities.definition import CALL_TIMEOUT
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.protocol import MAX_NAME
-from meshrt.entities.runtime import current_driver
+from meshrt.entities.interface.runtime import (
+    CALL_TIMEOUT,
+    MAX_NAME,
+    EntityCallFailed,
+    current_driver,
+)
 from meshrt.node.admin_server import QUERY_HANDLERS
 from meshrt.node.api import self_name
 from meshrt.process.cluster_functions import DECLARED
@@ -121,7 +123,7 @@ def submit(me: Process, key: str, digest: str) -> Later:
         return _NO_NODE
     if error := _size_error(key, "hash", digest):
         return error
-    membership = node.records.driver.host.membership
+    membership = node.records.driver.membership
     # Only a member can hold a key. A call waits until this node is one, or reports why it is not.
     while not membership.me.id:
         if isinstance(reply := (yield from _call(me, "status", key)), Err):
@@ -233,7 +235,7 @@ def _record_result(key: str, reply: Any, is_current: Callable[[Record], bool]) -
 
 def _health() -> str:
     assert _node.value is not None
-    others = _node.value.records.driver.host.membership.others()
+    others = _node.value.records.driver.membership.others()
     records = _node.value.records.type.name
     return "healthy" if any(records in member.types for member in others) else "local_only"
 
@@ -244,7 +246,7 @@ def _public(key: str, record: Record, owner: str) -> ContinuityRecord:
     if record.is_finished:
         phases = ("rejected", "rejected") if record.error else ("completed", "succeeded")
     assert _node.value is not None
-    members = _node.value.records.driver.host.membership.members
+    members = _node.value.records.driver.membership.members
     phase = LOST if record.phase == RUNNING and record.member not in members else record.phase
     stored = {LOST: "owner_lost", REJECTED: "rejected"}.get(phase, "mirrored")
     return ContinuityRecord(

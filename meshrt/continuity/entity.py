@@ -16,11 +16,14 @@ from meshrt import log
 from meshrt.continuity import record as rules
 from meshrt.continuity.event_log import log_event
 from meshrt.continuity.record import LOST, NO_CONNECTION, RUNNING, Record
-from meshrt.entities.definition import EntityType
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.protocol import UNAVAILABLE
-from meshrt.entities.rules.turn import current_turn, defer_effect
-from meshrt.entities.runtime import current_driver
+from meshrt.entities.interface.runtime import (
+    EntityCallFailed,
+    EntityType,
+    current_driver,
+    is_registered,
+)
+from meshrt.entities.interface.turns import current_turn, defer_effect
+from meshrt.node.wire.statuses import UNAVAILABLE
 from meshrt.process.core.run_state import per_run
 from meshrt.store.interface import Message
 from meshrt.store.shards import shard_of
@@ -33,7 +36,7 @@ from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent
 from meshrt.workflows.rules.requests import ForgetCrashes, Request, StartRun
 
 if TYPE_CHECKING:
-    from meshrt.entities.driver import Driver
+    from meshrt.entities.interface.runtime import Driver
     from meshrt.process.core.process import Process
 
 CHECK_INTERVAL: Final = 2500
@@ -81,15 +84,15 @@ class Records:
         }
         records.cast(Settle.TAG, _settle, inline=True)
         records.cast("check", _check, inline=True)
-        driver.host.on_snapshot.append(self._note_departures)
+        driver.on_snapshot.append(self._note_departures)
 
     def _note_departures(self) -> None:
-        host, now = self.driver.host, monotonic()
+        now = monotonic()
         for member, since in list(_gone_at.items()):
             _gone_at[member] = min(since, now)
-            if now - since > 2 * host.settings.lease:
+            if now - since > 2 * self.driver.settings.lease:
                 del _gone_at[member]
-        _gone_at.update(dict.fromkeys(host.membership.members, inf))
+        _gone_at.update(dict.fromkeys(self.driver.membership.members, inf))
 
     def call(
         self, me: Process, seconds: float, handler: str, key: str, *arguments: Any
@@ -119,7 +122,7 @@ class Records:
         deadline, type_ = monotonic() + seconds, TYPE_PREFIX + workflow_name(new.work, is_startup)
         while True:
             reply = yield from self.call(me, seconds, "submit", key, tuple(new), is_startup)
-            if reply[0] != "undefined" or type_ not in self.driver.host.types:
+            if reply[0] != "undefined" or not is_registered(type_):
                 return reply
             # The owner's view is older than this node's admission.
             if (seconds := deadline - monotonic() - _PAUSE / 1000) <= 0:
@@ -142,7 +145,7 @@ def _run_address(key: str, record: Record) -> Address:
 
 
 def _is_hosted(record: Record) -> bool:
-    membership, (type_, _) = current_driver().host.membership, _run_address("", record)
+    membership, (type_, _) = current_driver().membership, _run_address("", record)
     return any(type_ in member.types for member in (membership.me, *membership.others()))
 
 
@@ -151,7 +154,7 @@ def _is_hosted(record: Record) -> bool:
 
 def _submit(_me: object, state: State, fields: State, is_startup: bool) -> tuple[State, State]:
     new = Record(*fields)
-    life = is_startup * current_driver().writer.life
+    life = is_startup * current_driver().life
     new = new._replace(life=life, since=_now(), runs=1 if new.work else 0)
     record, outcome = rules.submit(_record(state), new)
     if record is new and new.work and not _is_hosted(new):
@@ -169,7 +172,7 @@ def _status(_me: object, state: State) -> tuple[State, State]:
 def _begin(
     _me: object, state: State, run: str, member: int, node: str, limit: int
 ) -> tuple[State, State]:
-    begun = _apply(state, rules.begin, run, member, node, limit, current_driver().writer.life)
+    begun = _apply(state, rules.begin, run, member, node, limit, current_driver().life)
     return _reply(state) if begun is state else _reply(begun, "accepted", with_payload=True)
 
 
@@ -199,7 +202,7 @@ def _check(_me: object, state: State) -> State:
     if record.runs:
         checked = record if _is_hosted(record) else rules.abandon(record)
     else:
-        members = current_driver().host.membership.members
+        members = current_driver().membership.members
         checked = rules.check_member(record, members, _now(), CLUSTER_RETENTION_MS.get())
     _schedule(checked)
     return _store(state, checked)
@@ -211,7 +214,7 @@ def _apply(state: State, rule: Callable[..., Record], *arguments: Any) -> State:
 
 def _reply(state: State, outcome: str = "", *, with_payload: bool = False) -> tuple[State, State]:
     reply_state = state if with_payload or not state else tuple(Record(*state)._replace(payload=""))
-    return state, (outcome, reply_state, current_driver().host.membership.me.node)
+    return state, (outcome, reply_state, current_driver().membership.me.node)
 
 
 def _store(state: State, record: Record) -> State:
@@ -248,7 +251,7 @@ def _log(key: str, record: Record) -> None:
 
 def _schedule(record: Record) -> None:
     """Set the record's timer."""
-    turn, lease = current_turn("check"), round(current_driver().host.settings.lease * 1000)
+    turn, lease = current_turn("check"), round(current_driver().settings.lease * 1000)
     if record.is_finished and record.life:
         turn.cancel("check")
         return
@@ -262,7 +265,7 @@ def _schedule(record: Record) -> None:
         delay = max(lease - int(waited * 1000), 0)
     else:
         delay = min(lease // 2, CHECK_INTERVAL)
-    address = _RECORDS, turn.request.key
+    address = turn.address
     message = Message(*address, shard_of(*address), 0, b"check", "check", "", encode_term(()))
     turn.cast(message, delay)
 

@@ -17,9 +17,9 @@ from meshrt import log
 from meshrt.continuity.entity import RUN_TYPES, Records, Settle, workflow_name
 from meshrt.continuity.record import NO_CONNECTION
 from meshrt.crash.report import check_end
-from meshrt.entities.lease_driver import LOST
-from meshrt.entities.rules.turn import current_turn
-from meshrt.entities.runtime import TYPES
+from meshrt.entities.interface.leases import LOST
+from meshrt.entities.interface.runtime import unregister
+from meshrt.entities.interface.turns import current_turn
 from meshrt.node.remote_pid import text_to_wire
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
@@ -83,8 +83,7 @@ class Runs:
         finally:
             self.gate.interrupt(SHUTDOWN)
             for entity_type in (self._records.type, *self._types):
-                if TYPES.get(entity_type.name) is entity_type:
-                    del TYPES[entity_type.name]
+                unregister(entity_type)
 
     def _workflow(self, work: str, limit: int, is_startup: bool) -> Workflow:
         # A shutdown waits only for work that no other node may repeat. A startup function may never
@@ -114,7 +113,7 @@ class Runs:
             yield from await_quiescence(me, previous)
         _running[key] = me
         when_quiescent(me, lambda _process: _running.get(key) is me and _running.pop(key))
-        member = self._records.driver.host.membership.me
+        member = self._records.driver.membership.me
         claim = run, member.id, member.node, limit
         outcome, record, _ = yield from self._records.call(me, inf, "begin", key, *claim)
         if record is None or not outcome:

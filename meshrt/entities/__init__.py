@@ -1,5 +1,6 @@
 """Durable entities: services that are addressed by key and keep their state in a store.
 
+    interface      the only package that workflows, continuity and singletons import
     rules          the state machines, without I/O
     schemas        the check of a build against the store
     admin          the operations of `meshc entities` and `meshc store verify`

@@ -6,10 +6,9 @@ between the other operations of the writer, and rests for a multiple of the time
 
 from __future__ import annotations
 
-from abc import ABC, abstractmethod
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from math import inf
-from typing import Final
+from typing import Final, Protocol
 
 from meshrt.entities.rules.membership import Membership
 from meshrt.entities.writer import Clock, Writer
@@ -23,14 +22,28 @@ _REST_FACTOR: Final = 20
 _FULL_PAGE: Final = 2000
 
 
-class Census(ABC):
+class Tally(Protocol):
+    """The rows that a census counts, and their totals."""
+
+    async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
+        """Count the next page, but only the shards for which `should_count` is true.
+
+        After the last page, publish the results, rewind and return True.
+        """
+
+    def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
+        """Yield the published results. `age` converts a stored time to its age in seconds."""
+
+
+class Census:
     """A count of rows in the shards of one member. The sum of all members has each row once.
 
     Attributes:
         is_running: Whether a count is in progress.
     """
 
-    def __init__(self, membership: Membership, writer: Writer, clock: Clock) -> None:
+    def __init__(self, tally: Tally, membership: Membership, writer: Writer, clock: Clock) -> None:
+        self._tally = tally
         self._membership = membership
         self._writer = writer
         self._clock = clock
@@ -47,7 +60,7 @@ class Census(ABC):
     async def _continue(self, store: Store) -> bool:
         clock = self._clock
         started_at = clock.now()
-        is_complete = await self._count_page(store)
+        is_complete = await self._tally.count_page(store, self._should_count)
         self._seconds += clock.now() - started_at
         if is_complete:
             self.is_running, self._counted_at = False, clock.wall()
@@ -64,13 +77,9 @@ class Census(ABC):
         """Return the seconds from a wall-clock time in milliseconds to the last complete count."""
         return max(self._counted_at - time, 0) / 1000
 
-    @abstractmethod
-    async def _count_page(self, store: Store) -> bool:
-        """Count the next page. After the last one, publish the results, rewind and return True."""
-
-    @abstractmethod
     def samples(self) -> Iterator[metrics.Sample]:
         """Yield the results of the last complete count."""
+        return self._tally.samples(self._age)
 
 
 class _Totals:
@@ -81,19 +90,20 @@ class _Totals:
         self.oldest = inf
 
 
-class MessageCensus(Census):
-    """The census of the stored messages."""
+class MessageTally:
+    """The `Tally` of the stored messages."""
 
-    def __init__(self, membership: Membership, writer: Writer, clock: Clock) -> None:
-        super().__init__(membership, writer, clock)
+    def __init__(self, membership: Membership, clock: Clock) -> None:
+        self._membership = membership
+        self._clock = clock
         self._totals: dict[str, _Totals] = {}
         self._partial: dict[str, _Totals] = {}
         self._last_id = 0
 
-    async def _count_page(self, store: Store) -> bool:
+    async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
         counts = await store.count_messages(self._last_id, self._clock.wall())
         for count in counts:
-            if self._should_count(count.shard):
+            if should_count(count.shard):
                 totals = self._partial.setdefault(count.type, _Totals())
                 totals.waiting += count.waiting
                 totals.failing += count.failing
@@ -106,10 +116,10 @@ class MessageCensus(Census):
         self._totals, self._partial, self._last_id = self._partial, {}, 0
         return True
 
-    def samples(self) -> Iterator[metrics.Sample]:
+    def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
         for name in dict.fromkeys([*self._membership.me.types, *self._totals]):
             totals = self._totals.get(name) or _Totals()
             yield metrics.ENTITY_BACKLOG, (name,), totals.waiting
-            yield metrics.ENTITY_BACKLOG_AGE, (name,), self._age(totals.oldest)
+            yield metrics.ENTITY_BACKLOG_AGE, (name,), age(totals.oldest)
             yield metrics.ENTITY_FAILING, (name,), totals.failing
             yield metrics.ENTITY_SET_ASIDE, (name,), totals.set_aside

@@ -19,7 +19,7 @@ import trio
 from meshrt import log
 from meshrt.crash.report import report
 from meshrt.entities.admission import Admission, Step
-from meshrt.entities.backlog import Census, MessageCensus
+from meshrt.entities.backlog import Census, MessageTally, Tally
 from meshrt.entities.rules import protocol
 from meshrt.entities.rules.caller import MAX_LOST_OWNERS, Call
 from meshrt.entities.rules.host import Host
@@ -45,7 +45,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.process.core.timers import Timer
 from meshrt.process.scheduling.gc_pacer import pacer
-from meshrt.store.interface import Store, StoreError, StoreUnavailable
+from meshrt.store.interface import Address, Store, StoreError, StoreUnavailable
 from meshrt.store.tables import SqlStore
 from meshrt.system.wall_clock import wall_clock
 
@@ -90,25 +90,17 @@ class SystemClock:
 class Driver:
     """The running entity runtime of a program. It starts to join the store at once.
 
-    `steps` and `revision` are the arguments of its `Admission`.
+    `steps` and `revision` are the arguments of its `Admission`. The protocol
+    `interface.runtime.Driver` describes the attributes and methods that higher layers use.
 
     Attributes:
-        clock: The source of time, which a test controls.
         views: The admission and the upkeep of the views.
         censuses: The counts of rows that a reader of the metrics refreshes.
         started_at: The monotonic time at which the driver was created.
         before_drain: Functions that are awaited when a shutdown or `Node.stop` begins, while the
             member still owns its shards. They share a timeout of 3 seconds.
-        before_leave: Functions that `leave` awaits without a timeout, after the drain.
-        after_step: Functions that are called after each store operation, successful or not.
         on_refused: Functions that are called with the reason if the build is refused. The driver
             then stops.
-        idle_checks: Functions that return whether a user of the entities has no work in progress.
-            `Entity.advance` waits for them. Call `notify` when one of them may have become true.
-        due_times: The titles of such users, each with a function that returns the wall-clock time
-            of its next work, or `inf`. `Entity.advance` stops there, as it does at a stored timer.
-        is_draining: Whether a shutdown or `Node.stop` has begun.
-        is_stopped: Whether the driver has stopped for good.
     """
 
     def __init__(
@@ -121,13 +113,17 @@ class Driver:
         revision: Callable[[], int],
     ) -> None:
         self.clock = clock
-        self.host = Host(types, settings, self._log)
+        self.host = Host(types, settings, self.warn)
+        self.settings = settings
+        self.membership = self.host.membership
+        self.on_snapshot = self.host.on_snapshot
         self.admission = Admission(self.host, steps, revision)
         self.writer = Writer(
             self.host, store, clock, lambda: secrets.randbits(63) or 1, self.admission
         )
         self.views = ViewHosting(self.host, self.writer, store, clock)
-        self.censuses: list[Census] = [MessageCensus(self.host.membership, self.writer, clock)]
+        self.censuses: list[Census] = []
+        self.add_census(MessageTally(self.membership, clock))
         self.started_at = time.monotonic()
         self.before_drain: list[Callable[[], Awaitable[object]]] = []
         self.before_leave: list[Callable[[], Awaitable[object]]] = []
@@ -158,7 +154,46 @@ class Driver:
         self.synchronize()
         scheduler.nursery.start_soon(self._run, name="entities")
 
-    def _log(self, text: str) -> None:
+    # The state of the member, for higher layers.
+
+    @property
+    def is_open(self) -> bool:
+        is_stopping = self.is_draining or self.is_stopped or scheduler.draining
+        return bool(self.membership.me.id) and not (is_stopping or self.host.inbox.is_paused)
+
+    @property
+    def joining_since(self) -> float | None:
+        if self.host.held or self.membership.me.node or self.writer.is_refused:
+            return None
+        return max(self.started_at, self.admission.completed_at)
+
+    @property
+    def life(self) -> int:
+        return self.writer.life
+
+    @property
+    def epochs(self) -> Mapping[str, int]:
+        return self.host.owner.epochs
+
+    @property
+    def is_delivering(self) -> bool:
+        return not self.host.inbox.is_idle
+
+    @property
+    def store_error(self) -> str:
+        return self.writer.error
+
+    @property
+    def store_conflict(self) -> str:
+        return self.host.store_conflict
+
+    def serves(self, address: Address) -> bool:
+        return self.host.owner.serves(address)
+
+    def add_census(self, tally: Tally) -> None:
+        self.censuses.append(Census(tally, self.membership, self.writer, self.clock))
+
+    def warn(self, text: str) -> None:
         now = time.monotonic()
         self._logged = {line: at for line, at in self._logged.items() if now - at < _LOG_INTERVAL}
         if text not in self._logged:

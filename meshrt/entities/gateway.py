@@ -7,7 +7,7 @@ reply stay serialized, so the node's build need not have their types.
 from __future__ import annotations
 
 import time
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.entities.driver import Driver
@@ -19,7 +19,7 @@ from meshrt.node.client_operations import RequestFailed, malformed, operation, t
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.process import Process
-from meshrt.store.interface import Store, StoreUnavailable
+from meshrt.store.interface import Member, Store, StoreUnavailable
 from meshrt.store.shards import shard_name
 from meshrt.terms.stored import encode_term
 from meshrt.values.collections.list import List
@@ -55,7 +55,7 @@ def _call(me: Process, _connection: Connection, request: ClientRequest) -> Steps
     deadline = time.monotonic() + timeout_of(request)
     driver = yield from checked_driver(me, request, type_, deadline)
     call = Call(fields, None, deadline, me)
-    call.set_origin(origin_of(request, driver))
+    call.set_origin(origin_of(request, driver.membership.members))
     yield from driver.call(me, call)
     assert call.status is not None
     if call.status != protocol.OK:
@@ -125,21 +125,21 @@ def _check_type(me: Process, driver: Driver, type_: str, deadline: float) -> Ste
         raise RequestFailed(INCOMPATIBLE, text)
 
 
-def origin_of(request: ClientRequest, driver: Driver) -> ClientOrigin:
-    """Return the identity and the history of a client's request."""
+def origin_of(request: ClientRequest, members: Mapping[int, Member]) -> ClientOrigin:
+    """Return the identity and the history of a client's request, given the members by id."""
     if not request.client:
         raise malformed(request)
     doubt_since = None if request.age_ms is None else time.monotonic() - request.age_ms / 1000
-    members = tuple({_member_id(node, driver): None for node in request.lost_nodes})
-    return ClientOrigin(request.client, request.request, request.floor, doubt_since, members)
+    silent = tuple({_member_id(node, members): None for node in request.lost_nodes})
+    return ClientOrigin(request.client, request.request, request.floor, doubt_since, silent)
 
 
-def _member_id(node: Incarnation, driver: Driver) -> int:
+def _member_id(node: Incarnation, members: Mapping[int, Member]) -> int:
     """Return the member id of a node. If it has failed, return an id that no member has."""
     cluster = CURRENT_NODE.value.cluster  # type: ignore[union-attr]
     running = cluster if node.name == cluster.name else cluster.sessions.find(node.name)
     if running is None or running.creation == node.creation:
-        for member in driver.host.membership.members.values():
+        for member in members.values():
             if member.node == node.name:
                 return member.id
     return -node.creation

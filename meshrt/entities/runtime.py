@@ -96,6 +96,17 @@ def register(behaviour: Behaviour) -> None:
             token.run_sync_soon(_start_later)
 
 
+def is_registered(name: str) -> bool:
+    """Return whether the program has an entity type with this stored name."""
+    return name in TYPES
+
+
+def unregister(behaviour: Behaviour) -> None:
+    """Keep later drivers from hosting an entity type, unless it has been registered again."""
+    if TYPES.get(behaviour.name) is behaviour:
+        del TYPES[behaviour.name]
+
+
 def running_driver() -> Driver | None:
     """Return the driver if it is running."""
     driver = _driver.value
@@ -342,9 +353,10 @@ def _reaches_store() -> bool:
     return driver.admission.is_complete() and silence < driver.host.settings.lease
 
 
-def _reaches_peers() -> bool:
+def is_isolated() -> bool:
+    """Return whether the store shows a larger group of nodes that cannot reach this one."""
     driver = running_driver()
-    return driver is None or not driver.host.membership.is_isolated
+    return driver is not None and driver.membership.is_isolated
 
 
 class _Runtime:
@@ -394,6 +406,6 @@ class _Runtime:
 ENTITIES.runtime = _Runtime()
 REFRESHERS.append(_count_rows)
 health.BUILT_IN["entity_store"] = _reaches_store
-health.BUILT_IN["entity_peers"] = _reaches_peers
+health.BUILT_IN["entity_peers"] = lambda: not is_isolated()
 PROVIDERS.measure_entities = _measure_memory
 scheduler.add_wait_check(_is_busy)

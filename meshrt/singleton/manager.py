@@ -109,10 +109,9 @@ def _is_isolated() -> bool:
     """Return whether the store shows a larger group of nodes that cannot reach this one."""
     if not STORE.is_set():
         return False
-    from meshrt.entities.runtime import running_driver
+    from meshrt.entities.interface.leases import is_isolated
 
-    driver = running_driver()
-    return driver is not None and driver.host.membership.is_isolated
+    return is_isolated()
 
 
 def _manage(
@@ -164,9 +163,9 @@ class _Singleton:
             if not self._may_take_over:
                 outcome = None
             elif STORE.is_set():
-                from meshrt.entities import lease_driver
+                from meshrt.entities.interface import leases
 
-                outcome = yield from lease_driver.hold(me, self._lock, term, is_spared=True)
+                outcome = yield from leases.hold(me, self._lock, term, is_spared=True)
             else:
                 outcome = yield from job.wait(me, job.start(me, term))
             if isinstance(outcome, Err) and outcome != previous and not self._is_leaving:

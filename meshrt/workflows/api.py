@@ -13,9 +13,8 @@ from functools import partial
 from typing import Any, NoReturn
 
 from meshrt import log
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.turn import RUNNING, encode_name
-from meshrt.entities.runtime import current_driver
+from meshrt.entities.interface.runtime import EntityCallFailed, current_driver, encode_name
+from meshrt.entities.interface.turns import turn_of
 from meshrt.node.client.current import Client, current_client
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.call_failure import catch_failed_call
@@ -75,7 +74,7 @@ def signal(
     request_id = None if id is None else encode_name(id, "id")
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.signal(me, _address(run), name, data, request_id)
-    if id is not None and me in RUNNING:
+    if id is not None and turn_of(me) is not None:
         raise Panic("a signal from an entity takes effect exactly once, so remove its `id:`")
     return _send(me, _address(run), SignalRun(name, data), seconds, request_id)
 
@@ -93,7 +92,7 @@ def _send(
     if (cluster := current_client()) is not None:
         yield from gateway.change_run(me, cluster, address, request, id, seconds)
         return
-    if (turn := RUNNING.get(me)) is not None:
+    if (turn := turn_of(me)) is not None:
         client.cast(turn, address, request)
         return
     driver = current_driver()
@@ -175,16 +174,12 @@ def _explain_timeout(me: Process, run: Run, ms: int) -> Generator[Any, Any, None
 
 
 def _reject_uncommitted(me: Process, address: Address) -> None:
-    if (turn := RUNNING.get(me)) is not None:
-        target = address.type, encode_key(address.id), StartRun.TAG
-        if any(
-            (cast.message.type, cast.message.key, cast.message.handler) == target
-            for cast in turn.casts
-        ):
-            raise Panic(
-                f"the run `{address.id}` starts only after this handler has returned. Return the "
-                "run, and wait for it in the caller"
-            )
+    turn = turn_of(me)
+    if turn is not None and turn.has_cast((address.type, encode_key(address.id)), StartRun.TAG):
+        raise Panic(
+            f"the run `{address.id}` starts only after this handler has returned. Return the "
+            "run, and wait for it in the caller"
+        )
 
 
 def _address(run: Run) -> Address:

@@ -12,12 +12,9 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.driver import Driver
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.lease_driver import LOST, start_while_member
-from meshrt.entities.rules import protocol
-from meshrt.entities.rules.caller import Call
-from meshrt.entities.rules.protocol import CallFields
+from meshrt.entities.interface.leases import LOST, start_while_member
+from meshrt.entities.interface.runtime import Call, CallFields, Driver, EntityCallFailed
+from meshrt.node.wire import statuses
 from meshrt.observe.runtime_metrics import (
     WORKFLOW_MISMATCHES,
     WORKFLOW_STEP_DURATION,
@@ -263,7 +260,7 @@ class Attempt:
             command.must_yield = self._must_yield
             verdict = yield from self._advance(me, command)
         self._has_begun, self._is_spinning = True, False
-        if verdict == PROCEED and self.record.member != self._driver.host.membership.me.id:
+        if verdict == PROCEED and self.record.member != self._driver.membership.me.id:
             # The member was evicted, so another attempt may begin at any time.
             yield from self.release(me)
         return verdict == PROCEED
@@ -395,7 +392,7 @@ class Attempt:
         call.is_repeatable = call.is_retained = True
         yield from self._driver.call(me, call)
         assert call.status is not None
-        if call.status != protocol.OK:
+        if call.status != statuses.OK:
             failure = client.call_failure(fields.type, fields.handler, call.status, call.value)
             # Each retry of such a call would crash more nodes.
             raise Blocked(failure.message) if call.has_crashed_owners else failure

@@ -12,13 +12,16 @@ from math import inf
 from time import monotonic
 from typing import Any, Final, TypeVar
 
-from meshrt.entities.definition import CALL_TIMEOUT
-from meshrt.entities.driver import Driver
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules import protocol
-from meshrt.entities.rules.caller import Call, ClientOrigin
-from meshrt.entities.rules.protocol import CallFields
-from meshrt.entities.rules.turn import Turn
+from meshrt.entities.interface.runtime import (
+    CALL_TIMEOUT,
+    Call,
+    CallFields,
+    ClientOrigin,
+    Driver,
+    EntityCallFailed,
+)
+from meshrt.entities.interface.turns import Turn
+from meshrt.node.wire import statuses
 from meshrt.node.wire.statuses import with_timeout
 from meshrt.process.core.process import Process
 from meshrt.schema.source_names import handler_title
@@ -112,7 +115,7 @@ def send(
     call.is_repeatable = request.TAG != SignalRun.TAG or id is not None
     call.is_long_poll = request.TAG in _LONG_POLLS
     yield from driver.call(me, call)
-    if call.status != protocol.OK:
+    if call.status != statuses.OK:
         assert call.status is not None
         is_overdue = call.default_timeout and monotonic() >= call.deadline
         text = with_timeout(call.status, call.value, seconds) if is_overdue else call.value
@@ -183,11 +186,11 @@ def to_existing(
             # If there is no such cast, it may have been handled since the request.
             may_exist = yield from driver.query(me, partial(_has_start, address), TIMEOUT)
         except StoreError as error:
-            raise call_failure(address.type, "status", protocol.UNAVAILABLE, str(error)) from None
+            raise call_failure(address.type, "status", statuses.UNAVAILABLE, str(error)) from None
         if may_exist:
             if monotonic() >= deadline:
                 text = "no node has handled the start of the run"
-                raise call_failure(address.type, "status", protocol.UNAVAILABLE, text)
+                raise call_failure(address.type, "status", statuses.UNAVAILABLE, text)
             yield from me.sleep(pause)
             pause = min(2 * pause, _MAX_PAUSE)
 
@@ -200,14 +203,14 @@ async def _has_start(address: Address, store: SqlStore) -> bool:
 
 def is_not_found(failure: EntityCallFailed) -> bool:
     """Return whether a request was refused because the run does not exist."""
-    return failure.status == protocol.REFUSED and failure.text == NOT_FOUND
+    return failure.status == statuses.REFUSED and failure.text == NOT_FOUND
 
 
 def is_transient(failure: EntityCallFailed, driver: Driver) -> bool:
     """Return whether a request has failed for a reason other than its contents."""
-    if failure.status == protocol.REFUSED:
-        return bool(driver.writer.error or driver.host.store_conflict)
-    return failure.status != protocol.PANICKED
+    if failure.status == statuses.REFUSED:
+        return bool(driver.store_error or driver.store_conflict)
+    return failure.status != statuses.PANICKED
 
 
 def read_record(

@@ -11,8 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any
 
-from meshrt.entities import runtime
-from meshrt.entities.schemas.step import BEFORE_SEARCH
+from meshrt.entities.interface.runtime import BEFORE_SEARCH, ON_START, is_registered
 from meshrt.process.core.process import Process
 from meshrt.schema.source_names import SOURCE_NAMES
 from meshrt.workflows import gateway as _gateway  # noqa: F401 - it registers the clients' operations
@@ -53,7 +52,7 @@ def define_workflow(
     SOURCE_NAMES[TYPE_PREFIX + name, ""] = source_name or name
     workflow = Workflow(name, function, parameters, result_type, **options)
     records.host(workflow)
-    if limits.TYPE not in runtime.TYPES:
+    if not is_registered(limits.TYPE):
         limiters.host()
     if workflow.cron:
         # Only these programs load the cron library and the time zones.
@@ -92,4 +91,4 @@ def _start_dispatcher() -> None:
         current_dispatcher()
 
 
-runtime.ON_START.append(_start_dispatcher)
+ON_START.append(_start_dispatcher)

@@ -25,8 +25,7 @@ from typing import Any, Final
 import trio
 
 from meshrt import log
-from meshrt.entities.driver import Driver
-from meshrt.entities.runtime import current_driver, start_hosting
+from meshrt.entities.interface.runtime import Driver, current_driver, start_hosting
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
@@ -41,7 +40,7 @@ from meshrt.workflows import client, queries
 from meshrt.workflows.attempt import Assignment
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.executor import Executor
-from meshrt.workflows.metrics import RunCensus
+from meshrt.workflows.metrics import RunTally
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.record import LANES, READY, Address
 from meshrt.workflows.rules.requests import Claim, Lose
@@ -105,17 +104,11 @@ class Dispatcher:
         self._wants_census = False
         self._stop_at = inf
         self._progress = trio.Event()
-        driver.host.on_snapshot.append(self._on_view)
+        driver.on_snapshot.append(self._on_view)
         driver.idle_checks.append(self._is_idle)
-        driver.censuses.append(RunCensus(driver, self._slots))
+        driver.add_census(RunTally(self._slots))
         driver.before_leave.append(self._finish_steps)
         scheduler.before_shutdown(self._finish_steps)
-
-    @property
-    def _is_open(self) -> bool:
-        driver, host = self.driver, self.driver.host
-        is_stopping = driver.is_draining or driver.is_stopped or scheduler.draining
-        return bool(host.membership.me.id) and not (is_stopping or host.inbox.is_paused)
 
     def pause(self, types: Iterable[str]) -> None:
         """Let the runs of the workflows with these entity types wait until `unpause`."""
@@ -130,7 +123,7 @@ class Dispatcher:
 
     def admit(self, lane: Lane) -> Slot | None:
         """Return a slot for a run that has just become ready, or None if the run must wait."""
-        return self._slots.take(lane) if self._is_open and self._slots.admits(lane) else None
+        return self._slots.take(lane) if self.driver.is_open and self._slots.admits(lane) else None
 
     def assign(self, address: Address, assignment: Assignment) -> None:
         """Execute an attempt. Its turn may be uncommitted, because its first advance is fenced."""
@@ -145,7 +138,7 @@ class Dispatcher:
         spawn(self._claim, address, slot)
 
     def _claim(self, me: Process, address: Address, slot: Slot) -> Generator[Any, Any, None]:
-        member = self.driver.host.membership.me
+        member = self.driver.membership.me
         record = None
         try:
             with suppress(Stopped):
@@ -172,12 +165,12 @@ class Dispatcher:
     # The search for runs.
 
     def _on_view(self) -> None:
-        host, membership = self.driver.host, self.driver.host.membership
+        membership = self.driver.membership
         members = [(member.id, member.leaving) for member in membership.members.values()]
         if members != self._members:
             self._members, self._offers, self._survey_at = members, set(), 0.0
         if membership.version != self._version:
-            shards, self._shards = self._shards, dict(host.owner.epochs)
+            shards, self._shards = self._shards, dict(self.driver.epochs)
             self._version = membership.version
             if self._shards.items() - shards.items():
                 self._survey_at = 0.0
@@ -196,7 +189,7 @@ class Dispatcher:
 
     def _has_work(self) -> bool:
         is_due = monotonic() >= min(self._survey_at, self._offers_at)
-        return self._is_open and bool(is_due or self._wants_census or self._slots.next_lane())
+        return self.driver.is_open and bool(is_due or self._wants_census or self._slots.next_lane())
 
     def _wake(self) -> None:
         if self._process is None and self._has_work():
@@ -224,7 +217,7 @@ class Dispatcher:
             del backlog.ids[id_ := next(iter(backlog.ids))]
             self.claim(Address(lane.type, id_), self._slots.take(lane))
         elif (after := backlog.cursor) is not None:
-            backlog.cursor, member = None, self.driver.host.membership.me.id
+            backlog.cursor, member = None, self.driver.membership.me.id
             find = partial(run_index.waiting_runs, member=member, lane=lane, after=after)
             runs = yield from client.query(me, self.driver, find)
             backlog.ids.update(dict.fromkeys(map(_id_of, runs)))
@@ -234,7 +227,7 @@ class Dispatcher:
             del self._backlogs[lane]
 
     def _survey(self, me: Process) -> Generator[Any, Any, None]:
-        driver, lease = self.driver, self.driver.host.settings.lease
+        driver, lease = self.driver, self.driver.settings.lease
         self._survey_at, self._offers_at = monotonic() + _SURVEY_LEASES * lease, 0.0
         self._has_active_runs = None
         for type_, state in (yield from client.query(me, driver, queries.waiting_lanes)):
@@ -242,7 +235,7 @@ class Dispatcher:
                 self._backlog(Lane(type_, state)).rewind((-1, b""))
         runs = yield from client.query(me, driver, queries.lost_runs)
         # An eviction follows the last commit by at least `disconnected_lease`.
-        now, grace = monotonic(), lease - driver.host.settings.disconnected_lease
+        now, grace = monotonic(), lease - driver.settings.disconnected_lease
         self._evicted = {
             member: self._evicted.get(member, (now, count))
             for member, count in Counter(run.member for run in runs).items()
@@ -251,7 +244,7 @@ class Dispatcher:
             since, count = self._evicted[run.member]
             if (due := since + grace) > now:
                 self._survey_at = min(self._survey_at, due)
-            elif driver.host.owner.serves((run.type, run.key)):
+            elif driver.serves((run.type, run.key)):
                 spawn(
                     self._report_loss, Address(run.type, _id_of(run)), Lose(run.member, count == 1)
                 )
@@ -263,30 +256,28 @@ class Dispatcher:
             yield from client.deliver(me, self.driver, address, request)
 
     def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
-        host = self.driver.host
         runs = yield from client.query(me, self.driver, queries.offered_runs)
         tried, self._offers = self._offers, set(runs)
         for run in runs:
             if run not in tried and run.type in WORKFLOWS:
                 self._backlog(Lane(run.type, READY)).ids[_id_of(run)] = None
-        pause = host.settings.heartbeat * (1 if runs else _OFFER_HEARTBEATS)
-        self._offers_at = monotonic() + pause if runs or host.membership.others() else inf
+        pause = self.driver.settings.heartbeat * (1 if runs else _OFFER_HEARTBEATS)
+        self._offers_at = monotonic() + pause if runs or self.driver.membership.others() else inf
 
     # The lifetime of the program.
 
     def is_busy(self) -> bool:
         """Return whether the program must not exit yet. A sleep or a `receive` does not count."""
-        driver, host = self.driver, self.driver.host
-        if driver.writer.error or driver.is_stopped or TEST_MODE.is_active:
+        driver = self.driver
+        if driver.store_error or driver.is_stopped or TEST_MODE.is_active:
             return False
-        if not (host.held or host.membership.me.node or driver.writer.is_refused):
+        if (since := driver.joining_since) is not None:
             # The member is still joining, so it does not know the runs of earlier programs yet.
-            since = max(driver.started_at, driver.admission.completed_at)
-            is_patient = monotonic() < since + _JOIN_LEASES * host.settings.lease
+            is_patient = monotonic() < since + _JOIN_LEASES * driver.settings.lease
             return is_patient and not scheduler.draining
-        if not self._is_open:
+        if not driver.is_open:
             return False
-        if not host.inbox.is_idle:
+        if driver.is_delivering:
             return True
         if self._has_active_runs is None and not self._wants_census:
             self._wants_census = True
@@ -300,7 +291,7 @@ class Dispatcher:
     def _count_active_runs(self, me: Process) -> Generator[Any, Any, None]:
         # A commit during the query makes the result unknown again.
         self._has_active_runs = False
-        find = partial(queries.has_active_runs, member=self.driver.host.membership.me.id)
+        find = partial(queries.has_active_runs, member=self.driver.membership.me.id)
         if (yield from client.query(me, self.driver, find)) and self._has_active_runs is False:
             self._has_active_runs = True
         self._wants_census = False
@@ -308,7 +299,7 @@ class Dispatcher:
     def _is_idle(self) -> bool:
         if self._count_slots_except(lambda step: step.failover is not None):
             return False
-        return not self._is_open or not (self._process or self._has_work())
+        return not self.driver.is_open or not (self._process or self._has_work())
 
     def _count_slots_except(self, is_ignored: Callable[[Step], bool]) -> int:
         steps = [executor.step for executor in self._executors.values()]
@@ -335,7 +326,7 @@ class Dispatcher:
             self._log(
                 f"stopped the steps that outlasted {CLUSTER_DRAIN_MS} ({count}). They run again"
             )
-        if not self.driver.writer.error:
+        if not self.driver.store_error:
             deadline = min(monotonic(), self._stop_at) + _REPORT_TIMEOUT
             await self._drained(lambda: self._slots.used, deadline)
 

@@ -9,8 +9,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Final
 
-from meshrt.entities.schemas.facts import Fact
-from meshrt.entities.schemas.search import SOURCES, Contents, Source
+from meshrt.entities.interface.schemas import SOURCES, Contents, Fact, Source
 from meshrt.schema.evidence import RUN, SIGNAL, STEP, VALUE_KINDS
 from meshrt.store.interface import JournalRow, Message, StateRow
 from meshrt.store.queries import row_pages

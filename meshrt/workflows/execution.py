@@ -11,8 +11,7 @@ from types import GeneratorType
 from typing import Any, Final, NamedTuple, TypeVarTuple
 
 from meshrt.crash.report import message_of, position_of, report
-from meshrt.entities.definition import RECORDED_CALLERS
-from meshrt.entities.rules.protocol import CallFields
+from meshrt.entities.interface.runtime import RECORDED_CALLERS, CallFields
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler

@@ -13,7 +13,7 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.entities.driver import Driver
+from meshrt.entities.interface.runtime import Driver
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
@@ -127,7 +127,7 @@ class Executor:
         # A patch that this build lacks may have been removed, or may be from a newer build.
         skips_patches = all(
             member.id in record.refused or member.leaving or type_ not in member.types
-            for member in self._driver.host.membership.others()
+            for member in self._driver.membership.others()
         )
         execution = Execution(workflow, id_, record, entries, attempt, skips_patches=skips_patches)
         del entries

@@ -7,12 +7,17 @@ from collections.abc import Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.gateway import checked_driver, origin_of
-from meshrt.entities.rules import protocol
+from meshrt.entities.interface.runtime import (
+    CallFields,
+    EntityCallFailed,
+    checked_driver,
+    is_too_large,
+    origin_of,
+)
 from meshrt.node.client.current import Client, exchange
 from meshrt.node.client.requests import Delivery, Request
 from meshrt.node.client_operations import RequestFailed, malformed, operation, timeout_of
+from meshrt.node.wire import statuses
 from meshrt.node.wire.statuses import TIMED_OUT
 from meshrt.process.core.process import Process
 from meshrt.schema.registry import call_schema_text
@@ -56,7 +61,7 @@ def change_run(
         schema=schema,
     )
     status, text = yield from exchange(me, cluster, request)
-    if status != protocol.OK:
+    if status != statuses.OK:
         raise client.call_failure(address.type, change.TAG, status, text)
 
 
@@ -71,7 +76,7 @@ def read_run(
     timeout = seconds if ms is None else max(ms / 1000, client.ROUND_TRIP)
     request = Request("workflow.read", (*address, ms), timeout, Delivery.REPEATABLE)
     status, reply = yield from exchange(me, cluster, request)
-    if status != protocol.OK:
+    if status != statuses.OK:
         raise client.call_failure(address.type, "status" if ms is None else "await", status, reply)
     return None if reply is None else Record.from_term(decode_term(reply))
 
@@ -103,7 +108,7 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         case _:
             raise malformed(request)
     driver = yield from checked_driver(me, request, type_, deadline)
-    seconds, origin = deadline - time.monotonic(), origin_of(request, driver)
+    seconds, origin = deadline - time.monotonic(), origin_of(request, driver.membership.members)
     send = partial(client.send, me, driver, address, change, seconds, id_, origin)
     try:
         yield from client.to_existing(me, driver, address, send, seconds)
@@ -130,7 +135,7 @@ def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps
             ms = round(min(ms, seconds * 1000))
             record = yield from client.await_record(me, driver, address, ms)
     except TimeoutError:
-        raise RequestFailed(protocol.UNAVAILABLE, TIMED_OUT) from None
+        raise RequestFailed(statuses.UNAVAILABLE, TIMED_OUT) from None
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
     return None if record is None else encode_term(record.to_state())
@@ -140,6 +145,6 @@ def _check_fields(
     request: ClientRequest, address: Address, data: bytes = b"", id: bytes | None = None
 ) -> None:
     """Raise `RequestFailed` unless `address` is that of a run, and nothing exceeds its limit."""
-    fields = protocol.CallFields(address.type, encode_key(address.id), "", "", data, id)
-    if not address.type.startswith(TYPE_PREFIX) or protocol.is_too_large(fields):
+    fields = CallFields(address.type, encode_key(address.id), "", "", data, id)
+    if not address.type.startswith(TYPE_PREFIX) or is_too_large(fields):
         raise malformed(request)

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any, assert_never, get_args
 
-from meshrt.entities.definition import EntityType
-from meshrt.entities.rules.turn import current_turn
-from meshrt.entities.runtime import current_driver
+from meshrt.entities.interface.runtime import EntityType, current_driver
+from meshrt.entities.interface.turns import current_turn
 from meshrt.process.core.process import Process
 from meshrt.terms.stored import encode_term
 from meshrt.workflows import client

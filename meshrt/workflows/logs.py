@@ -8,7 +8,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt import log
-from meshrt.entities.rules.failure_log import INTERVAL, LINES, FailureLog
+from meshrt.entities.interface.runtime import failure_log
 from meshrt.observe.providers import PROVIDERS
 from meshrt.process.behaviours.job import owners
 from meshrt.process.core.process import Process
@@ -23,7 +23,7 @@ _MAX_ID_LENGTH: Final = 200
 _labels: Final[dict[object, tuple[Address, str]]] = per_run({})
 
 # Each kind of failure has its own limit, so that timeouts cannot hide a blocked run.
-_failure_logs: Final[dict[str, FailureLog]] = per_run({})
+_failure_logs: Final[dict[str, failure_log.FailureLog]] = per_run({})
 
 
 def title(address: Address, step: str = "") -> str:
@@ -46,11 +46,12 @@ def write_failure(level: str, kind: str, address: Address, text: str) -> None:
     """
     write = partial(log.write, level, logger="mesh.workflows")
     if kind not in _failure_logs:
-        _failure_logs[kind] = FailureLog(write, kind, "meshc workflows list")
+        _failure_logs[kind] = failure_log.FailureLog(write, kind, "meshc workflows list")
     failures, name, now = _failure_logs[kind], source_name(address.type), monotonic()
     if (count := failures.count(name, now)) == 1:
-        scheduler.timers.start(now + INTERVAL, lambda _timer: failures.flush(now + INTERVAL))
-    if count <= LINES:
+        due = now + failure_log.INTERVAL
+        scheduler.timers.start(due, lambda _timer: failures.flush(due))
+    if count <= failure_log.LINES:
         write(text)
 
 

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from math import inf
 from typing import Final
 
-from meshrt.entities.backlog import Census
-from meshrt.entities.driver import Driver
 from meshrt.observe import runtime_metrics as metrics
 from meshrt.store.interface import Store
 from meshrt.store.queries import run_index
@@ -27,11 +25,10 @@ _STATES: Final = [state for state in PUBLIC_STATES if state not in FINISHED]
 _STATUSES: Final = [*dict.fromkeys(PUBLIC_STATES[state] for state in _STATES)]
 
 
-class RunCensus(Census):
-    """The census of the unfinished runs. It never reads the finished ones, which are many more."""
+class RunTally:
+    """The `Tally` of the unfinished runs. It never reads the many finished ones."""
 
-    def __init__(self, driver: Driver, slots: Slots) -> None:
-        super().__init__(driver.host.membership, driver.writer, driver.clock)
+    def __init__(self, slots: Slots) -> None:
         self._slots = slots
         # The runs by entity type and status, and the time of the oldest queued run of each type.
         self._runs: Counter[tuple[str, str]] = Counter()
@@ -44,12 +41,12 @@ class RunCensus(Census):
         self._states = list(_STATES)
         self._after: run_index.Position | None = None
 
-    async def _count_page(self, store: Store) -> bool:
+    async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
         assert isinstance(store, SqlStore)
         status, oldest = PUBLIC_STATES[self._states[-1]], self._partial_oldest
         counts, self._after = await run_index.count_page(store, self._states[-1], self._after)
         for type_, shard, runs, since in counts:
-            if self._should_count(shard):
+            if should_count(shard):
                 self._partial_runs[type_, status] += runs
                 if status == QUEUED:
                     oldest[type_] = min(oldest.get(type_, inf), since)
@@ -61,13 +58,13 @@ class RunCensus(Census):
         self._rewind()
         return True
 
-    def samples(self) -> Iterator[metrics.Sample]:
+    def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:
         yield metrics.WORKFLOW_SLOT_LIMIT, (), self._slots.limit
         for type_ in dict.fromkeys([*WORKFLOWS, *(type_ for type_, _ in self._runs)]):
             name = short_name(type_)
             for status in _STATUSES:
                 yield metrics.WORKFLOW_UNFINISHED, (name, status), self._runs[type_, status]
-            yield metrics.WORKFLOW_QUEUE_AGE, (name,), self._age(self._oldest.get(type_, inf))
+            yield metrics.WORKFLOW_QUEUE_AGE, (name,), age(self._oldest.get(type_, inf))
             yield metrics.WORKFLOW_SLOTS, (name,), self._slots.used_by(type_)
             # `increase` would miss the first event of a series that does not start at zero.
             yield metrics.WORKFLOW_MISMATCHES, (name,), 0

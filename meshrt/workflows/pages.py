@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import Any
 
-from meshrt.entities.rules.turn import Refusal, current_turn
-from meshrt.entities.runtime import current_driver
+from meshrt.entities.interface.runtime import current_driver
+from meshrt.entities.interface.turns import Refusal, current_turn
 from meshrt.process.core.process import Process
 from meshrt.store.interface import StoreError
 from meshrt.store.tables import SqlStore
@@ -19,10 +19,10 @@ def read_page(
     me: Process, cls: type[P], stream: str, position: int, subject: str
 ) -> Generator[Any, Any, tuple[P, ...]]:
     """Return a committed page of the running turn's entity. Raises `Refusal`, with `subject`."""
-    request = current_turn("Workflow").request
+    address = current_turn("Workflow").address
 
     async def read(store: SqlStore) -> Any:
-        return await store.read_journal(request.type, request.key, stream, position, 1)
+        return await store.read_journal(*address, stream, position, 1)
 
     try:
         rows = yield from current_driver().query(me, read, client.TIMEOUT)

@@ -15,7 +15,7 @@ from datetime import timedelta
 from enum import StrEnum
 from typing import Any, Final, Generic, Never, NoReturn, Self, TypeVar
 
-from meshrt.entities.errors import EntityCallFailed
+from meshrt.entities.interface.runtime import EntityCallFailed
 from meshrt.node.wire.statuses import cause_of_timeout
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending

@@ -11,8 +11,8 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Final, TypeVar
 
-from meshrt.entities.definition import EntityType
-from meshrt.entities.rules.turn import Incompatible, Refusal, current_turn, defer_effect
+from meshrt.entities.interface.runtime import EntityType
+from meshrt.entities.interface.turns import Incompatible, Refusal, current_turn, defer_effect
 from meshrt.observe.providers import PROVIDERS
 from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
 from meshrt.process.core.process import Process
@@ -71,10 +71,11 @@ class _Turn:
         driver = self._dispatcher.driver
         self.record = Record.from_term(state) if state else None
         self._indexed = self.record and (self.record.state, self.record.member)
-        self.address = Address(turn.request.type, str(turn.key))
+        type_, _ = turn.address
+        self.address = Address(type_, str(turn.key))
         self.now = driver.clock.wall()
-        self.member = driver.host.membership.me.id
-        self.node = driver.host.membership.me.node
+        self.member = driver.membership.me.id
+        self.node = driver.membership.me.node
         self.append, self.trim, self.delete = turn.append, turn.trim, turn.delete
         self.release_request = turn.release_request
 
@@ -103,7 +104,7 @@ class _Turn:
 
         A member's request is stored anyway, because a node with its build can continue the run.
         """
-        if not self._turn.request.client:
+        if not self._turn.is_for_client:
             return
         workflow = WORKFLOWS[self.address.type]
         if types not in (None, (workflow.parameters, workflow.result_type)):
@@ -114,7 +115,7 @@ class _Turn:
             raise Incompatible(f"the owner cannot read the arguments: {error}") from None
 
     def hosts(self) -> Sequence[int]:
-        membership = self._dispatcher.driver.host.membership
+        membership = self._dispatcher.driver.membership
         members = (membership.me, *membership.others())
         return [
             member.id

@@ -21,11 +21,15 @@ from typing import Any, Final
 from meshrt import log
 from meshrt.calendar.cron import CronError, next_slot
 from meshrt.calendar.iso8601 import format_instant
-from meshrt.entities import runtime
-from meshrt.entities.definition import EntityType
-from meshrt.entities.driver import Driver
-from meshrt.entities.errors import EntityCallFailed
-from meshrt.entities.rules.turn import Refusal, current_turn, defer_effect
+from meshrt.entities.interface.runtime import (
+    ON_START,
+    Driver,
+    EntityCallFailed,
+    EntityType,
+    current_driver,
+    is_registered,
+)
+from meshrt.entities.interface.turns import Refusal, current_turn, defer_effect
 from meshrt.loading.loader import untested_modules
 from meshrt.node.client.current import may_become_client
 from meshrt.process.core.current_node import CURRENT_NODE
@@ -53,7 +57,7 @@ _MAX_PAUSE: Final = 5000
 def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
     request = Fire.from_term(term)
     stored = Schedule.from_term(state) if state else None
-    turn, now = current_turn("Workflow"), runtime.current_driver().clock.wall()
+    turn, now = current_turn("Workflow"), current_driver().clock.wall()
     try:
         decision = schedule.decide(stored, request.cron, request.zone, now - request.age, now)
         upcoming = next_slot(request.cron, request.zone, now)
@@ -69,7 +73,7 @@ def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
 
 
 def _warn_of_clock(name: str, slot: int) -> None:
-    runtime.current_driver().host.log(
+    current_driver().warn(
         f"the schedule of {short_name(name)} starts no run before {format_instant(slot)}, because "
         "a clock has already passed the earlier times. Check the clocks of the nodes, and start "
         "any run that you need with `Workflow.start`"
@@ -98,12 +102,10 @@ class _Alarm:
 
     @property
     def _is_enabled(self) -> bool:
-        driver, host = self._driver, self._driver.host
-        is_stopping = driver.is_draining or driver.is_stopped or scheduler.draining
         # An open request would keep a program alive that cannot reach the store.
-        is_ready = bool(host.membership.me.id) and not (host.inbox.is_paused or driver.writer.error)
+        is_ready = self._driver.is_open and not self._driver.store_error
         # The REPL can replace a workflow.
-        return is_ready and not is_stopping and WORKFLOWS[self._workflow.type] is self._workflow
+        return is_ready and WORKFLOWS[self._workflow.type] is self._workflow
 
     def _is_idle(self) -> bool:
         return not self._is_enabled or self._driver.clock.wall() < self.due < inf
@@ -133,7 +135,7 @@ class _Alarm:
         except EntityCallFailed as failure:
             if not client.is_transient(failure, driver):
                 name = short_name(workflow.name)
-                driver.host.log(f"cannot start the scheduled workflow {name}: {failure.text}")
+                driver.warn(f"cannot start the scheduled workflow {name}: {failure.text}")
         finally:
             # This is early by the time that the request took to its turn. An early request only
             # returns the remaining delay.
@@ -165,7 +167,7 @@ def _scheduled_workflows() -> list[Workflow]:
 
 
 def _set_alarms() -> None:
-    driver = runtime.current_driver()
+    driver = current_driver()
     if _alarms.value is None or _alarms.value[0] is not driver:
         _alarms.value = driver, []
     workflows = _alarms.value[1]
@@ -191,12 +193,12 @@ def _warn_of_exit() -> None:
 
 def host() -> None:
     """Make this program host schedules, unless it already does."""
-    if schedule.TYPE not in runtime.TYPES:
+    if not is_registered(schedule.TYPE):
         schedules = EntityType(
             schedule.TYPE, lambda _me, _key: (), key_type="String", state_type="WorkflowSchedule"
         )
         schedules.call(Fire.TAG, _fire)
 
 
-runtime.ON_START.append(_set_alarms)
+ON_START.append(_set_alarms)
 ON_FINISH.append(_warn_of_exit)

@@ -13,8 +13,8 @@ from __future__ import annotations
 from time import time_ns
 from typing import Final
 
-from meshrt.entities.rules.turn import defer_effect
-from meshrt.entities.spans import MAX_HOPS, NAMERS, hops_of, next_hop
+from meshrt.entities.interface.tracing import MAX_HOPS, NAMERS, hops_of, next_hop
+from meshrt.entities.interface.turns import defer_effect
 from meshrt.observe.tracing.spans import CONSUMER, CURRENT, Span, parse_context, start_trace
 from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run

@@ -25,6 +25,8 @@ VIOLATIONS = {
     "meshrt/process/core/scheduler.py": "meshrt.process.behaviours.service",
     "meshrt/sim/events/recording.py": "meshrt.sim.world.network",
     "meshrt/node/state/cluster.py": "meshrt.node.wire.transport",
+    "meshrt/workflows/attempt.py": "meshrt.entities.driver",
+    "meshrt/workflows/rules/slots.py": "meshrt.entities.interface.runtime",
     "meshrt/entities/rules/owner.py": "meshrt.store.sqlite.store",
 }
 """Forbidden imports by file. Together they break every contract."""

@@ -28,7 +28,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.schema.source_names import handler_title, type_title
-from meshrt.store.interface import REWRITE, JournalRow, Key, Message, RunRow, decode_key
+from meshrt.store.interface import REWRITE, Address, JournalRow, Key, Message, RunRow, decode_key
 from meshrt.store.shards import shard_of
 from meshrt.system.redaction import abbreviate
 from meshrt.terms.codec import Unsendable, without_unknown_fields
@@ -525,7 +525,17 @@ class Turn:
         """Return whether the turn removes or replaces a pending timer with this name."""
         return timer is not None and (self.deletes or timer in (self.timers or ()))
 
-    # The operations of a running handler.
+    # The operations of a running handler. `interface.turns.Turn` declares them for higher layers.
+
+    @property
+    def address(self) -> Address:
+        """The entity's type and encoded key."""
+        return self.request.type, self.request.key
+
+    @property
+    def is_for_client(self) -> bool:
+        """Whether the request comes from a client."""
+        return bool(self.request.client)
 
     @property
     def key(self) -> Key:
@@ -557,6 +567,13 @@ class Turn:
             self._set_timer(message.timer, Cast(message, delay))
         else:
             raise Panic("an entity can use `timer:` only in a cast to itself")
+
+    def has_cast(self, address: Address, handler: str) -> bool:
+        """Return whether `casts` has a message for this handler."""
+        return any(
+            (message.type, message.key) == address and message.handler == handler
+            for message, _ in self.casts
+        )
 
     def _set_timer(self, name: bytes, cast: Cast | None) -> None:
         if self.timers is None:

@@ -7,7 +7,7 @@ from functools import partial
 from itertools import groupby
 from operator import attrgetter
 
-from meshrt.entities.admin.verification import Finding, StoredEntity, Verifier, term_problem
+from meshrt.entities.interface.verification import Finding, StoredEntity, Verifier, term_problem
 from meshrt.store.bulk.contents import JOURNAL, MESSAGES, RUNS, STATES
 from meshrt.store.interface import Address, JournalRow, Message
 from meshrt.terms.stored import UnreadableState, decode_term

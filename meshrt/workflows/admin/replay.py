@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import AsyncGenerator, Collection, Mapping
 from typing import Final, NamedTuple
 
-from meshrt.entities.admin import messages
+from meshrt.entities.interface import admin as messages
 from meshrt.process.offline import CpuTimeout, as_process, cpu_limit
 from meshrt.store.pace import BATCH
 from meshrt.store.queries.message_table import MessageFilter, Pending

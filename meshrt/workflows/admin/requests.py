@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 import trio
 
-from meshrt.entities.admin import messages
+from meshrt.entities.interface import admin as messages
 from meshrt.store.checksums import with_checksum
 from meshrt.store.interface import Address
 from meshrt.store.pace import BATCH, POLL_INTERVAL, Progress, yield_lock

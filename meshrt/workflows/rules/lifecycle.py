@@ -18,7 +18,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Final, Protocol, assert_never
 
-from meshrt.entities.rules.turn import Refusal
+from meshrt.entities.interface.turns import Refusal
 from meshrt.node.wire.statuses import REUSED_RUN_ID
 from meshrt.terms.digest import content_digest, is_same_content
 from meshrt.terms.stored import encode_term

@@ -20,7 +20,7 @@ from collections import Counter
 from collections.abc import Callable, Collection
 from typing import Final, NamedTuple
 
-from meshrt.entities.rules.quarantine import GROUP_SIZE, MAX_CRASHES, group_share
+from meshrt.entities.interface.turns import GROUP_SIZE, MAX_CRASHES, group_share
 from meshrt.workflows.rules.record import LANES, READY, LaneState
 
 MAX_RUN_CRASHES: Final = MAX_CRASHES + 1

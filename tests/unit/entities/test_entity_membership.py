@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from meshrt.entities import backlog
-from meshrt.entities.backlog import MessageCensus
+from meshrt.entities.backlog import Census, MessageTally
 from meshrt.entities.metrics import host_samples
 from meshrt.entities.rules import host
 from meshrt.entities.rules.protocol import OK, REFUSED, UNAVAILABLE
@@ -178,8 +178,13 @@ def test_idle_work_is_independent_of_the_number_of_types(
 # Metrics.
 
 
+def message_census(node: Node) -> Census:
+    membership = node.host.membership
+    return Census(MessageTally(membership, node), membership, node.writer, node)
+
+
 def count_messages(node: Node) -> dict[Any, float]:
-    census = MessageCensus(node.host.membership, node.writer, node)
+    census = message_census(node)
     census.refresh()
     census.refresh()
     assert len(node.writer.queries) == 1
@@ -203,7 +208,7 @@ def test_census_counts_each_message_on_one_member(
         f"UPDATE _mesh_store_messages SET attempts = 1, due = {NEVER} - id + 1 WHERE id < 4"
     )
     cluster.run(0.5)
-    censuses = [MessageCensus(node.host.membership, node.writer, node) for node in pair]
+    censuses = [message_census(node) for node in pair]
     for census in censuses:
         census.refresh()
     cluster.until(lambda: not any(census.is_running for census in censuses))

@@ -175,7 +175,7 @@ def test_metrics_count_runs_steps_and_mismatches(monkeypatch: pytest.MonkeyPatch
         return series
 
     async def count_again(census: Any) -> None:
-        while not await census._count_page(runtime.sandbox().store):
+        while not await census._tally.count_page(runtime.sandbox().store, census._should_count):
             pass
 
     monkeypatch.setattr(run_index, "_COUNT_PAGE_SIZE", 2)

@@ -1,0 +1,10 @@
+"""The search for stored data that a new build cannot read.
+
+A higher layer adds a `Source` to `SOURCES` for each kind of its rows. It does so in a function of
+`runtime.BEFORE_SEARCH`, so that a program with an unchanged schema does not load the search.
+"""
+
+from meshrt.entities.schemas.facts import Fact
+from meshrt.entities.schemas.search import SOURCES, Contents, Source
+
+__all__ = ["SOURCES", "Contents", "Fact", "Source"]
