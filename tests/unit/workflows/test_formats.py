@@ -11,7 +11,7 @@ from unittest.mock import Mock
 import pytest
 
 from meshrt.entities import runtime
-from meshrt.entities.rules.serialization import UnreadableState, decode_term, encode_term
+from meshrt.terms.stored import UnreadableState, decode_term, encode_term
 from meshrt.values import Ok, Some
 from meshrt.workflows import client
 from meshrt.workflows.rules import commands, limits, requests, schedule
