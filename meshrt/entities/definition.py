@@ -208,7 +208,8 @@ class EntityType(Behaviour):
     ) -> Generator[Any, Any, Any]:
         try:
             encoded = _encode_key(key)
-            data = serialize(arguments, "the arguments", protocol.MAX_ARGUMENTS)
+            # A list has the encoding of a tuple, and needs no call from msgpack into Python.
+            data = serialize([*arguments], "the arguments", protocol.MAX_ARGUMENTS)
             encoded_id = None if id_ is None else encode_name(id_, "id")
             # A replay must not join the store.
             is_recorded = RECORDED_CALLERS and me in RECORDED_CALLERS

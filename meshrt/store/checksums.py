@@ -12,7 +12,7 @@ from zlib import crc32
 
 import msgpack
 
-from meshrt.store.interface import JournalRow, Message, RequestRow, StateRow
+from meshrt.store.interface import Address, JournalRow, Message, RequestRow, StateRow
 
 Row = TypeVar("Row", StateRow, RequestRow, Message, JournalRow)
 
@@ -25,10 +25,15 @@ _pack: Final = msgpack.Packer().pack
 
 def with_checksum(row: Row) -> Row:
     """Return `row` with the checksum of its contents."""
-    if isinstance(row, StateRow):
-        # `_replace` would take longer than the checksum.
-        return tuple.__new__(StateRow, (*row[:-1], _checksum(row)))
     return row._replace(checksum=_checksum(row))
+
+
+def state_row(
+    address: Address, shard: str, state_type: str, state: bytes | None, replies: bytes
+) -> StateRow:
+    """Return a `StateRow` with its checksum. `with_checksum` would build the row twice."""
+    fields = (*address, shard, state_type, state, replies)
+    return tuple.__new__(StateRow, (*fields, crc32(_pack(fields))))
 
 
 def is_intact(row: StateRow | RequestRow | Message | JournalRow) -> bool:

@@ -501,15 +501,12 @@ class CodecPool:
         self._create = create
         self._idle: list[TermCodec] = []
 
-    def _take(self) -> TermCodec:
-        try:
-            return self._idle.pop()
-        except IndexError:
-            return self._create()
-
     def pack(self, value: object) -> bytes:
         """Serialize a value, like `TermCodec.pack`."""
-        codec = self._take()
+        try:
+            codec = self._idle.pop()
+        except IndexError:
+            codec = self._create()
         try:
             return codec.pack(value)
         finally:
@@ -518,7 +515,10 @@ class CodecPool:
     @preemptible_passthrough
     def decode(self, data: bytes) -> Any:
         """Deserialize a value, like `TermCodec.decode`."""
-        codec = self._take()
+        try:
+            codec = self._idle.pop()
+        except IndexError:
+            codec = self._create()
         try:
             return codec.decode(data)
         finally:

@@ -5,7 +5,7 @@ The format is the term encoding of the cluster protocol (`meshrt.terms.codec`), 
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Final
 
 import msgpack
 
@@ -69,11 +69,14 @@ def _reject_pid(triple: PidTriple) -> object:
 
 _CODECS = CodecPool(lambda: _StoredTermCodec(lambda value: None, _reject_pid))
 
+encode_term: Final = _CODECS.pack
+"""Serialize arguments or a reply. Raises `Unsendable`, also for a pid."""
+
 
 def encode_state(state: object) -> bytes:
     """Serialize a state. Raises `Unsendable`."""
     # The extra level makes a state that is nested too deeply for `decode` fail here.
-    return _CODECS.pack([state])[1:]
+    return encode_term([state])[1:]
 
 
 @preemptible_passthrough
@@ -94,11 +97,6 @@ def decode_state(data: bytes) -> Any:
             except UnreadableState as error:
                 raise UnreadableState(f"{error}, in field `{field}` of {cls.mesh_type}") from None
         raise
-
-
-def encode_term(value: object) -> bytes:
-    """Serialize arguments or a reply. Raises `Unsendable`, also for a pid."""
-    return _CODECS.pack(value)
 
 
 @preemptible_passthrough

@@ -18,7 +18,7 @@ from meshrt.entities.rules.quarantine import MAX_CRASHES, SET_ASIDE
 from meshrt.entities.rules.replies import DROPPED, MAX_CALLERS, MAX_RETAINED_BYTES, Replies
 from meshrt.entities.rules.request_digest import mismatch, request_digest
 from meshrt.entities.rules.turn import ABSENT, Behaviour, Handler, State, Turn, unreadable
-from meshrt.store.checksums import MISMATCH, is_intact, with_checksum
+from meshrt.store.checksums import MISMATCH, is_intact, state_row, with_checksum
 from meshrt.store.interface import (
     DELETE,
     REWRITE,
@@ -246,8 +246,7 @@ class Activation:
         data = self.state.encode()
         self.checks_each_state &= self.queue is not None
         replies = self.replies.encode(membership)
-        row = StateRow(*self.address, self.shard, self.behaviour.state_type, data, replies)
-        return with_checksum(row)
+        return state_row(self.address, self.shard, self.behaviour.state_type, data, replies)
 
     def first_unstorable(self) -> tuple[int, str]:
         """Return the index of the first finished turn whose state cannot be stored, and why."""
