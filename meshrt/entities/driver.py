@@ -290,16 +290,7 @@ class Driver:
         host = self.host
         if (turn := enclosing_turn(me)) is not None:
             call.is_read_only = not call.is_repeatable
-            entity = host.owner.running.get(turn)
-
-            # The callee must not act on a state that may never be committed.
-            def is_committed() -> bool:
-                if entity is None or entity.running is not turn:
-                    return False
-                return entity.pending <= 1 + len(entity.queue or ())
-
-            timeout = max(call.deadline - time.monotonic(), 0)
-            if not (is_committed() or (yield from me.trio(self.until, is_committed, timeout))):
+            if not (yield from self._await_earlier_turns(me, turn, call.deadline)):
                 call.status = protocol.UNAVAILABLE
                 call.value = "the caller's earlier turns were not committed in time"
                 if not (self.is_stopped or call.is_long_poll):
@@ -313,10 +304,28 @@ class Driver:
             self._drive()
             yield
         finally:
-            host.caller.close(call)
+            if call.status is None:
+                host.caller.close(call)
         if call.has_crashed_owners and turn is not None and turn.message is not None:
             # Each retry of the message would otherwise crash more nodes.
             turn.crashes = turn.message.crashes + MAX_LOST_OWNERS
+
+    def _await_earlier_turns(
+        self, me: Process, turn: Turn, deadline: float
+    ) -> Generator[Any, Any, bool]:
+        """Wait until the entity's turns before `turn` are committed. Return False at `deadline`.
+
+        The callee of a handler must not act on a state that may never be committed.
+        """
+        entity = self.host.owner.running.get(turn)
+
+        def is_committed() -> bool:
+            if entity is None or entity.running is not turn:
+                return False
+            return entity.pending <= 1 + len(entity.queue or ())
+
+        timeout = max(deadline - time.monotonic(), 0)
+        return is_committed() or (yield from me.trio(self.until, is_committed, timeout))
 
     def query(
         self, me: Process, function: Callable[[SqlStore], Awaitable[_T]], timeout: float
@@ -435,7 +444,7 @@ class Driver:
         while owner.abandoned:
             if (process := self._processes.get(owner.abandoned.pop())) is not None:
                 process.interrupt(KILLED)
-        while owner.ready and self._budget > 0 and owner.can_run:
+        while owner.ready and self._budget > 0 and owner.has_room():
             self._budget -= 1
             turn = owner.ready.popleft()
             if turn not in owner.running:
@@ -453,7 +462,7 @@ class Driver:
             done, host.caller.done = host.caller.done, []
             for call in done:
                 call.waiter.resume(call, None)
-        if not self._is_posted and (host.outbox or owner.can_run):
+        if not self._is_posted and (host.outbox or (owner.ready and owner.has_room())):
             # The processes that are runnable now add their requests to the same batch.
             self._is_posted = True
             scheduler.post(self._continue)

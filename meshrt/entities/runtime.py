@@ -83,14 +83,11 @@ _sandbox: Final[RunLocal[Sandbox]] = RunLocal()
 _refusal: Final[RunLocal[str]] = RunLocal()
 per_run(wall_clock)
 
-# The name of each type that was registered. The REPL can register a name again.
-_registrations: Final[list[str]] = []
-
 
 def register(behaviour: Behaviour) -> None:
     """Make this program host an entity type. Any thread may call this, also before a run."""
     TYPES[behaviour.name] = behaviour
-    _registrations.append(behaviour.name)
+    registry.REGISTRATIONS.append(behaviour.name)
     if (token := scheduler.token) is not None:
         with suppress(trio.RunFinishedError):
             token.run_sync_soon(_start_later)
@@ -185,7 +182,7 @@ def current_driver() -> Driver:
     defer_until_commit.value = defer_effect
     # The store of a test only ever has the test's build.
     steps = [] if TEST_MODE.is_active else [SchemaStep(store)]
-    driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, _revision)
+    driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, registry.revision)
     store.check_migration = partial(check_migration, store, driver.host)
     driver.on_refused.append(_on_refused)
     driver.host.on_fenced.append(_disconnect_clients)
@@ -194,10 +191,6 @@ def current_driver() -> Driver:
         spawn(_host_after_lets)
     _announce_start()
     return driver
-
-
-def _revision() -> int:
-    return len(_registrations) + len(registry.REGISTRATIONS)
 
 
 def _on_refused(text: str) -> None:

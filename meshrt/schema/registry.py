@@ -15,7 +15,10 @@ SCHEMA_TEXTS: dict[str, str] = {}
 """The JSON text of each module's schema, by the module's Python name, in order of definition."""
 
 REGISTRATIONS: list[str] = []
-"""The module of each call of `define_schema`. The REPL can load a module again."""
+"""The name of each registered module and entity type. The REPL can register a name again."""
+
+revision = REGISTRATIONS.__len__
+"""Return a number that changes whenever the program loads further definitions."""
 
 
 def define_schema(module: str, text: str) -> None:
@@ -27,7 +30,7 @@ def define_schema(module: str, text: str) -> None:
 
 def call_schema_text(kind: str, name: str, member: str = "", signature: str = "") -> str:
     """Return the JSON text of a `call_schema` of this program, or "" if there is none."""
-    return _call_schema_text(len(REGISTRATIONS), kind, name, member, signature)
+    return _call_schema_text(revision(), kind, name, member, signature)
 
 
 @lru_cache(maxsize=4096)

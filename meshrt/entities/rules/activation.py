@@ -134,9 +134,10 @@ class Activation:
         request, message = turn.request, turn.message
         turn.before = turn.after = self.state
         if message is None:
-            if self._is_repetition(turn):
+            has_history = self.replies.callers or request.id is not None
+            if has_history and self._is_repetition(turn):
                 return False
-            if turn.is_fill and not self.state.exists:
+            if not self.state.exists and turn.is_fill:
                 # A fill has found a row of the view without a state. A tombstone deletes that row.
                 turn.changes_row = True
                 return False
@@ -228,7 +229,7 @@ class Activation:
             assert self.ids is not None
             self.ids[request.id].outcome = (request_digest(request), turn.data)
             turn.keeps_reply = True
-        elif turn.is_remote_write:
+        elif turn.may_be_repeated and turn.has_effect:
             if request.client and not self.replies.admits(request.client, membership):
                 turn.fail(f"it keeps the replies of {MAX_CALLERS} recent clients", OVERLOADED)
                 return

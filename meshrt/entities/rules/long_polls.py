@@ -23,22 +23,19 @@ The owner does not learn that a caller has exited, so a request without a timeou
 
 
 class LongPolls:
-    """The parked requests of one member. Each method that returns turns also removes them."""
+    """The `count` parked requests of one member. A method that returns turns also removes them."""
 
     def __init__(self) -> None:
         self._parked: dict[Address, dict[Turn, None]] = {}
-        self._count = 0
+        self.count = 0
         # A heap, which may still have the turns that were removed for another reason.
         self._deadlines: list[tuple[float, int, Turn]] = []
         self._sequence = count()
 
-    def __len__(self) -> int:
-        return self._count
-
     def park(self, turn: Turn, now: float) -> None:
         """Keep a turn whose guard was false."""
         self._parked.setdefault(turn.request[:2], {})[turn] = None
-        self._count += 1
+        self.count += 1
         deadline = min(turn.deadline, now + MAX_PARKED_TIME)
         heappush(self._deadlines, (deadline, next(self._sequence), turn))
 
@@ -71,8 +68,8 @@ class LongPolls:
             del self._parked[address][turn]
             if not self._parked[address]:
                 del self._parked[address]
-        self._count -= len(turns)
-        if len(self._deadlines) > 2 * self._count:
+        self.count -= len(turns)
+        if len(self._deadlines) > 2 * self.count:
             self._deadlines = [entry for entry in self._deadlines if self._is_parked(entry[2])]
             heapify(self._deadlines)
         return turns

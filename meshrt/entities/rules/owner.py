@@ -52,7 +52,7 @@ class Owner:
         closing: The shards to release.
         entities: The active entities, as in `Cache`.
         long_polls: The parked requests, which do not count as turns of their entities.
-        ready: The turns that the driver must run, as long as `can_run` is true.
+        ready: The turns that the driver must run, as long as `has_room()` is true.
         abandoned: The turns that the driver must stop. Their results are ignored.
         running: The entity of each turn that is ready or running.
         uncommitted: The bytes that the unanswered turns take, without their stored messages.
@@ -88,13 +88,12 @@ class Owner:
         """Return whether the entity's shard is open, and no other member pins the entity."""
         return shard_of(*address) in self.epochs and not is_pinned(self.membership, address)
 
-    @property
-    def can_run(self) -> bool:
-        """Whether the driver should start a ready turn now, and not after the next commit.
+    def has_room(self) -> bool:
+        """Return whether the driver should start a ready turn now, and not after the next commit.
 
         Requests for many entities are small when they are admitted, but their results may be large.
         """
-        return bool(self.ready) and (self.uncommitted < 2 * MAX_UNCOMMITTED or not self.changed)
+        return self.uncommitted < 2 * MAX_UNCOMMITTED or not self.changed
 
     def admit(self, turn: Turn, now: float) -> None:
         """Queue a call, or reject it at once."""
@@ -224,7 +223,7 @@ class Owner:
             self._forget(entity, turn)
             self.long_polls.park(turn, now)
         else:
-            if turn.after is not turn.before and self.long_polls:
+            if turn.after is not turn.before and self.long_polls.count:
                 self._wake(entity, self.long_polls.take_ready(entity.address, turn.after))
             if entity.queue and (turn.timers or turn.deletes):
                 self._drop(

@@ -41,20 +41,22 @@ class Replies:
     """The kept replies of one entity, read from the result of `encode`.
 
     Raises `UnreadableState` if `data` is corrupt.
+
+    Attributes:
+        callers: For each member's id, a list of its floor and its replies by number. The key of a
+            client is its negated id, and its list also has the age in seconds of its last reply.
     """
 
-    __slots__ = ("_callers", "_pruned_at", "_size")
+    __slots__ = ("_pruned_at", "_size", "callers")
 
     def __init__(self, data: bytes = b"") -> None:
-        # Maps a member's id to a list of its floor and its replies by number. The key of a client
-        # is its negated id, and its list also has the age in seconds of its last reply.
-        self._callers: dict[int, list[Any]] = _decode(data) if data else {}
+        self.callers: dict[int, list[Any]] = _decode(data) if data else {}
         self._size = len(data)
         self._pruned_at = -1
 
     def is_obsolete(self, request: Request) -> bool:
         """Raise the caller's floor, and return whether `request` is below it."""
-        caller = self._callers.get(-request.client or request.member)
+        caller = self.callers.get(-request.client or request.member)
         if caller is None:
             return False
         caller[0] = floor = max(caller[0], request.floor)
@@ -62,29 +64,29 @@ class Replies:
 
     def find(self, request: Request) -> bytes | None:
         """Return the reply or `DROPPED` if an earlier attempt of `request` has taken effect."""
-        caller = self._callers.get(-request.client or request.member)
+        caller = self.callers.get(-request.client or request.member)
         return None if caller is None else caller[1].get(request.client_number or request.number)
 
     def is_full(self, request: Request) -> bool:
         """Return whether the caller must receive some replies before more are kept for it."""
         key = -request.client or request.member
-        if self._size < MAX_RETAINED_BYTES or key not in self._callers:
+        if self._size < MAX_RETAINED_BYTES or key not in self.callers:
             return False
-        floor, replies, *_ = self._callers[key]
+        floor, replies, *_ = self.callers[key]
         return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_RETAINED_BYTES
 
     def admits(self, client: int, membership: Membership) -> bool:
         """Return whether a client has an entry, or there is room for one."""
-        if len(self._callers) < MAX_CALLERS or -client in self._callers:
+        if len(self.callers) < MAX_CALLERS or -client in self.callers:
             return True
         # Entries expire with a write, but all writers may be waiting for room.
         if self._pruned_at != int(membership.age):
             self._prune(membership)
-        return len(self._callers) < MAX_CALLERS
+        return len(self.callers) < MAX_CALLERS
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""
-        caller = self._callers.setdefault(-request.client or request.member, [request.floor, {}])
+        caller = self.callers.setdefault(-request.client or request.member, [request.floor, {}])
         caller[1][request.client_number or request.number] = reply
         if request.client:
             caller[2:] = [_NEW]
@@ -92,24 +94,24 @@ class Replies:
     def remove(self, request: Request) -> None:
         """Undo `add` for a turn that is rolled back."""
         # A commit that failed has dropped the replies of former members.
-        if (caller := self._callers.get(-request.client or request.member)) is not None:
+        if (caller := self.callers.get(-request.client or request.member)) is not None:
             caller[1].pop(request.client_number or request.number, None)
 
     def encode(self, membership: Membership) -> bytes:
         """Drop the replies below the floors and those of former callers, and serialize the rest."""
-        if not self._callers:
+        if not self.callers:
             return b""
         self._prune(membership)
-        data: bytes = _pack(self._callers)
+        data: bytes = _pack(self.callers)
         if len(data) > 2 * MAX_RETAINED_BYTES:
             self._drop_oldest_replies()
-            data = _pack(self._callers)
+            data = _pack(self.callers)
         self._size = len(data)
         return data
 
     def _drop_oldest_replies(self) -> None:
         """Limit the replies of all clients together, because a killed one acknowledges nothing."""
-        clients = [caller for key, caller in self._callers.items() if key < 0]
+        clients = [caller for key, caller in self.callers.items() if key < 0]
         size = 0
         for _, replies, _ in sorted(clients, key=itemgetter(2))[::-1]:
             if size >= MAX_RETAINED_BYTES:
@@ -119,7 +121,7 @@ class Replies:
     def _prune(self, membership: Membership) -> None:
         age, callers = int(membership.age), {}
         lifetime = REPLY_LIFETIME + membership.settings.lease
-        for key, (floor, replies, *rest) in self._callers.items():
+        for key, (floor, replies, *rest) in self.callers.items():
             if key < 0:
                 floor, rest = max(floor, membership.client_floors.get(-key)), [min(rest[0], age)]
                 if floor == FINAL_FLOOR or age - rest[0] > lifetime:
@@ -127,7 +129,7 @@ class Replies:
             elif key not in membership.members:
                 continue
             callers[key] = [floor, {n: reply for n, reply in replies.items() if n >= floor}, *rest]
-        self._callers, self._pruned_at = callers, age
+        self.callers, self._pruned_at = callers, age
 
 
 def _decode(data: bytes) -> dict[int, list[Any]]:

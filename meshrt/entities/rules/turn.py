@@ -212,6 +212,8 @@ class Turn:
 
     Attributes:
         origin: The node of a remote caller, or None.
+        may_be_repeated: Whether the caller may repeat the request after it has run. A local process
+            shares this member's fate, unless it calls for a client.
         message: The stored message that the request delivers, or None.
         arguments: The decoded arguments, or None if they have not been decoded yet.
         deadline: The monotonic time after which the turn no longer starts.
@@ -235,7 +237,7 @@ class Turn:
         *("after", "arguments", "before", "behaviour", "casts", "changes_row", "data", "deadline"),
         *("deletes", "effects", "handler", "has_value", "keeps_reply", "message", "origin"),
         *("crash_site", "crashes", "request", "rows", "size", "status", "timers", "value"),
-        *("before_cast", "write_bytes"),
+        *("before_cast", "may_be_repeated", "write_bytes"),
     )
 
     handler: Handler
@@ -253,6 +255,7 @@ class Turn:
         self.request = request
         self.deadline = deadline
         self.origin = origin
+        self.may_be_repeated = origin is not None or request.client != 0
         self.arguments = arguments
         self.message = message
         # The inbox limits the stored messages.
@@ -312,7 +315,9 @@ class Turn:
         """Whether `run_inline` can run the turn. `init`, `upgrade` and decoding may take long."""
         state = self.before
         size = len(self.request.data) if self.arguments is None else 0
-        if size + len(state.stored or b"") > _MAX_INLINE_BYTES:
+        if state.stored is not None:
+            size += len(state.stored)
+        if size > _MAX_INLINE_BYTES:
             return False
         if (view := self.behaviour.view) is not None and not view.inline:
             return False
@@ -416,28 +421,19 @@ class Turn:
         self.has_value = True
 
     @property
-    def may_be_repeated(self) -> bool:
-        """Whether the caller may repeat the request after it has run.
-
-        A local process shares this member's fate, unless it calls for a client.
-        """
-        return self.origin is not None or bool(self.request.client)
-
-    @property
-    def is_remote_write(self) -> bool:
-        """Whether the reply must be kept, because the request may arrive again.
+    def has_effect(self) -> bool:
+        """Whether a repetition of the request must get the kept reply instead of running again.
 
         A turn without an effect can run again, except for a client's repetition. The first attempt
         can still arrive through the other node, and might then have an effect.
         """
-        request = self.request
-        return (self.origin is not None or bool(request.client)) and bool(
+        return bool(
             self.changes_row
             or self.casts
             or self.timers
             or self.effects
             or self.rows
-            or request.is_resent
+            or self.request.is_resent
         )
 
     @property
@@ -446,7 +442,7 @@ class Turn:
         if self.request.handler == REWRITE and self.after.exists:
             return True
         # The row holds the reply, for a repetition of the request.
-        return self.request.id is None and self.is_remote_write
+        return self.request.id is None and self.may_be_repeated and self.has_effect
 
     def _refuse(self, refusal: Refusal) -> None:
         if isinstance(refusal, Incompatible):

@@ -234,7 +234,7 @@ class Node:
     def _run_turns(self) -> None:
         owner, held = self.host.owner, []
         owner.abandoned.clear()
-        while owner.can_run:
+        while owner.ready and owner.has_room():
             turn = owner.ready.popleft()
             if turn not in owner.running:
                 continue
@@ -261,7 +261,7 @@ class Node:
             host: "to_claim to_release",
             host.caller: "calls suspects _by_address _resent",
             owner: "closing running uncommitted changed departing _quarantined _attempts",
-            owner.long_polls: "_parked _count _deadlines",
+            owner.long_polls: "_parked count _deadlines",
             owner.bisection: "_groups _failures",
             owner.cache: "_state_loads _id_loads _pinned_loads",
             owner.quarantine: "suspects interrupted _admitted _recorded",

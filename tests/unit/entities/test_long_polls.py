@@ -39,9 +39,9 @@ def guarded_handlers(cluster: Cluster) -> None:
 
 def park(host: Node, caller: Node, length: int | None, timeout: float = inf) -> Call:
     """Start a long poll for a state of this length, and run until `host` has parked it."""
-    count = len(host.host.owner.long_polls)
+    count = host.host.owner.long_polls.count
     call = caller.call(BOX, "wait", length, timeout=timeout)
-    host.cluster.until(lambda: len(host.host.owner.long_polls) > count)
+    host.cluster.until(lambda: host.host.owner.long_polls.count > count)
     return call
 
 
@@ -96,8 +96,8 @@ def test_poll_follows_its_shard_without_a_pin(pair: tuple[Node, Node]) -> None:
     host, caller = pair
     polls = [park(host, host, 1), park(host, caller, 1)]
     host.begin_leaving()
-    assert not (host.host.owner.departing or host.host.owner.long_polls)
-    host.cluster.until(lambda: len(caller.host.owner.long_polls) == 2)
+    assert not (host.host.owner.departing or host.host.owner.long_polls.count)
+    host.cluster.until(lambda: caller.host.owner.long_polls.count == 2)
     ask(caller, "add", "x")
     assert [host.cluster.outcome(poll) for poll in polls] == [(OK, ("x",))] * 2
 
@@ -109,14 +109,14 @@ def test_poll_that_is_checked_while_its_shard_closes_is_redirected(pair: tuple[N
     host.cluster.until(lambda: host.started)
     host.begin_leaving()
     host.release_turns()
-    host.cluster.until(lambda: caller.host.owner.long_polls)
+    host.cluster.until(lambda: caller.host.owner.long_polls.count)
 
 
 def test_poll_expires_on_both_sides_and_is_never_in_doubt(pair: tuple[Node, Node]) -> None:
     host, caller = pair
     poll = park(host, caller, 1, timeout=0.5)
     assert host.cluster.outcome(poll) == (UNAVAILABLE, "it timed out")
-    host.cluster.until(lambda: not host.host.owner.long_polls, 0.5)
+    host.cluster.until(lambda: not host.host.owner.long_polls.count, 0.5)
     host.cluster.settle()
 
 
@@ -137,7 +137,7 @@ def test_poll_neither_holds_down_the_floor_nor_becomes_obsolete(pair: tuple[Node
     for item in "xyz":
         ask(caller, "add", item)
     assert host.cluster.outcome(poll) == (OK, ("x", "y", "z"))
-    ((_floor, replies),) = host.host.owner.entities[ADDRESS].replies._callers.values()
+    ((_floor, replies),) = host.host.owner.entities[ADDRESS].replies.callers.values()
     assert len(replies) == 1
 
 
@@ -146,11 +146,11 @@ def test_poll_outlasts_its_owners_and_the_eviction_of_its_caller(cluster: Cluste
     poll = caller.call(BOX, "wait", 1, timeout=inf)
     for name in ("n1", "n2", "n3"):
         host = cluster.start(name)
-        cluster.until(lambda host=host: host.host.owner.long_polls)
+        cluster.until(lambda host=host: host.host.owner.long_polls.count)
         if name != "n3":
             host.kill()
     caller.writer.discard("evicted")
-    cluster.until(lambda: len(host.host.owner.long_polls) == 2)
+    cluster.until(lambda: host.host.owner.long_polls.count == 2)
     ask(host, "add", "x")
     assert cluster.outcome(poll) == (OK, ("x",))
 
