@@ -379,7 +379,7 @@ class Writer:
         now = clock.now()
         if self.admission.is_complete():
             batch = host.collect(now, clock.wall())
-            self._unpurged += len(batch.requests) + sum(row.state is None for row in batch.states)
+            self._unpurged += len(batch.requests) + [row.state for row in batch.states].count(None)
             batch.purge = self._purge(now)
         else:
             # A finished turn may have used a definition that the store has not recorded yet.

@@ -654,7 +654,8 @@ def member_parameters(member: Member) -> Row:
 
 def allowance(commit: Commit) -> float:
     """Return the seconds that `commit` may take in addition to those of a small statement."""
-    size = sum([row.size for row in commit.states])
+    size = sum(map(len, [row.state or b"" for row in commit.states]))
+    size += sum(map(len, [row.replies for row in commit.states]))
     size += sum([len(row.reply) for row in commit.requests])
     size += sum([len(row.arguments) + _ROW_BYTES for row in commit.messages])
     if commit.journal or commit.runs or commit.released_requests:

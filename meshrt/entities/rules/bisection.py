@@ -7,6 +7,7 @@ in halves, apart from all other work, until the failing ones are alone.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from math import inf
 from typing import Final
 
@@ -73,6 +74,8 @@ class Bisection:
             entity.is_bisected = False
         return entities
 
-    def forget(self, entity: Activation) -> None:
-        """Forget the failures of an entity."""
-        self._failures.pop(entity, None)
+    def forget(self, entities: Iterable[Activation]) -> None:
+        """Forget the failures of `entities`."""
+        if self._failures:
+            for entity in entities:
+                self._failures.pop(entity, None)

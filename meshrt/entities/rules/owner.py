@@ -361,8 +361,9 @@ class Owner:
                 self._fail_unstorable(entity, now)
                 row = entity.row(self.membership)
             if row is not None:
-                self.cache.resize(entity, row.size)
-                size += entity.size
+                if (row_size := row.size) != entity.size:
+                    self.cache.resize(entity, row_size)
+                size += row_size
             if self.uncommitted >= BATCH_BYTES:
                 size += sum([turn.size for turn in entity.finished])
             batch.add(entity, row, self._attempts.get(entity))
@@ -386,8 +387,8 @@ class Owner:
             self.quarantine.on_attempt_recorded(message)
             if self._attempts.get(entity) is message:
                 del self._attempts[entity]
+        self.bisection.forget(entity for entity, _ in batch.turns)
         for entity, turns in batch.turns:
-            self.bisection.forget(entity)
             for turn in turns:
                 self.reply(entity, turn)
         for entity, _ in batch.turns:
@@ -434,7 +435,7 @@ class Owner:
                 self.bisection.postpone(entity, now)
             else:
                 # A further turn in the commit of the refusals would make that one fail as well.
-                self.bisection.forget(entity)
+                self.bisection.forget(entities)
                 self.bisection.schedule(now, entities)
                 self._refuse(entity, reason, is_external, now)
             return entity
