@@ -7,6 +7,7 @@ also works through a connection pooler.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from struct import Struct
 from typing import Any, Final
 
@@ -274,7 +275,16 @@ def _encode(value: Any) -> tuple[int, bytes]:
     if kind is not tuple:
         return _OIDS[kind], value.encode() if kind is str else value
     kind, items = value
-    parts = [_pack_header(1, 0, _OIDS[kind], len(items), 1)]
+    count = len(items)
+    # The rows of a commit usually have one entity type, one state type and no kept replies.
+    is_uniform = count > 1 and items.count(items[0]) == count
+    elements = _elements(kind, items[:1]) * count if is_uniform else _elements(kind, items)
+    return _ARRAY_OIDS[kind], _pack_header(1, 0, _OIDS[kind], count, 1) + elements
+
+
+def _elements(kind: type, items: Sequence[Any]) -> bytes:
+    """Return the elements of an array, each after its length."""
+    parts = []
     for item in items:
         if item is None:
             parts.append(_NULL)
@@ -283,4 +293,4 @@ def _encode(value: Any) -> tuple[int, bytes]:
         else:
             data = item.encode() if kind is str else item
             parts += _pack_length(len(data)), data
-    return _ARRAY_OIDS[kind], b"".join(parts)
+    return b"".join(parts)
