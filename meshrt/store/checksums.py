@@ -32,7 +32,8 @@ def state_row(
     address: Address, shard: str, state_type: str, state: bytes | None, replies: bytes
 ) -> StateRow:
     """Return a `StateRow` with its checksum. `with_checksum` would build the row twice."""
-    fields = (*address, shard, state_type, state, replies)
+    type_, key = address
+    fields = (type_, key, shard, state_type, state, replies)
     return tuple.__new__(StateRow, (*fields, crc32(_pack(fields))))
 
 

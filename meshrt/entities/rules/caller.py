@@ -202,11 +202,17 @@ class Caller:
             # The kept reply of another attempt must not expire while this one is in a queue.
             floor, timeout = origin.floor, min(timeout, RETRY_WINDOW)
             client = origin.client, origin.number, origin.doubt_since is not None
-        rest = call.number, call.attempt, floor, claim.epoch, timeout
-        flags = call.is_read_only, call.is_retained
-        request = tuple.__new__(
-            Request, (*call.fields, self._membership.me.id, *rest, *flags, *client)
+        attempt = (
+            self._membership.me.id,
+            call.number,
+            call.attempt,
+            floor,
+            claim.epoch,
+            timeout,
+            call.is_read_only,
+            call.is_retained,
         )
+        request = tuple.__new__(Request, call.fields + attempt + client)
         self._send(route[0], request, call, now)
 
     def reroute(self, now: float) -> None:
