@@ -22,14 +22,14 @@ MESSAGES = {
     "HTTP request": {"calls": 61, "statements": 0},
 }
 SQLITE = {
-    "entity call": {"calls": 371, "statements": 2, "commits": 1},
-    "entity call, 64 callers": {"calls": 166, "statements": 65 / 64, "commits": 1 / 64},
+    "entity call": {"calls": 323, "statements": 2, "commits": 1},
+    "entity call, 64 callers": {"calls": 132, "statements": 65 / 64, "commits": 1 / 64},
     "workflow step": {"calls": 723, "statements": 3, "commits": 1},
 }
 POSTGRES = {
-    "entity call": {"calls": 424, "statements": 1, "commits": 1, "writes": 2},
+    "entity call": {"calls": 383, "statements": 1, "commits": 1, "writes": 2},
     "entity call, 64 callers": {
-        "calls": 184,
+        "calls": 142,
         "statements": 1 / 64,
         "commits": 1 / 64,
         "writes": 2 / 64,
