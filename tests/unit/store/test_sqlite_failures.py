@@ -18,6 +18,7 @@ import trio
 import trio.testing
 
 from meshrt import log
+from meshrt.entities import runtime
 from meshrt.store.interface import (
     Commit,
     Member,
@@ -111,6 +112,12 @@ def test_seed_on_another_machine_needs_an_explicit_store(monkeypatch: pytest.Mon
     monkeypatch.setenv("MESH_STORE", "sqlite:store.db")
     with joined(configured_store()):
         assert os.path.exists("store.db")
+
+
+def test_peer_on_another_machine_needs_an_explicit_store(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_PEERS", "a@127.0.0.1:4370, b@192.0.2.1:4370")
+    assert failure(runtime.configured_store()).startswith("MESH_PEERS resolves to 192.0.2.1")
+    assert os.listdir() == []
 
 
 def test_default_store_keeps_its_checks_in_another_directory(
