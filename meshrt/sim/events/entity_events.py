@@ -49,7 +49,7 @@ def _is_run(type_: str) -> bool:
     return type_.startswith(WORKFLOW_PREFIX)
 
 
-def _request_text(type_: str, key: bytes, handler: str, values: Iterable[Any]) -> str:
+def _request_text(type_: str, key: bytes, handler: str, values: Iterable[object]) -> str:
     from meshrt.schema.source_names import handler_name
 
     entity = entity_text(type_, key)

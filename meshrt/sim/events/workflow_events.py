@@ -6,7 +6,7 @@ The functions import the running machine's copy of the runtime. `show` prints a 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from meshrt.values import INT_MAX
 
@@ -45,7 +45,7 @@ def request_text(handler: str, term: object, show: Show) -> str:
     return ": " + "; ".join([*outcomes, _command_text(advance.command, show)])
 
 
-def reply_text(handler: str, reply: Any, show: Show) -> str:
+def reply_text(handler: str, reply: object, show: Show) -> str:
     """Describe the reply to a request."""
     from meshrt.workflows.rules.commands import AdvanceReply
     from meshrt.workflows.rules.record import BLOCKED, Record
