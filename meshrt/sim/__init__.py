@@ -5,4 +5,12 @@ modules. A seed determines the schedule, the network and the faults. An OS proce
 so the state of a run is in module globals and is never cleaned up.
 
 A program that is not simulated imports nothing of this package.
+
+    search   the simulator process, and the search for a failing seed
+    report   the text of a failure
+    faults   fault injection
+    harness  invariants, stubs and the other features that a test uses inside a run
+    world    simulated I/O, which has all patches
+    events   the listeners that record the trace
+    code     builds, and the module copies of each machine
 """

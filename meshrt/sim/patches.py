@@ -1,4 +1,7 @@
-"""The registry of patches. They are applied only in the simulator's OS process."""
+"""The hooks that install patches and listeners. They run only in the simulator's OS process.
+
+Only the package `world` may call `replace`.
+"""
 
 from __future__ import annotations
 

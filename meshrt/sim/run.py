@@ -24,7 +24,7 @@ from meshrt.sim.world import clocks, files
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.values import Panic
 
-# The modules of this package that register patches, in the order in which they are applied.
+# The modules that register patches or listeners, in the order in which they are applied.
 _SUBJECTS: Final = (
     "world.trio_loop",
     "world.clocks",

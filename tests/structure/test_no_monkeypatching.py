@@ -1,4 +1,4 @@
-"""Outside of the simulator, the product does not replace its own functions at run time.
+"""Except for simulated I/O, the product does not replace its own functions at run time.
 
 A reader of the function could not see the replacement, and mypy could not check it. Declare an
 event instead, as the `instrument` modules do. The code is formatted, so its lines are searched,
@@ -25,6 +25,7 @@ ALLOWED = {
     "meshc/syntax/item_cache.py": "moves the spans in the fields of a node",
     "meshrt/regex/reader.py": "copies fields",
     "meshrt/regex/syntax.py": "sets flags",
+    "meshrt/sim/patches.py": "implements the patches of `sim.world`",
     "meshrt/sql/query.py": "copies fields",
 }
 """The files that may call `setattr` with a computed name or assign to a method, and why."""
@@ -90,10 +91,26 @@ def test_product_does_not_replace_its_own_functions() -> None:
     for path, source in sources.items():
         # The compiler rewrites trees with `node.body = rewrite(node.body, …)`.
         code = [*replacements(source, functions, names if path.startswith("meshrt/") else set())]
-        if code and not path.startswith("meshrt/sim/"):
+        if code and not path.startswith("meshrt/sim/world/"):
             violations[path] = code
     assert {path: code for path, code in violations.items() if path not in ALLOWED} == {}
     assert violations.keys() == ALLOWED.keys()
+
+
+def test_simulator_patches_only_its_world() -> None:
+    """Raise the limit only for new I/O. Anything else needs an instrument or a parameter."""
+    count = 0
+    for path in (ROOT / "meshrt/sim").rglob("*.py"):
+        source = path.read_text()
+        assert "sim.patches import" not in source, path
+        calls = re.findall(r"patches\.replace\b|(?<!def )virtualize\(", source)
+        count += len(calls)
+        if path.parent.name != "world":
+            assert not calls, path
+            # mypy rejects each assignment to an attribute of `object`.
+            parameters = re.findall(r"@patches\.each_copy\(.*?def \w+\((.*?)\)", source, re.DOTALL)
+            assert all(parameter.endswith(": object") for parameter in parameters), path
+    assert 0 < count <= 80
 
 
 @pytest.mark.parametrize(
