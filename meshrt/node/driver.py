@@ -67,6 +67,7 @@ from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
 from meshrt.system.allocator import reuse_large_buffers
 from meshrt.system.run_mode import RUN_MODE
+from meshrt.system.allocator import reuse_large_buffers
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.terms.primitives import PidTriple
@@ -214,6 +215,7 @@ class Node:
         # The simulator preloads once for all machines.
         if not RUN_MODE.is_simulated:
             preload()
+        reuse_large_buffers()
         reuse_large_buffers()
         creation = secrets.randbits(32) or 1
         try:
