@@ -67,7 +67,6 @@ from meshrt.process.core.system_messages import NO_REPLACEMENT, system_message
 from meshrt.process.scheduling.server_output import become_server
 from meshrt.system.allocator import reuse_large_buffers
 from meshrt.system.run_mode import RUN_MODE
-from meshrt.system.allocator import reuse_large_buffers
 from meshrt.system.settings import CLUSTER_NAME, DISCOVERY_SEED
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.terms.primitives import PidTriple
