@@ -215,7 +215,6 @@ class Node:
         if not RUN_MODE.is_simulated:
             preload()
         reuse_large_buffers()
-        reuse_large_buffers()
         creation = secrets.randbits(32) or 1
         try:
             name = names.parse(text, allow_port_zero=True)

@@ -27,7 +27,6 @@ os_errors          the text of OS errors
 os_strings         file names, arguments and environment variables that are not UTF-8
 tracebacks         releases the frames of a handled exception
 allocator          makes `malloc` reuse large buffers
-allocator          makes `malloc` reuse large buffers
 gc_tuning          garbage collector thresholds
 heap               cycle collection with short pauses
 tracing_switch     the environment variables that enable tracing
