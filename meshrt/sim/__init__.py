@@ -13,4 +13,7 @@ A program that is not simulated imports nothing of this package.
     world    simulated I/O, which has all patches
     events   the listeners that record the trace
     code     builds, and the module copies of each machine
+
+`run` sets up a run. The packages build on `machines`, `scheduling`, `failures`, `addresses`,
+`boundaries`, `outages` and `patches`, and these on `kernel`, `results` and `coverage`.
 """
