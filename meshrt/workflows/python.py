@@ -39,7 +39,7 @@ S = TypeVar("S")
 T_co = TypeVar("T_co", covariant=True)
 
 # The arguments of `in_cluster`: the conversion of the result, the function and its arguments.
-_Request = tuple[Any, ...]
+_Request = tuple[Callable[[Any], S], Callable[..., Any], *tuple[object, ...]]
 
 _ERRORS: Final = {cls.kind: cls for cls in (RunTimeout, RunNotFound, RunCancelled, RunBlocked)}
 
@@ -116,7 +116,7 @@ class _Handle(Generic[T_co]):
     def __repr__(self) -> str:
         return str(self.run)
 
-    def _result(self, timeout: int | timedelta) -> _Request:
+    def _result(self, timeout: int | timedelta) -> _Request[T_co]:
         ms = to_timeout(timeout)
 
         def convert(outcome: Any) -> T_co:
@@ -129,20 +129,20 @@ class _Handle(Generic[T_co]):
 
         return convert, Suspending(api.await_run), self.run, ms, on_timeout
 
-    def _status(self) -> _Request:
+    def _status(self) -> _Request[RunStatus]:
         def convert(outcome: Any) -> RunStatus:
             return from_run_status(unwrap_outcome(outcome))
 
         return convert, Suspending(api.status), self.run, _raise_timeout
 
-    def _signal(self, signal: SignalHandle[S], value: S, id: str | None) -> _Request:
+    def _signal(self, signal: SignalHandle[S], value: S, id: str | None) -> _Request[None]:
         if not isinstance(signal, SignalHandle):
             wrong(signal, "Signal")
         arguments = signal.signal, copy_for_thread(signal.convert(value))
         request_id = None if id is None else to_str(id)
         return _discard, Suspending(_change), api.signal, self.run, *arguments, request_id
 
-    def _cancel(self) -> _Request:
+    def _cancel(self) -> _Request[None]:
         return _discard, Suspending(_change), api.cancel, self.run
 
 
@@ -159,13 +159,11 @@ class RunHandle(_Handle[T_co]):
             MeshError: The workflow returned `Err`.
             RunTimeout, RunNotFound, RunCancelled, RunBlocked: The run has no result.
         """
-        result: T_co = in_cluster(*self._result(timeout))
-        return result
+        return in_cluster(*self._result(timeout))
 
     def status(self) -> RunStatus:
         """Return the status of the run. Raises `RunNotFound`, or `RunTimeout` if unreachable."""
-        status: RunStatus = in_cluster(*self._status())
-        return status
+        return in_cluster(*self._status())
 
     def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
         """Send `value` to the run. A repeated call with the same `id` has no effect.
@@ -189,13 +187,11 @@ class AsyncRunHandle(_Handle[T_co]):
 
     async def result(self, timeout: int | timedelta) -> T_co:
         """Return the result of the run, like `RunHandle.result`."""
-        result: T_co = await in_cluster_async(*self._result(timeout))
-        return result
+        return await in_cluster_async(*self._result(timeout))
 
     async def status(self) -> RunStatus:
         """Return the status of the run, like `RunHandle.status`."""
-        status: RunStatus = await in_cluster_async(*self._status())
-        return status
+        return await in_cluster_async(*self._status())
 
     async def signal(self, signal: SignalHandle[S], value: S, *, id: str | None = None) -> None:
         """Send `value` to the run, like `RunHandle.signal`."""

@@ -168,9 +168,10 @@ def _scheduled_workflows() -> list[Workflow]:
 
 def _set_alarms() -> None:
     driver = current_driver()
-    if _alarms.value is None or _alarms.value[0] is not driver:
-        _alarms.value = driver, []
-    workflows = _alarms.value[1]
+    previous, workflows = _alarms.value or (None, [])
+    if previous is not driver:
+        workflows = []
+        _alarms.value = driver, workflows
     for workflow in _scheduled_workflows():
         if workflow not in workflows:
             workflows.append(workflow)

@@ -40,7 +40,7 @@ class RunVerifier(Verifier):
         return ""
 
     def check_journal(self, entity: StoredEntity) -> Iterator[Finding]:
-        type_ = entity.address[0]
+        type_, _ = entity.address
         if entity.state is None or not (type_ == limits.TYPE or type_.startswith(TYPE_PREFIX)):
             yield from super().check_journal(entity)
             return
@@ -58,12 +58,14 @@ class RunVerifier(Verifier):
             yield Finding(STATES.name, entity.address, "", f"it cannot be read: {error}")
 
     def _check_run(self, entity: StoredEntity, record: Record) -> Iterator[Finding]:
-        address, is_hosted = entity.address, entity.address[0] in self.types
+        address = entity.address
+        type_, _ = address
+        is_hosted = type_ in self.types
         if record.state not in PUBLIC_STATES:
             raise UnreadableState("the run has an unknown status")
-        if entity.run is None:
+        if (row := entity.run) is None:
             yield Finding(RUNS.name, address, "", "the row is missing, so no node finds the run")
-        elif (indexed := entity.run[3:]) != record.indexed:
+        elif (indexed := (row.state, row.since, row.member, row.parent)) != record.indexed:
             reason = f"it has {indexed}, but the record of the run has {record.indexed}"
             yield Finding(RUNS.name, address, "", reason)
         if record.needs_timer and self.lacks_timer(address):
@@ -149,7 +151,9 @@ def _entry_problem(row: JournalRow, decodes: bool) -> str:
 def _check_signals(
     address: Address, stream: str, name: str, count: int, rows: Iterable[JournalRow], decodes: bool
 ) -> Iterator[Finding]:
-    subject, stored = f"signal `{split_signal_name(name)[0]}`", 0
+    text, _ = split_signal_name(name)
+    subject = f"signal `{text}`"
+    stored = 0
     for row in rows:
         stored += 1
         if decodes and row.data and (reason := term_problem(row.data, f"the unread {subject}")):

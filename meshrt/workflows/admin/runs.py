@@ -98,7 +98,7 @@ class StoredRun(NamedTuple):
     @property
     def cursor(self) -> Cursor:
         """The position of the run in a list."""
-        return Cursor(*self[:3])
+        return Cursor(self.since, self.type, self.key)
 
 
 class Filter(NamedTuple):
@@ -188,7 +188,7 @@ async def list_runs(
                 runs += filter(criteria.accepts, await _load(store, rows[start : start + BATCH]))
         if len(rows) < size:
             break
-        after = Cursor(*rows[-1][:3])
+        after = Cursor(rows[-1].since, rows[-1].type, rows[-1].key)
     return runs[:limit]
 
 
@@ -237,4 +237,4 @@ def _run(row: run_lists.ListedRun, state: StateRow) -> StoredRun:
         record = Record.from_stored(decode_term(state.state or b""))
     except UnreadableState as error:
         return StoredRun(*row, None, f"the record cannot be read: {error}")
-    return StoredRun(*row[:3], record.state, record, record.error)
+    return StoredRun(row.since, row.type, row.key, record.state, record, record.error)
