@@ -201,7 +201,7 @@ class EntityType(Behaviour):
         key: Key,
         handler: str,
         types: str,
-        arguments: tuple[Any, ...],
+        arguments: tuple[object, ...],
         id_: str | None,
         delay: int | None,
         timeout: float | None,

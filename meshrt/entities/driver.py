@@ -294,7 +294,7 @@ class Driver:
                 call.status = protocol.UNAVAILABLE
                 call.value = "the caller's earlier turns were not committed in time"
                 if not (self.is_stopped or call.is_long_poll):
-                    CALL_TIMEOUTS[call.address[0]] += 1
+                    CALL_TIMEOUTS[call.fields.type] += 1
                 return
         if self._expiry is None or call.deadline < self._expiry.due:
             self._expire_at(call.deadline)
@@ -378,7 +378,7 @@ class Driver:
         is_candidate = self.host.membership.me.id and not self.admission.is_complete()
         for call in client.expire(now, self.writer.error or (_CANDIDATE if is_candidate else "")):
             if not call.is_long_poll:
-                CALL_TIMEOUTS[call.address[0]] += 1
+                CALL_TIMEOUTS[call.fields.type] += 1
         due = min((call.deadline for call in client.calls.values()), default=inf)
         self._expire_at(max(due, now + _EXPIRY_INTERVAL))
         self._drive()

@@ -37,7 +37,7 @@ async def measure_entities(entities: list[Activation], meter: Meter) -> list[dic
     types: dict[str, list[Activation]] = {}
     for batch in batches(entities):
         for entity in batch:
-            types.setdefault(entity.address[0], []).append(entity)
+            types.setdefault(entity.behaviour.name, []).append(entity)
         await checkpoint()
     measurements = [
         {"type": name, **await _measure_type(activations, meter)}
@@ -64,7 +64,8 @@ async def _measure_type(entities: list[Activation], meter: Meter) -> dict[str, A
     listed: list[dict[str, Any]] = []
     for entity in largest:
         size = await meter.size(_states([entity]), {})
-        listed.append({"key": key_text(entity.address[1]), "state": size})
+        _, key = entity.address
+        listed.append({"key": key_text(key), "state": size})
         total += size
     listed.sort(key=itemgetter("state"), reverse=True)
     return {"active": len(entities), "state": total, "largest": listed}

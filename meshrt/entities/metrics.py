@@ -41,8 +41,8 @@ def host_samples(host: Host) -> Iterator[metrics.Sample | None]:
     # The order is irrelevant, and following it would make the copy ten times as slow.
     for batch in metrics.batches(list(dict.values(host.owner.entities))):
         for entity in batch:
-            active[entity.address[0]] += 1
-            queued[entity.address[0]] += entity.pending
+            active[entity.behaviour.name] += 1
+            queued[entity.behaviour.name] += entity.pending
         yield None
     for name in list(host.types):
         yield metrics.ENTITIES_ACTIVE, (name,), active[name]

@@ -184,6 +184,11 @@ class Message(NamedTuple):
     trace: str = ""
     id: int = 0
 
+    @property
+    def address(self) -> Address:
+        """The entity that receives the message."""
+        return self.type, self.key
+
 
 class Retry(NamedTuple):
     """New values for the message `id` after a failed delivery. `error` is kept for operators."""

@@ -326,4 +326,4 @@ class Deletion:
                 # A map without entries takes one byte.
                 if len(replies := Replies(row.replies).encode(self._membership)) > 1:
                     tombstones[row.key] = with_checksum(row._replace(state=None, replies=replies))
-        return tombstones, {address[1] for address in loaded.skipped}
+        return tombstones, {key for _, key, *_ in loaded.skipped}

@@ -248,7 +248,8 @@ class Verifier:
 
     def _check_view(self, address: Address, row: Row | None, state: State | None) -> None:
         """Compare an entity's row in its view with its state, which is None if that is unknown."""
-        view = self._views.get(address[0])
+        type_, _ = address
+        view = self._views.get(type_)
         if view is not None and state is not None:
             name, reason = _view_name(view), difference(view, row, state.view_row)
             if reason and self._unreadable.isdisjoint((name, STATES.name)):
@@ -279,12 +280,13 @@ class Verifier:
                 break
             reason = ""
             if rank == _STATE:
-                data = row[4]
+                data = _state_row(row).state
                 state, reason = self._read_state(row) if is_undamaged else (None, "")
             elif rank == _VIEW:
                 view_row = row
             elif is_undamaged:
-                run, reason = RunRow(*row), _address_problem(*row[:3])
+                run = RunRow(*row)
+                reason = _address_problem(run)
             if reason:
                 self._report(Finding((RUNS if rank == _RUN else STATES).name, address, "", reason))
             is_readable &= is_undamaged and not reason
@@ -309,10 +311,10 @@ class Verifier:
 
     def _read_state(self, columns: Row) -> tuple[State | None, str]:
         """Return the state that the owner would write, or None, and the problem of the row."""
-        row = StateRow(*columns[: len(contents.STATES.columns)])
+        row = _state_row(columns)
         if not is_intact(row):
             return None, CHECKSUM_MISMATCH
-        if reason := _address_problem(*row[:3]):
+        if reason := _address_problem(row):
             return None, reason
         if columns[-1] != (row.state is None):
             return None, "its column `deleted` does not say whether it has a state"
@@ -325,7 +327,8 @@ class Verifier:
         assert state is not None
         if row.state is None:
             return state, state.problem
-        turn = _turn(behaviour, Message(*row[:3], 0, None, REWRITE, "", NO_ARGUMENTS))
+        rewrite = Message(row.type, row.key, row.shard, 0, None, REWRITE, "", NO_ARGUMENTS)
+        turn = _turn(behaviour, rewrite)
         if not activation.prepare(turn):
             return None, turn.data.decode()
         if (row.type, row.state_type) in self._impure_upgrades:
@@ -376,7 +379,7 @@ class Verifier:
         is_request = message.handler in (REWRITE, DELETE)
         if not (is_request or is_intact(message)):
             return CHECKSUM_MISMATCH
-        if (reason := _address_problem(*message[:3])) or is_request:
+        if (reason := _address_problem(message)) or is_request:
             return reason
         if (behaviour := self._behaviour(message.type)) is None:
             return ""
@@ -412,17 +415,21 @@ def _view_name(view: CompleteView) -> str:
 
 
 def _turn(behaviour: Behaviour, message: Message) -> Turn:
-    request = Request(*message[:2], message.handler, message.signature, message.arguments)
+    request = Request(*message.address, message.handler, message.signature, message.arguments)
     return Turn(behaviour, request, inf, message=message)
 
 
-def _address_problem(type: str, key: bytes, shard: str) -> str:
+def _state_row(columns: Row) -> StateRow:
+    return StateRow(*columns[: len(contents.STATES.columns)])
+
+
+def _address_problem(row: StateRow | RunRow | Message) -> str:
     try:
-        decode_key(key)
+        decode_key(row.key)
     except ValueError:
         return "its key is invalid"
-    expected = shard_of(type, key)
-    return "" if shard == expected else f"it has the shard {shard} instead of {expected}"
+    expected = shard_of(row.type, row.key)
+    return "" if row.shard == expected else f"it has the shard {row.shard} instead of {expected}"
 
 
 def _damage(table: Table, row: Row) -> str:
@@ -433,7 +440,9 @@ def _damage(table: Table, row: Row) -> str:
         return f"its column `{column.name}` has {actual} instead of {_TYPE_NAMES[column.type]}"
 
     pairs = zip(table.columns, row, strict=True)
-    return ", and ".join(describe(*pair) for pair in pairs if not pair[0].accepts(pair[1]))
+    return ", and ".join(
+        describe(column, value) for column, value in pairs if not column.accepts(value)
+    )
 
 
 def _finding(table: Table, row: Row, reason: str) -> Finding:

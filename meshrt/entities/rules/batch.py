@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from operator import attrgetter
-from typing import Any, Final
+from typing import Final
 
 from meshrt.entities.rules.activation import Activation
 from meshrt.entities.rules.protocol import OK
@@ -49,7 +49,7 @@ class Batch:
         self.turns: list[tuple[Activation, list[Turn]]] = []
         self.attempts: list[tuple[Activation, Message]] = []
         self.failed: list[tuple[Message, Retry]] = []
-        self.view_rows: dict[str, list[tuple[bytes, tuple[Any, ...] | None]]] = {}
+        self.view_rows: dict[str, list[tuple[bytes, tuple[object, ...] | None]]] = {}
         self.states: list[StateRow] = []
         self.requests: list[RequestRow] = []
         self.messages: list[Message] = []
@@ -147,7 +147,7 @@ class Batch:
         # The other parts of the commit may update or delete the messages of these entities.
         busy = {entity.address for entity, _ in self.turns}
         for message in [
-            candidate for candidate in interrupted.values() if candidate[:2] not in busy
+            candidate for candidate in interrupted.values() if candidate.address not in busy
         ]:
             self.crashes.append((message.id, message.crashes))
             del interrupted[message.id]

@@ -50,12 +50,12 @@ class Cache:
     def remove(self, entity: Activation) -> None:
         """Remove an entity that has no turns."""
         del self.entities[entity.address]
-        self.sizes[entity.address[0]] -= entity.size
+        self.sizes[entity.behaviour.name] -= entity.size
         self.cancel((entity, None, None))
 
     def resize(self, entity: Activation, size: int) -> None:
         """Record the bytes that an entity has in the store."""
-        self.sizes[entity.address[0]] += size - entity.size
+        self.sizes[entity.behaviour.name] += size - entity.size
         entity.size = size
 
     def passivate(self, now: float) -> None:
@@ -81,13 +81,14 @@ class Cache:
         if is_pinned(self._membership, entity.address):
             self._pinned_loads[load] = None
         elif id_ is None:
-            self._state_loads.setdefault(entity.address[0], {})[load] = None
+            self._state_loads.setdefault(entity.behaviour.name, {})[load] = None
         else:
             self._id_loads[load] = None
 
     def cancel(self, load: Load) -> None:
         """Remove a load from the queue, if it is there."""
-        name = load[0].address[0]
+        entity, _, _ = load
+        name = entity.behaviour.name
         self._pinned_loads.pop(load, None)
         self._id_loads.pop(load, None)
         if (loads := self._state_loads.get(name)) is not None:

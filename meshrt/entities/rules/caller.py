@@ -94,7 +94,7 @@ class Call:
     def __init__(
         self,
         fields: CallFields,
-        arguments: tuple[Any, ...] | None,
+        arguments: tuple[object, ...] | None,
         deadline: float,
         waiter: Any,
     ) -> None:

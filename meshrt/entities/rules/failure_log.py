@@ -38,7 +38,8 @@ class FailureLog:
 
     def write(self, address: Address, text: str, now: float) -> None:
         """Log `text` about an entity, or only count it if its type has had too many lines."""
-        if self.count(address[0], now) <= LINES:
+        type_, _ = address
+        if self.count(type_, now) <= LINES:
             self._log(f"{entity_name(address)}: {text}")
 
     def count(self, name: str, now: float) -> int:
@@ -71,6 +72,8 @@ def key_text(key: bytes) -> str:
 
 def entity_name(address: Address) -> str:
     """Return the name of an entity in a message, such as `Account("ann")`."""
-    name, key = type_title(address[0]), key_text(address[1])
+    type_, encoded_key = address
+    name = type_title(type_)
+    key = key_text(encoded_key)
     key = abbreviate(key, _MAX_KEY_LENGTH + 1)
     return f"{name}({key})" if key else name

@@ -323,7 +323,10 @@ class Host:
             owner.close(list(owner.epochs))
             return
         # An idle member would otherwise go through all shards of all types at each heartbeat.
-        members = [member[:4] for member in (membership.me, *membership.others())]
+        members = [
+            (member.id, member.node, member.types, member.leaving)
+            for member in (membership.me, *membership.others())
+        ]
         inputs = (membership.version, membership.connections, membership.isolated, members)
         if inputs == self._balanced:
             return
@@ -369,7 +372,7 @@ class Host:
             if has_claims and self._claims_failed_at == inf:
                 self._collect_claims(batch)
         for name, rows in batch.view_rows.items():
-            batch.views.append(ViewChanges(*self.views[name][:3], rows))
+            batch.views.append(self.views[name]._replace(rows=rows))
         if owner.departing or membership.me.pins:
             membership.me = membership.me._replace(pins=owner.pins())
         if 0 < len(batch.messages) <= FETCH_LIMIT:
@@ -415,12 +418,12 @@ class Host:
             if message.crashes > 0:
                 # A further crash leaves no other clue to its cause.
                 text = f"{_describe(message)} may have caused {message.crashes + 1} crashes"
-                self.failures.write(message[:2], f"{text} of its node, and runs again", now)
+                self.failures.write(message.address, f"{text} of its node, and runs again", now)
         for message, retry in batch.failed:
             delay = (retry.due - wall) / 1000
             text = f"failed (attempt {retry.attempts}, next in {delay:.0f} s)"
             text = f"{_describe(message)} {'failed' if retry.due == NEVER else text}"
-            self.failures.write(message[:2], f"{text}: {retry.error}", now)
+            self.failures.write(message.address, f"{text}: {retry.error}", now)
         self.owner.cache.passivate(now)
         self.caller.resend_suspects(now)
         for name in batch.release:
@@ -446,7 +449,7 @@ class Host:
                 claim = membership.claims.get(message.shard)
                 if claim is not None and claim.owner in membership.members and message.due <= wall:
                     node = membership.members[claim.owner].node
-                    notices.setdefault(node, {})[Notice(*message[:2], not message.due)] = None
+                    notices.setdefault(node, {})[Notice(*message.address, not message.due)] = None
             elif not message.due:
                 casts.append(message._replace(id=ids[index]) if ids else message)
             elif message.due <= wall:

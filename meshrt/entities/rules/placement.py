@@ -18,7 +18,8 @@ from meshrt.store.shards import shards_of
 
 def pin_of(address: Address) -> int:
     """Return the number that stands for an entity in `Member.pins`. A collision only delays."""
-    return crc32(address[1], crc32(address[0].encode(errors="replace")))
+    type_, key = address
+    return crc32(key, crc32(type_.encode(errors="replace")))
 
 
 def is_pinned(membership: Membership, address: Address) -> bool:

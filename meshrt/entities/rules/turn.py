@@ -248,7 +248,7 @@ class Turn:
         request: Request,
         deadline: float,
         origin: str | None = None,
-        arguments: tuple[Any, ...] | None = None,
+        arguments: tuple[object, ...] | None = None,
         message: Message | None = None,
     ) -> None:
         self.behaviour = behaviour

@@ -16,7 +16,7 @@ from meshrt.values import NONE, Some
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-ViewRow = tuple[Any, ...]
+ViewRow = tuple[object, ...]
 """The values of the columns, without the key. See `View.row`."""
 
 # SQLite compares timestamps as text, which needs years of four digits.

@@ -136,7 +136,8 @@ class Check:
             results = yield from self.search.find(items, sources)
             for item in sorted(results):
                 if example := results[item]:
-                    places.setdefault(Location(example[0], is_message), []).append(item)
+                    type_, _ = example
+                    places.setdefault(Location(type_, is_message), []).append(item)
         return places
 
     def _compare(self) -> Task[None]:
@@ -159,7 +160,8 @@ class Check:
             (entries[conflict.record], item)
             for conflict in conflicts
             for item in conflict.evidence
-            if (*entries[conflict.record][:2], item) not in self._searched
+            if (entries[conflict.record].digest, entries[conflict.record].used, item)
+            not in self._searched
         ]
         results = yield from self.search.find({item for _, item in pending} - {*self._examples})
         self._examples.update((item, example) for item, example in results.items() if example)
@@ -169,7 +171,8 @@ class Check:
             self._searched[entry.digest, entry.used, item] = is_absent
         findings: dict[str, Finding] = {}
         for record, difference, evidence, is_certain in conflicts:
-            digest, used = entries[record][:2]
+            digest = entries[record].digest
+            used = entries[record].used
             example = next(filter(None, map(self._examples.get, evidence)), None)
             if example or is_certain:
                 first = findings.setdefault(
@@ -207,9 +210,9 @@ class Check:
                 self._unrecorded = yield from check_owner(self._store, self.search, self._build)
         texts = {finding.difference.text for finding in verdict.findings}
         verdict.findings.extend(
-            Finding(*problem)
-            for problem in self._unrecorded.items()
-            if problem[0].text not in texts
+            Finding(difference, example)
+            for difference, example in self._unrecorded.items()
+            if difference.text not in texts
         )
         if not (verdict.findings or self.search.failures):
             verdict.absent.update((digest, {mark}) for digest in damaged)

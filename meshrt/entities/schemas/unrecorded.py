@@ -69,7 +69,9 @@ def check_unrecorded(
             if problem := _row_problem(fact, owner) or _value_problem(fact, build, retired):
                 kind, name, detail = fact
                 item = Evidence(kind, name, "" if kind == STRUCT else str(detail))
-                problems.setdefault(problem, (address, set()))[1].add(limited_to(item, address[0]))
+                stored_type, _ = address
+                _, evidence = problems.setdefault(problem, (address, set()))
+                evidence.add(limited_to(item, stored_type))
 
         if type_ in stored:
             yield from search.scan(type_, _EVERYTHING, TermReader(build), visit)

@@ -114,7 +114,7 @@ class Keeper:
         return any(
             entity.pending and _definition(entity.behaviour) != _definition(behaviour)
             for entity in self._host.owner.entities.values()
-            if (behaviour := candidate.types.get(entity.address[0])) is not None
+            if (behaviour := candidate.types.get(entity.behaviour.name)) is not None
         )
 
     async def _create(self, candidate: Candidate) -> dict[str, ViewChanges] | None:
@@ -273,7 +273,8 @@ class Keeper:
             self._poll_at = min(self._poll_at, self._clock.now() + _DROP_INTERVAL)
 
     def _may_change(self, entry: Entry, now: float) -> bool:
-        return now >= self._backoffs.get(entry.id, (0.0, 0.0))[0]
+        due, _ = self._backoffs.get(entry.id, (0.0, 0.0))
+        return now >= due
 
     def _back_off(self, entry: Entry) -> bool:
         """Delay the next change of a view, and return whether the last one has failed too."""
