@@ -213,7 +213,8 @@ class Caller:
             call.is_retained,
         )
         request = tuple.__new__(Request, call.fields + attempt + client)
-        self._send(route[0], request, call, now)
+        node, _, _ = route
+        self._send(node, request, call, now)
 
     def reroute(self, now: float) -> None:
         """Send the calls again that have no route or whose route is gone."""

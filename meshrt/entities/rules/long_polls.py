@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container
 from heapq import heapify, heappop, heappush
 from itertools import count
-from typing import Final
+from typing import Final, NamedTuple
 
 from meshrt.entities.rules.turn import State, Turn
 from meshrt.store.interface import Address
@@ -22,6 +22,12 @@ The owner does not learn that a caller has exited, so a request without a timeou
 """
 
 
+class _Deadline(NamedTuple):
+    time: float
+    sequence: int
+    turn: Turn
+
+
 class LongPolls:
     """The `count` parked requests of one member. A method that returns turns also removes them."""
 
@@ -29,15 +35,15 @@ class LongPolls:
         self._parked: dict[Address, dict[Turn, None]] = {}
         self.count = 0
         # A heap, which may still have the turns that were removed for another reason.
-        self._deadlines: list[tuple[float, int, Turn]] = []
+        self._deadlines: list[_Deadline] = []
         self._sequence = count()
 
     def park(self, turn: Turn, now: float) -> None:
         """Keep a turn whose guard was false."""
-        self._parked.setdefault(turn.request[:2], {})[turn] = None
+        self._parked.setdefault(turn.request.address, {})[turn] = None
         self.count += 1
         deadline = min(turn.deadline, now + MAX_PARKED_TIME)
-        heappush(self._deadlines, (deadline, next(self._sequence), turn))
+        heappush(self._deadlines, _Deadline(deadline, next(self._sequence), turn))
 
     def take_ready(self, address: Address, state: State) -> list[Turn]:
         """Return the turns of an entity whose guards are true for its new, decoded `state`."""
@@ -55,22 +61,22 @@ class LongPolls:
     def take_expired(self, now: float) -> list[Turn]:
         """Return the turns that have reached their deadline or `MAX_PARKED_TIME`."""
         expired = []
-        while self._deadlines and self._deadlines[0][0] <= now:
-            expired.append(heappop(self._deadlines)[2])
+        while self._deadlines and self._deadlines[0].time <= now:
+            expired.append(heappop(self._deadlines).turn)
         return self._remove(list(filter(self._is_parked, expired)))
 
     def _is_parked(self, turn: Turn) -> bool:
-        return turn in self._parked.get(turn.request[:2], ())
+        return turn in self._parked.get(turn.request.address, ())
 
     def _remove(self, turns: list[Turn]) -> list[Turn]:
         for turn in turns:
-            address = turn.request[:2]
+            address = turn.request.address
             del self._parked[address][turn]
             if not self._parked[address]:
                 del self._parked[address]
         self.count -= len(turns)
         if len(self._deadlines) > 2 * self.count:
-            self._deadlines = [entry for entry in self._deadlines if self._is_parked(entry[2])]
+            self._deadlines = [entry for entry in self._deadlines if self._is_parked(entry.turn)]
             heapify(self._deadlines)
         return turns
 

@@ -113,6 +113,11 @@ class Request(NamedTuple):
     client_number: int = 0
     is_resent: bool = False
 
+    @property
+    def address(self) -> tuple[str, bytes]:
+        """The entity that receives the request."""
+        return self.type, self.key
+
 
 SITE_SEPARATOR: Final = b"\xff"
 """The byte between the text of a panic and its position and node. It never occurs in UTF-8."""
@@ -178,7 +183,9 @@ def is_too_large(request: CallFields | Request) -> bool:
     return names > MAX_NAME or len(request.data) > MAX_ARGUMENTS
 
 
-def batches(store: str, node: str, items: Sequence[Item]) -> Iterator[tuple[Any, ...]]:
+def batches(
+    store: str, node: str, items: Sequence[Item]
+) -> Iterator[tuple[str, str, tuple[object, ...]]]:
     """Split `items` into batches that fit into a message. There is always at least one batch."""
     batch: list[object] = []
     size = 0
@@ -198,14 +205,22 @@ def batches(store: str, node: str, items: Sequence[Item]) -> Iterator[tuple[Any,
 def parse_batch(batch: object) -> tuple[str, str, list[Item]] | None:
     """Return the store, the node and the items of a received batch, or None if it is malformed.
 
-    Items of an unknown shape are skipped, so that a later version can add some.
+    Items of an unknown shape are skipped, so that a later version can add some. It can also append
+    fields to a `Request`, a `Reply` or a `Notice`, which this one ignores.
     """
     if not isinstance(batch, tuple) or tuple(map(type, batch)) != (str, str, tuple):
         return None
+    store, node, terms = batch
     items: list[Item] = []
-    for item in batch[2]:
+    for item in terms:
         if item.__class__ is str:
             items.append(item)
         elif item.__class__ is tuple and (shape := _SHAPES.get(tuple(map(type, item)))):
             items.append(tuple.__new__(shape, item))
-    return batch[0], batch[1], items
+        elif item.__class__ is tuple:
+            # The shape of an `Acknowledgement` is also the start of that of a `Reply`.
+            for cls in (Request, Reply, Notice):
+                known = item[: len(cls._fields)]
+                if _SHAPES.get(tuple(map(type, known))) is cls:
+                    items.append(cls._make(known))
+    return store, node, items

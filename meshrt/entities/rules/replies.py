@@ -11,8 +11,9 @@ last reply. The age starts again in each life of the cluster, which can only pro
 
 from __future__ import annotations
 
-from operator import itemgetter
-from typing import Any, Final
+from dataclasses import dataclass
+from operator import attrgetter
+from typing import Final
 
 import msgpack
 
@@ -37,20 +38,34 @@ DROPPED: Final = b""
 _NEW: Final = 2**62
 
 
+@dataclass(slots=True, eq=False, repr=False)
+class _Entry:
+    """The replies of one caller by number.
+
+    Attributes:
+        age: For a client, the cluster's age in seconds at its last reply.
+        unknown_fields: The values that a later release has appended.
+    """
+
+    floor: int
+    replies: dict[int, bytes]
+    age: int = _NEW
+    unknown_fields: tuple[object, ...] = ()
+
+
 class Replies:
     """The kept replies of one entity, read from the result of `encode`.
 
     Raises `UnreadableState` if `data` is corrupt.
 
     Attributes:
-        callers: For each member's id, a list of its floor and its replies by number. The key of a
-            client is its negated id, and its list also has the age in seconds of its last reply.
+        callers: The entries by the id of a member, or by the negated id of a client.
     """
 
     __slots__ = ("_pruned_at", "_size", "callers")
 
     def __init__(self, data: bytes = b"") -> None:
-        self.callers: dict[int, list[Any]] = _decode(data) if data else {}
+        self.callers: dict[int, _Entry] = _decode(data) if data else {}
         self._size = len(data)
         self._pruned_at = -1
 
@@ -59,21 +74,24 @@ class Replies:
         caller = self.callers.get(-request.client or request.member)
         if caller is None:
             return False
-        caller[0] = floor = max(caller[0], request.floor)
-        return bool((request.client_number or request.number) < floor)
+        caller.floor = max(caller.floor, request.floor)
+        return (request.client_number or request.number) < caller.floor
 
     def find(self, request: Request) -> bytes | None:
         """Return the reply or `DROPPED` if an earlier attempt of `request` has taken effect."""
         caller = self.callers.get(-request.client or request.member)
-        return None if caller is None else caller[1].get(request.client_number or request.number)
+        return (
+            None if caller is None else caller.replies.get(request.client_number or request.number)
+        )
 
     def is_full(self, request: Request) -> bool:
         """Return whether the caller must receive some replies before more are kept for it."""
         key = -request.client or request.member
         if self._size < MAX_RETAINED_BYTES or key not in self.callers:
             return False
-        floor, replies, *_ = self.callers[key]
-        return sum(len(reply) for n, reply in replies.items() if n >= floor) >= MAX_RETAINED_BYTES
+        caller = self.callers[key]
+        sizes = [len(reply) for n, reply in caller.replies.items() if n >= caller.floor]
+        return sum(sizes) >= MAX_RETAINED_BYTES
 
     def admits(self, client: int, membership: Membership) -> bool:
         """Return whether a client has an entry, or there is room for one."""
@@ -86,26 +104,28 @@ class Replies:
 
     def add(self, request: Request, reply: bytes) -> None:
         """Keep the reply of a turn that has taken effect."""
-        caller = self.callers.setdefault(-request.client or request.member, [request.floor, {}])
-        caller[1][request.client_number or request.number] = reply
+        key = -request.client or request.member
+        if (caller := self.callers.get(key)) is None:
+            caller = self.callers[key] = _Entry(request.floor, {})
+        caller.replies[request.client_number or request.number] = reply
         if request.client:
-            caller[2:] = [_NEW]
+            caller.age = _NEW
 
     def remove(self, request: Request) -> None:
         """Undo `add` for a turn that is rolled back."""
         # A commit that failed has dropped the replies of former members.
         if (caller := self.callers.get(-request.client or request.member)) is not None:
-            caller[1].pop(request.client_number or request.number, None)
+            caller.replies.pop(request.client_number or request.number, None)
 
     def encode(self, membership: Membership) -> bytes:
         """Drop the replies below the floors and those of former callers, and serialize the rest."""
         if not self.callers:
             return b""
         self._prune(membership)
-        data: bytes = _pack(self.callers)
+        data = _encode(self.callers)
         if len(data) > 2 * MAX_RETAINED_BYTES:
             self._drop_oldest_replies()
-            data = _pack(self.callers)
+            data = _encode(self.callers)
         self._size = len(data)
         return data
 
@@ -113,34 +133,48 @@ class Replies:
         """Limit the replies of all clients together, because a killed one acknowledges nothing."""
         clients = [caller for key, caller in self.callers.items() if key < 0]
         size = 0
-        for _, replies, _ in sorted(clients, key=itemgetter(2))[::-1]:
+        for client in sorted(clients, key=attrgetter("age"))[::-1]:
             if size >= MAX_RETAINED_BYTES:
-                replies.update(dict.fromkeys(replies, DROPPED))
-            size += sum(map(len, replies.values()))
+                client.replies = dict.fromkeys(client.replies, DROPPED)
+            size += sum(map(len, client.replies.values()))
 
     def _prune(self, membership: Membership) -> None:
         age, callers = int(membership.age), {}
         lifetime = REPLY_LIFETIME + membership.settings.lease
-        for key, (floor, replies, *rest) in self.callers.items():
+        for key, caller in self.callers.items():
             if key < 0:
-                floor, rest = max(floor, membership.client_floors.get(-key)), [min(rest[0], age)]
-                if floor == FINAL_FLOOR or age - rest[0] > lifetime:
+                caller.floor = max(caller.floor, membership.client_floors.get(-key))
+                caller.age = min(caller.age, age)
+                if caller.floor == FINAL_FLOOR or age - caller.age > lifetime:
                     continue
             elif key not in membership.members:
                 continue
-            callers[key] = [floor, {n: reply for n, reply in replies.items() if n >= floor}, *rest]
+            caller.replies = {n: reply for n, reply in caller.replies.items() if n >= caller.floor}
+            callers[key] = caller
         self.callers, self._pruned_at = callers, age
 
 
-def _decode(data: bytes) -> dict[int, list[Any]]:
+def _encode(callers: dict[int, _Entry]) -> bytes:
+    terms = {}
+    for key, caller in callers.items():
+        age = (caller.age,) if key < 0 else ()
+        terms[key] = [caller.floor, caller.replies, *age, *caller.unknown_fields]
+    data: bytes = _pack(terms)
+    return data
+
+
+def _decode(data: bytes) -> dict[int, _Entry]:
     try:
-        callers: dict[int, list[Any]] = msgpack.unpackb(data, strict_map_key=False)
+        callers = {}
+        for key, (floor, replies, *rest) in msgpack.unpackb(data, strict_map_key=False).items():
+            age = rest.pop(0) if key < 0 else _NEW
+            callers[key] = _Entry(floor, replies, age, tuple(rest))
         if all(
-            [*map(type, (floor, *rest))] == [int] * (1 + (key < 0))
-            and all((type(n), type(r)) == (int, bytes) for n, r in replies.items())
-            for key, (floor, replies, *rest) in callers.items()
+            (type(caller.floor), type(caller.age)) == (int, int)
+            and all((type(n), type(r)) == (int, bytes) for n, r in caller.replies.items())
+            for caller in callers.values()
         ):
             return callers
-    except (ValueError, TypeError, AttributeError, msgpack.UnpackException):
+    except (ValueError, TypeError, AttributeError, IndexError, msgpack.UnpackException):
         pass
     raise UnreadableState("its kept replies are corrupt")

@@ -137,8 +137,8 @@ def test_poll_neither_holds_down_the_floor_nor_becomes_obsolete(pair: tuple[Node
     for item in "xyz":
         ask(caller, "add", item)
     assert host.cluster.outcome(poll) == (OK, ("x", "y", "z"))
-    ((_floor, replies),) = host.host.owner.entities[ADDRESS].replies.callers.values()
-    assert len(replies) == 1
+    (kept,) = host.host.owner.entities[ADDRESS].replies.callers.values()
+    assert len(kept.replies) == 1
 
 
 def test_poll_outlasts_its_owners_and_the_eviction_of_its_caller(cluster: Cluster) -> None:
