@@ -306,10 +306,10 @@ def _report_discarded_fields(entity_type: str, upgrade: Callable[..., Any]) -> C
     @preemptible_in_callback
     def run(me: Process, old: Any) -> Any:
         new = upgrade(me, old)
-        if fields := unknown_fields_of(old) - reported:
-            fields -= unknown_fields_of(new)
-            reported.update(fields)
-            for struct, key in sorted(fields):
+        if discarded := unknown_fields_of(old) - reported:
+            discarded -= unknown_fields_of(new)
+            reported.update(discarded)
+            for struct, key in sorted(discarded):
                 text = (
                     f"entities: `upgrade` of {entity_type} discards the stored field "
                     f"{key.partition('#')[0]!r} of {struct}, which this build does not declare. "

@@ -149,15 +149,15 @@ class Limiter:
         state.concurrency = concurrency
         state.rate = rate
         if started := tuple(waiter for waiter in state.starting if waiter.ticket == ticket):
-            state.starting = _without(state.starting, ticket)
+            state.starting = _without(ticket, state.starting)
             state.running += started if state.concurrency else ()
             state.expiries += (self._now + _WINDOW,) if state.rate else ()
 
     def release(self, ticket: str) -> None:
         """Take a permit back. An unknown ticket is ignored."""
         state = self._state
-        state.starting = _without(state.starting, ticket)
-        state.running = _without(state.running, ticket)
+        state.starting = _without(ticket, state.starting)
+        state.running = _without(ticket, state.running)
 
     def refill(self, waiters: tuple[Waiter, ...]) -> None:
         """Take the page that was requested."""
@@ -224,5 +224,5 @@ class Limiter:
         return waiter
 
 
-def _without(waiters: tuple[Waiter, ...], ticket: str) -> tuple[Waiter, ...]:
+def _without(ticket: str, waiters: tuple[Waiter, ...]) -> tuple[Waiter, ...]:
     return tuple([waiter for waiter in waiters if waiter.ticket != ticket])
