@@ -13,9 +13,9 @@ Test cases may be in any directory under `tests/programs`:
 * A directory with `main.mpl` and `expected.out`, `expected.err`, `expected.status`,
   `expected.args`, `expected.in` or `expected.codes`: the same for a multi-file project.
 
-One program in each directory is run a second time, from the code cache. The default tier does this
-in a fifth of the directories. With `--all`, every program also runs in the checked build, which is
-not optimized. The default tier does this for a sample.
+One program in each directory is run a second time, from the code cache. Every program also runs in
+the checked build, which is not optimized. The default tier runs the programs that only print in the
+test's own process, and a sample of the others.
 
 The programs in `everyday` have no `.out` files. They have their own, cheaper test.
 """
@@ -28,17 +28,20 @@ import re
 import subprocess
 import sys
 import tempfile
+import zlib
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
+from meshc.build.program import ENTRY_MODULE
 from meshc.diagnostics import render, render_json
 from meshc.discovery import discover
 from meshrt.testing import assertions
-from tests.support import forking, tiers
+from tests.fuzz.differential import compare
+from tests.support import forking
 
 PROGRAMS = Path(__file__).parent
 TIMEOUT = 60
@@ -95,7 +98,7 @@ def _meshc(
 
 
 _FIRST_PROGRAMS = {program.parent: program for program in reversed(_programs(".out"))}
-RERUN_FROM_CACHE = sorted(_FIRST_PROGRAMS.values())[:: 1 if tiers.ALL else 5]
+RERUN_FROM_CACHE = sorted(_FIRST_PROGRAMS.values())
 """The programs that are also run from the cache in a fresh Python interpreter."""
 
 PRINTS_MODULES = PROGRAMS / "python/without_processes.mpl"
@@ -147,20 +150,49 @@ STORE_CREATED = re.compile(r"\A.* entities: created the store .*\n")
 """The warning of a program that uses the empty store which each run gets."""
 
 
-SAMPLED = ("library/", "semantics/", "syntax/")
-"""The directories that go through the rules of the language and its library, feature by feature.
+_USES_ITS_OS_PROCESS = re.compile(
+    r"\b(actor|service|supervisor|entity|workflow|python|spawn|receive|send|exit|self\(|eprint\w*"
+    r"|Command|Debug|Dir|Env|File|Global|Group|HTTP|Http|IO|Job|Log|Metrics?|Name|Node|Path|Pg|Pool"
+    r"|Process|Random|Regex|Repo|Sqlite|System|Timer|Trace|Ws)\b"
+)
 
-Unit tests cover the same rules, so the default tier runs only a third of these programs.
-"""
+
+NEED_AN_OS_PROCESS = {
+    "data/json_deep_structures.mpl": "deep recursion",
+    "data/json_depth.mpl": "deep recursion",
+    "functions/deep_recursion.mpl": "deep recursion",
+    "library/prelude/functions.mpl": "the translation of newlines",
+    "semantics/functions/deep_recursion.mpl": "deep recursion",
+    "syntax/types/annotations.mpl": "the scheduler",
+}
+"""Programs that the pattern above misses, with what they need."""
+
+
+def _only_prints(program: Path) -> bool:
+    """Return whether a program can run in the test's own process, which is much cheaper."""
+    return (
+        program.is_file()
+        and _name(program) not in SLOW
+        and _name(program) not in NEED_AN_OS_PROCESS
+        and not _name(program).startswith(("actors/", "python/", "recursion/"))
+        and not any(program.with_suffix(kind).exists() for kind in (".err", ".in", ".args"))
+        and not _USES_ITS_OS_PROCESS.search(program.read_text())
+    )
+
+
+ONLY_PRINTING = list(filter(_only_prints, _programs(".out")))
 
 
 def _cases() -> list[object]:
-    names = [_name(program) for program in _programs(".out")]
-    sampled = [name for name in names if name.startswith(SAMPLED)]
-    slow = SLOW | set(sampled) - set(sampled[::3])
+    """Return all programs. The default tier starts an eighth of those that need an OS process."""
+    slow = SLOW | set(map(_name, ONLY_PRINTING))
     return [
-        pytest.param(PROGRAMS / name, marks=pytest.mark.slow if name in slow else ())
-        for name in names
+        # A checksum keeps the sample when programs are added.
+        pytest.param(
+            PROGRAMS / name,
+            marks=pytest.mark.slow if name in slow or zlib.crc32(name.encode()) % 8 else (),
+        )
+        for name in map(_name, _programs(".out"))
     ]
 
 
@@ -197,6 +229,14 @@ def test_program(program: Path, tmp_path: Path) -> None:
     _check_run(program, _run(program, [], tmp_path, forked=program != PRINTS_MODULES), "compiled")
     if program in {PRINTS_MODULES, *RERUN_FROM_CACHE}:
         _check_run(program, _run(program, [], tmp_path, forked=False), "from the cache")
+
+
+@pytest.mark.parametrize("program", ONLY_PRINTING, ids=_name)
+def test_program_in_this_process(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(program.parent)
+    compiled, _ = compile_program(discover(program.name))
+    assert not compiled.uses_processes, "add the program to NEED_AN_OS_PROCESS"
+    assert compare.run(compiled.codes[ENTRY_MODULE]) == compare.Outcome(_expected(program, ".out"))
 
 
 NEED_THE_OPTIMIZER = {
