@@ -61,7 +61,8 @@ def check_unrecorded(
         return {}
     stored = yield from stored_types(store)
     orphans = sorted(stored.difference(recorded, hosted))
-    problems: dict[Difference, tuple[Address, set[Evidence]]] = {}
+    examples: dict[Difference, Address] = {}
+    evidence_of: dict[Difference, set[Evidence]] = {}
     for type_ in new_types:
         definition = hosted[type_]
 
@@ -70,8 +71,8 @@ def check_unrecorded(
                 kind, name, detail = fact
                 item = Evidence(kind, name, "" if kind == STRUCT else str(detail))
                 stored_type, _ = address
-                _, evidence = problems.setdefault(problem, (address, set()))
-                evidence.add(limited_to(item, stored_type))
+                examples.setdefault(problem, address)
+                evidence_of.setdefault(problem, set()).add(limited_to(item, stored_type))
 
         if type_ in stored:
             yield from search.scan(type_, _EVERYTHING, TermReader(build), visit)
@@ -79,10 +80,12 @@ def check_unrecorded(
             for orphan in [orphan for orphan in orphans if _is_namesake(orphan, type_)]:
                 item = any_data(orphan)
                 if example := (yield from search.find([item])).get(item):
-                    problems[_move(orphan, definition)] = example, {item}
+                    move = _move(orphan, definition)
+                    examples[move] = example
+                    evidence_of[move] = {item}
     return {
-        problem._replace(evidence=tuple(sorted(evidence))): example
-        for problem, (example, evidence) in problems.items()
+        problem._replace(evidence=tuple(sorted(evidence_of[problem]))): example
+        for problem, example in examples.items()
     }
 
 
