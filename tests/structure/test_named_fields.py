@@ -1,0 +1,17 @@
+"""Entities and workflows keep their data in named fields, which mypy can check."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+RUNTIME = Path(__file__).parents[2] / "meshrt"
+
+
+@pytest.mark.parametrize("package", ["entities", "workflows"])
+def test_package_has_no_untyped_tuples(package: str) -> None:
+    """Define a class, or use `tuple[object, ...]` for values that the runtime only passes on."""
+    paths = sorted((RUNTIME / package).rglob("*.py"))
+    assert paths
+    assert [path for path in paths if "tuple[Any, ...]" in path.read_text()] == []
