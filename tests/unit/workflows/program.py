@@ -15,7 +15,7 @@ import pytest
 
 from meshrt.crash.report import EXAMINE
 from meshrt.entities import runtime
-from meshrt.entities.definition import EntityType
+from meshrt.entities.definition import RECORDED_CALLERS, EntityType
 from meshrt.entities.driver import Driver
 from meshrt.entities.rules.caller import Call
 from meshrt.entities.rules.inbox import Inbox
@@ -25,15 +25,17 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.core.test_mode import TEST_MODE
-from meshrt.store.interface import encode_key
+from meshrt.store.interface import StoreError, encode_key
+from meshrt.system.muting import MUTED
 from meshrt.system.wall_clock import wall_clock
 from meshrt.terms.stored import decode_term
 from meshrt.values import Err, Panic, workflow_error
 from meshrt.values.structs.workflows import Run, Signal
-from meshrt.workflows import api, client
+from meshrt.workflows import api, client, executor, steps
 from meshrt.workflows.definition import define_step, define_workflow
 from meshrt.workflows.dispatcher import current_dispatcher
-from meshrt.workflows.registry import Workflow
+from meshrt.workflows.execution import EXECUTIONS
+from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules.journal import Entry
 from meshrt.workflows.rules.record import Record
 from meshrt.workflows.rules.requests import Request
@@ -305,6 +307,33 @@ class Program(VirtualRuntime):
             patch.setattr(Inbox, "is_open", False)
             yield
 
+    @contextmanager
+    def initializing(self) -> Iterator[None]:
+        """Behave within this context as if a top-level `let` were being evaluated."""
+        with self._monkeypatch.context() as patch:
+            patch.setattr(TEST_MODE, "is_active", False)
+            patch.setattr("meshrt.entities.driver.EVALUATING_LETS", [object()])
+            self.wait(300)
+            yield
+
+    @contextmanager
+    def without_slots(self) -> Iterator[None]:
+        """Make the runs of all workflows wait for a slot within this context."""
+        dispatcher = self.call(current_dispatcher)
+        dispatcher.pause(WORKFLOWS)
+        yield
+        self.do(dispatcher.unpause)
+
+    def disconnect_store(self) -> None:
+        """Make the store unavailable from now on."""
+
+        async def fail(*_arguments: Any) -> None:
+            raise StoreError("the connection is lost")
+
+        for operation in "view", "commit", "resolve":
+            self._monkeypatch.setattr(self.store, operation, fail)
+        self.wait(600)
+
     def evict(self) -> None:
         """Delete this member from the store, as another node would."""
         self.sql("DELETE FROM _mesh_store_members WHERE id = ?", self.member)
@@ -319,6 +348,12 @@ class Program(VirtualRuntime):
             FROM _mesh_store_members LIMIT 1"""
         self.sql(sql, id, f"[{types}]", is_leaving)
         self.wait(300)
+
+    def wait_with_peers(self, ms: int) -> None:
+        """Wait, and commit for the members of `add_peer`, so that they are not evicted."""
+        for _ in range(ms // 500):
+            self.sql("UPDATE _mesh_store_members SET seq = seq + 1 WHERE node = 'peer'")
+            self.wait(500)
 
     def leave(self) -> list[None]:
         """Begin `Node.stop`. Return a list that is empty until the runtime has stopped."""
@@ -372,12 +407,17 @@ class Program(VirtualRuntime):
         super().join()
 
     def check(self) -> None:
-        """Assert that the runtime has not crashed, and that only running runs have slots."""
+        """Assert that the runtime has not crashed, and has leaked no slot or execution."""
         assert [crash for crash in self.crashes if not isinstance(crash, Panic)] == []
         assert self.store.errors == []
         if self.is_running and runtime.running_driver():
             running = self.sql("SELECT key FROM _mesh_store_runs WHERE member = ?", self.member)
             assert current_dispatcher()._slots.used == len(running)
+            if not self.processes:
+                assert not (EXECUTIONS or RECORDED_CALLERS or MUTED)
+                assert not (
+                    current_dispatcher()._executors or executor._lingering or steps._contexts
+                )
 
     def close(self) -> None:
         """Stop the program at once."""

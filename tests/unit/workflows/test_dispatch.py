@@ -8,13 +8,22 @@ import pytest
 
 from meshrt.entities import runtime
 from meshrt.process.core.quiescence import begin_work
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
+from meshrt.std import entity
+from meshrt.store import opening
 from meshrt.store.queries import run_index
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.values import Ok
+from meshrt.workflows import dispatcher
 from meshrt.workflows.registry import Failover
 from tests.unit.workflows.program import (
     HOUR,
     Program,
+    RunHandle,
+    now,
     pause,
+    receive,
     sleep,
 )
 
@@ -126,13 +135,6 @@ def test_program_exits_after_its_backlog_but_before_a_sleep_is_over(program: Pro
     assert [run.state for run in runs] == ["waiting"] * 3
 
 
-def test_program_waits_for_a_retry(program: Program) -> None:
-    run = program.run(program.step("pay", failures=1))
-    program.advance_later(1000)
-    program.return_from_main()
-    assert run.state == "completed"
-
-
 @pytest.mark.parametrize("is_timer", [False, True])
 def test_short_program_continues_the_runs_of_an_earlier_one(
     program: Program, is_timer: bool
@@ -145,3 +147,166 @@ def test_short_program_continues_the_runs_of_an_earlier_one(
     program.call(runtime.current_driver)
     program.return_from_main()
     assert run.state == "completed"
+
+
+def test_run_that_returns_to_the_front_of_a_long_backlog_is_found(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(run_index, "PAGE_SIZE", 2)
+    pay = program.step("pay", is_slow=True)
+    flow = program.workflow(pay)
+    with program.without_slots():
+        runs = [program.start(flow, id_) for id_ in "abc"]
+    runs[0].request("lose", program.member, False)
+    pay.is_slow = False
+    pay.finish()
+    assert [run.state for run in runs] == ["completed"] * 3
+
+
+def unnoticed_run(program: Program, state: str = "ready") -> RunHandle:
+    """Return a run that waits for a slot, as if another member had written its row."""
+    flow = program.workflow(int)
+    with program.without_slots():
+        run = program.start(flow)
+        program.add_peer(7)
+        program.sql("UPDATE _mesh_store_members SET pins = '[1]' WHERE id = 7")
+        program.sql("UPDATE _mesh_store_runs SET state = 'waiting'")
+    program.wait_with_peers(500)
+    program.sql("UPDATE _mesh_store_runs SET state = ?", state)
+    return run
+
+
+@pytest.mark.parametrize("reason", ["member", "pin", "shard", "time"])
+def test_survey_needs_a_reason_and_finds_the_runs_of_an_earlier_owner(
+    program: Program, reason: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(dispatcher, "_SURVEY_LEASES", 0.4 if reason == "time" else 6)
+    run = unnoticed_run(program)
+    program.sql("UPDATE _mesh_store SET claims_version = claims_version + 1")
+    program.wait_with_peers(500)
+    assert run.state == "ready"
+    if reason == "member":
+        program.sql("UPDATE _mesh_store_members SET leaving = 1 WHERE id = 7")
+    elif reason == "pin":
+        program.sql("UPDATE _mesh_store_members SET pins = '[]'")
+    elif reason == "shard":
+        program.counter()
+    program.wait_with_peers(1500)
+    assert run.state == "completed"
+
+
+def test_run_that_another_member_offers_is_taken(program: Program) -> None:
+    run = unnoticed_run(program, "offered")
+    program.wait_with_peers(1500)
+    assert run.state == "completed"
+
+
+def test_offer_is_tried_only_once(program: Program) -> None:
+    run = program.run(receive)
+    program.add_peer(7, program.workflow(now))
+    run.signal()
+    program.requests.clear()
+    program.wait_with_peers(2000)
+    assert (run.state, program.requests) == ("offered", ["claim"])
+
+
+@pytest.mark.parametrize("state", ["ready", "offered", "running"])
+def test_run_of_an_unknown_workflow_is_left_alone(program: Program, state: str) -> None:
+    program.run(int)
+    program.sql("UPDATE _mesh_store_runs SET type = '@workflow Gone', state = ?, member = 7", state)
+    program.requests.clear()
+    program.restart()
+    program.wait(5000 if state == "running" else 0)
+    assert program.requests == []
+
+
+def test_no_run_begins_before_the_globals_are_initialized(program: Program) -> None:
+    flow = program.workflow(int)
+    program.restart()
+    with program.initializing():
+        run = program.start(flow)
+        assert run.state == "ready"
+    program.wait(600)
+    assert run.state == "completed"
+
+
+def test_no_run_begins_during_a_stop(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_WORKFLOW_SLOTS", "2")
+    other = program.workflow(int, name="other")
+    program.run(program.step("pay", is_slow=True))
+    program.leave()
+    assert program.start(other).state == "ready"
+
+
+def test_stop_gives_up_on_an_attempt_whose_advance_hangs(program: Program) -> None:
+    program.after("begin", lambda _call: pause(HOUR))
+    program.run(program.step("pay"))
+    stopped = program.leave()
+    program.wait(11_000)
+    assert not stopped
+    program.wait(1500)
+    assert stopped
+
+
+def test_termination_lets_a_step_outlast_the_timeout_of_requests(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_CLUSTER_DRAIN_MS", "30000")
+    run = program.run(program.step("pay", partial(pause, 11_000)))
+    program.terminate()
+    assert run.state == "completed"
+
+
+def test_exit_does_not_block_a_running_run(program: Program) -> None:
+    run = program.run(program.step("pay", is_slow=True))
+    program.call(scheduler.hooks.stop, SystemExit(0))
+    program.join()
+    assert (run.state, program.requests) == ("running", ["start", "begin"])
+
+
+def test_program_exits_despite_a_retry_if_the_store_is_unavailable(program: Program) -> None:
+    run = program.run(program.step("pay", failures=1))
+    program.disconnect_store()
+    program.return_from_main()
+    assert run.state == "retrying"
+
+
+def test_program_waits_for_a_retry(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(dispatcher, "_JOIN_LEASES", 0)
+    run = program.run(program.step("pay", failures=1))
+    program.advance_later(1000)
+    program.return_from_main()
+    assert run.state == "completed"
+
+
+def test_mesh_test_does_not_wait_for_a_retry(program: Program) -> None:
+    run = program.run(program.step("pay", failures=1))
+    program.join()
+    assert run.state == "retrying"
+
+
+@pytest.mark.parametrize(
+    ("is_standalone", "has_store"), [(True, True), (True, False), (False, True)]
+)
+def test_main_without_requests_starts_the_runtime_only_for_an_existing_store(
+    program: Program, is_standalone: bool, has_store: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(RUN_MODE, "is_standalone", is_standalone)
+    monkeypatch.setattr(opening, "may_exist", lambda: has_store)
+    monkeypatch.setattr(dispatcher, "start_hosting", partial(program.effects.append, "start"))
+    program.workflow(int)
+    program.wait(1)
+    assert program.effects == []
+    program.join()
+    assert program.effects == ["start"] * (is_standalone and has_store)
+
+
+def test_advance_of_a_test_waits_for_the_backlog_but_not_for_clustered_work(
+    program: Program,
+) -> None:
+    serve = program.step("serve", is_slow=True, failover=Failover(str, True, True))
+    flow = program.workflow(program.step("pay", partial(pause, 200)))
+    program.run(serve, name="work", is_limited=False)
+    runs = [program.start(flow, id_) for id_ in "abc"]
+    program.call(Suspending(entity.advance), 0)
+    assert [run.state for run in runs] == ["completed"] * 3

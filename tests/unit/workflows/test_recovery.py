@@ -11,14 +11,14 @@ import pytest
 
 from meshrt.entities.rules import protocol
 from meshrt.process.core.reason import KILLED
-from meshrt.values import Err, Ok
-from meshrt.workflows.dispatcher import current_dispatcher
+from meshrt.values import Err, Ok, Some
 from meshrt.workflows.registry import Failover
 from tests.unit.workflows.program import (
     Program,
     RunHandle,
     attempt,
     pause,
+    receive,
 )
 
 
@@ -109,13 +109,11 @@ def runs_of_a_peer(
 ) -> list[RunHandle]:
     """Start runs that the member 7 executes."""
     flow = program.workflow(*parts, **options)
-    dispatcher = program.call(current_dispatcher)
-    dispatcher.pause([flow.type])
-    runs = [program.start(flow, id_) for id_ in ids]
-    program.add_peer(7, flow)
-    for run in runs:
-        assert run.request("claim", 7, "peer", 1)
-    program.do(dispatcher.unpause)
+    with program.without_slots():
+        runs = [program.start(flow, id_) for id_ in ids]
+        program.add_peer(7, flow)
+        for run in runs:
+            assert run.request("claim", 7, "peer", 1)
     return runs
 
 
@@ -139,16 +137,23 @@ def test_low_limit_of_crashes_blocks_only_a_run_that_was_alone(
 def test_isolated_run_admits_the_next_suspect_after_its_operation(program: Program) -> None:
     pay = program.step("pay", is_slow=True)
     flow = program.workflow(pay, program.step("ship", is_slow=True))
-    dispatcher = program.call(current_dispatcher)
-    dispatcher.pause([flow.type])
-    for id_ in "ab":
-        run = program.start(flow, id_)
-        for _ in range(3):
-            run.request("claim", 7, "peer", 1)
-            run.request("lose", 7, False)
-    program.do(dispatcher.unpause)
+    with program.without_slots():
+        for id_ in "ab":
+            run = program.start(flow, id_)
+            for _ in range(3):
+                run.request("claim", 7, "peer", 1)
+                run.request("lose", 7, False)
     assert program.effects == ["pay"]
     pay.finish()
     assert sorted(program.effects) == ["pay", "pay", "ship"]
     run.request("forget_crashes")
     assert run.record.crashes == 0
+
+
+def test_attempt_that_waits_behind_a_killed_executor_still_runs(program: Program) -> None:
+    program.after("wait", lambda _call: pause(100))
+    run = program.run(receive)
+    (body,) = program.processes
+    run.signal()
+    program.do(body.interrupt, KILLED)
+    assert run.result == Ok(Some(0))

@@ -8,11 +8,16 @@ from functools import partial
 import pytest
 
 from meshrt.entities.rules import protocol
+from meshrt.process import Process
+from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending
-from meshrt.values import Ok, Some
+from meshrt.values import Err, Ok, Some
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, executor, queries
+from meshrt.workflows.admin.replay import Checker
+from meshrt.workflows.definition import define_workflow
 from meshrt.workflows.registry import TailCall
+from meshrt.workflows.rules import commands
 from tests.unit.workflows.program import (
     GO,
     HOUR,
@@ -22,6 +27,7 @@ from tests.unit.workflows.program import (
     cancel,
     now,
     patched,
+    pause,
     receive,
     signal,
     sleep,
@@ -187,3 +193,85 @@ def test_waiting_executor_does_not_continue_a_new_run_with_the_same_id(program: 
     run.request("expire", run.record.uid)
     program.start(flow, "a", 2).signal()
     assert run.result == Ok(2)
+
+
+@pytest.mark.parametrize("is_new_run", [False, True])
+def test_waiting_executor_replays_a_run_that_another_node_has_advanced(
+    program: Program, is_new_run: bool
+) -> None:
+    history = long_history(program)
+    flow = program.workflow(lambda number: (history(), sleep(1), number)[-1])
+    run = program.start(flow, "a", 1)
+    entries = run.entries
+    with program.without_slots():
+        if is_new_run:
+            run.request("expire", run.record.uid)
+            program.start(flow, "a", 2)
+        else:
+            entries = [entries[0]._replace(operation=run.record.operation)]
+            run.request("wake")
+        run.request("claim", 7, "peer", 1)
+        encoded = tuple(entry.encode() for entry in entries)
+        progress = commands.Progress(7, 1, run.record.position, encoded)
+        run.request("advance", *commands.Advance(progress, commands.Release()).to_term())
+    program.advance(1)
+    assert (run.result, len(run.entries)) == (Ok(2 if is_new_run else 1), 17)
+
+
+def test_executor_takes_an_attempt_that_has_overtaken_its_suspension(program: Program) -> None:
+    program.after("wait", lambda _call: pause(100))
+    run = program.run(long_history(program), receive)
+    run.signal()
+    program.wait(100)
+    assert (run.result, program.effects) == (Ok(Some(0)), ["pass"])
+
+
+@pytest.mark.parametrize(("signals", "state"), [(0, "waiting"), (1, "blocked")])
+def test_killing_an_executor_blocks_its_run_only_during_an_attempt(
+    program: Program, signals: int, state: str
+) -> None:
+    run = program.run(long_history(program), receive, program.step("pay", is_slow=True))
+    (body,) = program.processes
+    for _ in range(signals):
+        run.signal()
+    program.do(body.interrupt, KILLED)
+    assert (run.state, program.processes) == (state, [])
+
+
+def test_tail_call_costs_one_request_and_no_replay(program: Program) -> None:
+    run = program.run(lambda rounds=2: TailCall((rounds - 1,)) if rounds else 7)
+    assert program.requests == ["start", "restart", "restart", "finish"]
+    assert run.result == Ok(7)
+
+
+def test_changed_parameter_type_blocks_a_run(program: Program) -> None:
+    run = program.run(receive)
+    define_workflow("Main.flow", lambda _me: receive(), "(Int)", "()")
+    run.signal()
+    assert "but this build has (Int) -> ()" in run.record.error
+
+
+def test_unknown_patch_is_skipped_after_the_other_host_has_refused_the_run(
+    program: Program,
+) -> None:
+    run = program.run(partial(patched, "fix"), receive)
+    program.add_peer(7, program.workflow(receive))
+    with program.without_slots():
+        run.signal()
+        run.request("claim", 7, "peer", 1)
+        advance = commands.Advance(commands.Progress(7, 1, 2), commands.Refuse("a mismatch"))
+        run.request("advance", *advance.to_term())
+    assert run.result == Ok(Some(0))
+
+
+def test_check_of_a_build_replays_without_effects(program: Program) -> None:
+    async def check() -> list[str]:
+        verdicts = Checker(program.store, {}, 60).verdicts()
+        return [problem.text async for verdict in verdicts for problem in verdict.problems]
+
+    program.run(now, program.undo(failures=1), program.step("pay"), lambda: Err(1))
+    assert program.call(Suspending(Process.trio), check) == []
+    program.workflow(now, program.step("ship"))
+    (problem,) = program.call(Suspending(Process.trio), check)
+    assert "has `step ship` there" in problem
+    assert program.effects == ["pay", "undo"]

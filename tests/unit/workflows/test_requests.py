@@ -11,11 +11,15 @@ import pytest
 from meshrt.entities.definition import EntityType
 from meshrt.entities.errors import EntityCallFailed
 from meshrt.entities.rules import protocol
+from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.process.core.suspending import Suspending
 from meshrt.store.interface import NEVER
+from meshrt.terms.stored import encode_term
 from meshrt.values import NONE, Ok, Some, workflow_state
 from meshrt.values.structs.workflows import Run
-from meshrt.workflows import api
+from meshrt.workflows import api, client
+from meshrt.workflows.definition import define_workflow
+from meshrt.workflows.rules import requests
 from meshrt.workflows.rules.journal import MAX_VALUE
 from tests.unit.workflows.program import (
     CANCELLED,
@@ -253,3 +257,70 @@ def test_request_gives_up_on_a_start_that_no_node_handles(program: Program) -> N
         run = program.do(program.counter(lambda _count: start("a", flow)))
         with pytest.raises(EntityCallFailed, match="no node has handled the start"):
             program.call(Suspending(partial(api.cancel, seconds=0.1)), run)
+
+
+@pytest.mark.parametrize(("part", "field"), [("writer", "error"), ("host", "store_conflict")])
+def test_refusal_is_retried_if_the_store_is_its_cause(
+    program: Program, part: str, field: str
+) -> None:
+    program.restart()
+    failure = client.call_failure("Main.Counter", "add", protocol.REFUSED, "the disk is full")
+    assert not client.is_transient(failure, program.driver)
+    setattr(getattr(program.driver, part), field, "the disk is full")
+    assert client.is_transient(failure, program.driver)
+
+
+def test_only_a_signal_without_an_id_must_not_be_sent_again(program: Program) -> None:
+    calls: list[Call] = []
+    for request in "start", "add", "signal", "signal":
+        program.after(request, calls.append)
+    run = program.run(program.counter())
+    program.do(signal, run.run, GO, 0, "once")
+    run.signal()
+    assert [call.is_repeatable for call in calls] == [True, True, True, False]
+
+
+def test_only_waits_are_long_polls_and_only_an_advance_has_no_deadline(program: Program) -> None:
+    calls: dict[str, Call] = {}
+    for request in "begin", "await", "await_cancellation", "cancel":
+        program.after(request, partial(calls.setdefault, request))
+    run = program.run(program.step("think", is_slow=True, interruptible=True))
+    program.in_background(await_run, run.run, HOUR)
+    run.cancel()
+    assert {name for name in calls if calls[name].is_long_poll} == {"await", "await_cancellation"}
+    assert {name for name in calls if calls[name].deadline > program.seconds + 60} == {"begin"}
+
+
+def test_serialized_reply_of_another_node_is_decoded(program: Program) -> None:
+    def serialize(call: Call) -> None:
+        call.data = call.data or encode_term(call.value)
+        call.value = None
+
+    program.after("begin", serialize)
+    program.after("add", serialize)
+    assert program.run(program.counter()).result == Ok(1)
+
+
+def test_client_cannot_store_a_value_with_which_the_run_would_block(program: Program) -> None:
+    run = program.handle(program.workflow(receive))
+
+    def send(number: int, request: requests.Request[None]) -> None:
+        origin = ClientOrigin(1, number, 0, None, ())
+        program.do(
+            Suspending(partial(client.send, origin=origin)), program.driver, run.address, request
+        )
+
+    with pytest.raises(EntityCallFailed, match="another signature"):
+        send(1, requests.StartRun("()", "Int", encode_term(())))
+    send(2, requests.StartRun("()", "()", encode_term(())))
+    with pytest.raises(EntityCallFailed, match="cannot read the arguments"):
+        send(3, requests.SignalRun("go :: Int", b"\xc1"))
+    send(4, requests.SignalRun("go :: Int", encode_term(7)))
+    # A repeated start only finds its run, so the owner's build does not matter.
+    define_workflow("Main.flow", panic, "()", "Int")
+    send(5, requests.StartRun("()", "()", encode_term(())))
+    assert run.result == Ok(Some(7))
+
+
+def test_start_from_a_member_with_another_build_is_stored(program: Program) -> None:
+    assert program.start(program.workflow(int)._replace(parameters="(Int)")).state == "blocked"

@@ -8,13 +8,16 @@ from typing import Any
 
 import pytest
 
+from meshrt.entities.errors import EntityCallFailed
 from meshrt.values import Ok
 from meshrt.workflows.registry import TailCall
+from meshrt.workflows.rules import lifecycle
 from tests.unit.workflows.program import (
     HOUR,
     NOT_FOUND,
     WEEK,
     Program,
+    await_run,
     panic,
     receive,
     sleep,
@@ -109,3 +112,40 @@ def test_waiting_run_uses_no_memory(program: Program) -> None:
     program.run(receive)
     program.wait(300)
     assert (program.processes, len(program.driver.host.owner.entities)) == ([], 0)
+
+
+def test_signal_deletes_the_timer_of_its_wait(program: Program) -> None:
+    program.run(partial(receive, HOUR), receive).signal()
+    assert not program.sql("SELECT 1 FROM _mesh_store_messages")
+
+
+PAGES = "SELECT position FROM _mesh_store_journal WHERE stream LIKE '%/watchers' ORDER BY 1"
+
+
+@pytest.fixture
+def small_pages(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(lifecycle, "_MAX_NAMES_SIZE", 10)
+
+
+@pytest.mark.usefixtures("small_pages")
+def test_late_request_for_pages_spares_the_watchers_of_a_resumed_run(program: Program) -> None:
+    run = program.run(receive, program.step("pay", failures=1, retries=0), receive)
+    watcher = program.workflow(partial(await_run, run.run, HOUR), name="watcher")
+    program.start(watcher, "a")
+    run.signal()
+    run.request("notify_page", 2)
+    run.resume()
+    program.start(watcher, "b")
+    run.request("notify_page", 1)
+    assert program.sql(PAGES) == [1]
+
+
+@pytest.mark.usefixtures("small_pages")
+@pytest.mark.parametrize("pages", [1, 2])
+def test_missing_page_is_not_replaced_by_the_next_one(program: Program, pages: int) -> None:
+    run = program.run(receive)
+    for id_ in range(pages):
+        run.request("subscribe", (run.address.type, str(id_)))
+    program.sql("DELETE FROM _mesh_store_journal WHERE stream LIKE '%/watchers' AND position = 0")
+    with pytest.raises(EntityCallFailed, match="it is missing"):
+        run.request("notify_page", pages)

@@ -260,3 +260,100 @@ def test_verification_finds_a_missing_page_of_watchers(stored: list[int], findin
     rows = (JournalRow("type", b"", record.watcher_stream, page, b"page") for page in stored)
     entity = StoredEntity(("type", b""), b"", None, rows)
     assert len(list(integrity._check_streams(entity, record, decodes=True))) == findings
+
+
+def test_start_of_one_holder_does_not_free_the_rate_of_another() -> None:
+    queue = Queue()
+    queue.fill(4, 0, 2)
+    queue.apply(Limiter.start, "0", 0, 2)
+    queue.apply(Limiter.start, "unknown", 0, 2)
+    queue.now = 500
+    queue.apply(Limiter.start, "0", 0, 2)
+    queue.now = 1000
+    queue.apply(Limiter.tick)
+    assert queue.granted == ["0", "1", "2"]
+    queue.apply(Limiter.start, "1", 0, 3)
+    assert queue.granted == ["0", "1", "2", "3"]
+
+
+def test_start_in_the_future_counts_for_only_a_second() -> None:
+    queue = Queue()
+    queue.now = 3_600_000
+    queue.fill(2, 0, 1)
+    queue.apply(Limiter.start, "0", 0, 1)
+    for queue.now in 0, 1000:
+        queue.apply(Limiter.tick)
+    assert queue.granted == ["0", "1"]
+
+
+def test_early_tick_sets_the_timer_again() -> None:
+    queue = Queue()
+    queue.fill(2, 0, 1)
+    queue.apply(Limiter.start, "0", 0, 1)
+    queue.now = queue.due = 999
+    queue.apply(Limiter.tick)
+    assert queue.due == 1000
+
+
+def test_new_requests_do_not_postpone_the_audit_of_the_holders() -> None:
+    queue = Queue()
+    queue.now = 100_000
+    queue.fill(2, 1, 0)
+    queue.apply(Limiter.tick)
+    queue.now += 1
+    queue.apply(Limiter.acquire, Waiter("late", "type", "late"), 1, 0)
+    assert (queue.granted, queue.due) == (["0"], 160_000)
+    queue.now = queue.due
+    queue.apply(Limiter.tick)
+    queue.apply(Limiter.tick)
+    assert queue.granted == ["0", "0"]
+
+
+def test_page_is_requested_once_and_no_later_run_overtakes_it() -> None:
+    queue = Queue()
+    state = limits.LimiterState(next_page=1, back=(Waiter("late", "type", "late"),))
+    for _ in range(2):
+        state = Limiter(state, 0, queue).finish()
+    assert (queue.requested, queue.granted) == ([0], [])
+
+
+def test_names_of_holders_cannot_overflow_the_state() -> None:
+    queue = Queue()
+    for ticket in "abc":
+        queue.apply(Limiter.acquire, Waiter(ticket, "type", "x" * 75_000), 9, 0)
+    assert queue.granted == ["a", "b"]
+
+
+def test_new_run_overtakes_only_a_workflow_with_more_slots() -> None:
+    waiting = [A]
+    slots = Slots(4, ["a", "b"], waiting, lambda: None)
+    assert (slots.admits(A), slots.admits(B)) == (False, False)
+    slots.take(A)
+    assert slots.admits(B)
+    waiting.append(Lane("a", SUSPECT))
+    assert slots.next_lane() == Lane("a", SUSPECT)
+
+
+@pytest.mark.parametrize(
+    ("own", "other", "waiting", "is_unfair"),
+    [
+        (3, 1, B, True),
+        (2, 1, B, False),
+        (2, 0, A, False),
+        (2, 0, Lane("b", SUSPECT), False),
+        (2, 0, Lane("paused", READY), False),
+    ],
+)
+def test_slot_is_given_up_only_for_a_workflow_that_gains_by_it(
+    own: int, other: int, waiting: Lane, is_unfair: bool
+) -> None:
+    slots = Slots(own + other, ["a", "b"], [waiting], lambda: None)
+    slots.paused.add("paused")
+    first, *_ = [slots.take(lane) for lane in [A] * own + [B] * other]
+    assert first.is_unfair == is_unfair
+
+
+def test_slot_is_held_back_again_when_a_workflow_becomes_idle() -> None:
+    slots = Slots(16, ["a", "b"], [], lambda: None)
+    slots.take(B).release()
+    assert len(fill(slots, A)) == 15

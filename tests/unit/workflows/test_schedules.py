@@ -165,3 +165,14 @@ def test_exit_of_a_program_with_schedules_is_logged(
     runtime.TYPES.clear()
     result_of(lambda me: me.sleep(0))
     assert capfd.readouterr().err.count("the schedules of report will not run") == 1
+
+
+def test_changed_schedule_repeats_no_slot_after_the_clock_was_set_back() -> None:
+    requests = (AT_9, 0, 9), (AT_9, 0, 33), (AT_14, 15, 15), (AT_9, 16, 33)
+    assert hours_of_runs(*requests) == [9, 33]
+
+
+def test_changed_time_zone_runs_no_past_slot() -> None:
+    state = decide(None, AT_9, "UTC", MIDNIGHT, MIDNIGHT + 9 * HOUR).state
+    evening = MIDNIGHT + 20 * HOUR
+    assert decide(state, AT_9, "America/New_York", evening, evening).slot is None

@@ -11,8 +11,10 @@ from meshrt.process.behaviours import job
 from meshrt.process.core.process import current
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.values import Err, Ok, Panic, Some
 from meshrt.workflows import api
+from meshrt.workflows.definition import define_step
 from meshrt.workflows.registry import Failover, TailCall
 from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.journal import MAX_VALUE
@@ -197,3 +199,26 @@ def test_only_an_exclusive_step_waits_for_its_threads(
     assert (pay.running, run.state) == ([], state)
     program.do(end_work, pay.processes[0])
     assert run.state == "blocked"
+
+
+def test_stub_replaces_a_step_only_in_a_test(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pay = define_step("Main.pay", lambda _me: "real", "()", "String")
+    program.call(api.stub, pay, lambda: "fake")
+    assert program.run(Suspending(pay)).result == Ok("fake")
+    monkeypatch.setattr(TEST_MODE, "is_active", False)
+    with pytest.raises(Panic, match="only in a test"):
+        api.stub(pay, str)
+
+
+def test_permit_of_a_deleted_holder_is_granted_again_after_a_minute(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, concurrency=1)
+    flow = program.workflow(pay)
+    holder = program.start(flow, "a")
+    program.start(flow, "b")
+    holder.request("expire", holder.record.uid)
+    pay.finish()
+    assert not pay.running
+    program.advance(60_000)
+    assert pay.running
