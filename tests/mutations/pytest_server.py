@@ -50,7 +50,7 @@ class _Recorder:
             reason = report.longreprtext.splitlines()[-1].removeprefix("E").strip()
             self.result = Result("error", f"the test cannot be collected: {reason}")
 
-    def pytest_runtest_makereport(self, call: pytest.CallInfo[None]) -> None:
+    def pytest_runtest_makereport(self, item: pytest.Item, call: pytest.CallInfo[None]) -> None:
         if self.result.status == "failed":
             return
         error = call.excinfo
@@ -66,7 +66,7 @@ class _Recorder:
             if call.when == "setup" or error.errisinstance((ImportError, NameError)):
                 self.result = Result("error", f"the test cannot run: {reason}")
             else:
-                self.result = Result("failed", reason)
+                self.result = Result("failed", f"{item.name}: {reason}")
 
 
 def _run_pytest(test: str, scratch: str, results: Connection) -> None:

@@ -117,7 +117,7 @@ def test_child_process_sees_the_mutant_and_the_checkout_is_untouched(tmp_path: P
         ({"test": "test_it.py::test_missing"}, "does not exist"),
         ({"test": "test_it.py::test_slow"}, "not in the default tier"),
         ({"test": "test_it.py::test_skipped"}, "skipped"),
-        ({"test": "test_it.py::test_broken"}, "without the edit: AssertionError"),
+        ({"test": "test_it.py::test_broken"}, "without the edit: test_broken: AssertionError"),
         ({"test": "test_it.py::test_exit"}, "with the edit: pytest exited without a result"),
     ],
 )
