@@ -305,3 +305,9 @@ def test_commands_share_the_cache_and_print_its_warnings(tmp_path: Path, folder:
         base = tmp_path / "base.mpl"
         base.write_text(base.read_text().replace("n * 2", "n * 2 * 2"))
         entries += 1
+
+
+def test_importers_of_a_module_with_an_error_are_checked_again() -> None:
+    broken = inputs_of(edited(SOURCES, "base", "unit() = 1", "unit() = missing"))
+    verified_build(broken)
+    assert "Right" in verified_build(broken).checked

@@ -292,3 +292,10 @@ def test_a_standalone_script_extends_sys_path_only_if_it_names_a_sibling_module(
     assert str(tmp_path) not in sys.path
     exec("package('named_helper')", module)
     assert sys.modules.pop("named_helper").__file__ == f"{tmp_path}/named_helper.py"
+
+
+def test_sibling_whose_name_extends_that_of_the_project_is_outside(tmp_path: Path) -> None:
+    write_files(tmp_path, {"shop/main.mpl": MAIN, "shop-private/secret.mpl": PRECIOUS})
+    (tmp_path / "shop/link.mpl").symlink_to("../shop-private/secret.mpl")
+    with pytest.raises(ProjectError, match="symbolic link that leaves"):
+        readable(str(tmp_path / "shop"), "link.mpl")

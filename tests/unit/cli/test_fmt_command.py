@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from meshc.cli import main
 from meshc.cli.commands import fmt as command
 from tests.support import forking
 from tests.support.project_files import write_files
@@ -204,3 +205,12 @@ def test_unchanged_files_do_not_load_the_parser(project: Path) -> None:
         check=True,
     )
     assert done.stdout == "0 False\n"
+
+
+@pytest.mark.parametrize("option", ["--check", "--diff"])
+def test_dry_run_writes_no_file(
+    option: str, project: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", os.devnull)
+    assert main(["fmt", option, str(project)]) == 1
+    assert (project / "main.mpl").read_text() == UNFORMATTED

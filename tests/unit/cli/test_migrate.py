@@ -300,6 +300,10 @@ INVALID_COMMANDS = [
         ["generate", "AddUsers"],
         "error: meshc migrate: 'AddUsers' is not a valid migration name: use a-z, 0-9 and _ only",
     ),
+    (
+        ["generate", "a/../b"],
+        "error: meshc migrate: 'a/../b' is not a valid migration name: use a-z, 0-9 and _ only",
+    ),
     (["status"], "error: meshc migrate: DATABASE_URL environment variable is required"),
     (
         ["missing", "up"],

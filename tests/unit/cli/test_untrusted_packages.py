@@ -396,3 +396,16 @@ def test_git_credentials_are_not_stored(
     assert package_roots(".") == ["./.mesh/deps/shapes"]
     files = [path for path in app.rglob("*") if path.is_file()]
     assert [path.name for path in files if b"hunter2" in path.read_bytes()] == ["mesh.toml"]
+
+
+@pytest.mark.parametrize("kind", [tarfile.LNKTYPE, tarfile.SYMTYPE])
+def test_an_archive_with_a_link_is_rejected(kind: bytes) -> None:
+    link = tarfile.TarInfo("b")
+    link.type = kind
+    link.linkname = "a"
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w:gz") as tar:
+        tar.addfile(tarfile.TarInfo("a"))
+        tar.addfile(link)
+    with pytest.raises(InvalidPackage, match="not a regular file"):
+        archive.unpack(packed.getvalue())

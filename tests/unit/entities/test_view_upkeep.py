@@ -410,3 +410,14 @@ def test_role_that_cannot_create_tables_is_refused(server: ViewCluster) -> None:
     server.put(node := server.admitted("a", order()), x=1)
     refusal = replace(server, node, order(2)).writer.refusal
     assert refusal.startswith("cannot create the view order") and "Grant the user" in refusal
+
+
+def test_fill_waits_for_the_top_level_values(memory: ViewCluster) -> None:
+    node = memory.admitted("a", order())
+    memory.put(node, x=1)
+    node = replace(memory, node, order(2))
+    node.host.inbox.is_paused = True
+    memory.run(3)
+    assert not rewritten(node)
+    node.host.inbox.is_paused = False
+    assert memory.published() == {"x": 2}

@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from meshc.source import Source
-from meshc.tools.formatter import Edit, Style, edits, format_source
+from meshc.tools.formatter import Edit, Style, edits, file, format_source
 from tests.support.tiers import examples, sampled
 from tests.unit.formatter.corpus import sources
 
@@ -65,3 +65,12 @@ def test_edits_for_repository_programs_are_correct_and_small(first: int) -> None
         old, new = lines_of(source.text), text.split("\n")
         unchanged = len(old) - sum(edit.last - edit.first for edit in found)
         assert unchanged >= 0.8 * len([line for line in old if line and line in new])
+
+
+@pytest.mark.parametrize("output", ["fn a() = f(2)", "fn a() = g(1)", "fn a() = f(1, 1)", "fn a("])
+def test_output_that_changes_the_program_is_rejected(
+    output: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(file, "render_document", lambda _document, **_style: output)
+    with pytest.raises(file.FormatterBug, match="would change the program"):
+        format_source(Source("a.mpl", "fn a()=f(1)\n"))

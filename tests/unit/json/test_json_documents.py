@@ -10,7 +10,7 @@ import pytest
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_float, json_string
 from meshrt.json.parse import parse
-from meshrt.json.strict_parser import JsonSyntaxError, Reader
+from meshrt.json.strict_parser import MAX_DEPTH, JsonSyntaxError, Reader
 from meshrt.values import Panic
 
 INVALID = [
@@ -175,3 +175,16 @@ def test_encoder_does_not_import_the_parser() -> None:
         "assert 'json' in sys.modules"
     )
     subprocess.run([sys.executable, "-S", "-c", code], check=True, env={"PYTHONPATH": "."})
+
+
+@pytest.mark.parametrize("digits", ["d800", "D800", "dc00", "DC00"])
+def test_lone_surrogate_is_rejected_in_either_case(digits: str) -> None:
+    with pytest.raises(JsonSyntaxError, match="hex escape"):
+        parse(f'"\\u{digits}"')
+
+
+def test_depth_limit_applies_to_objects() -> None:
+    deepest = '{"a":' * MAX_DEPTH + "1" + "}" * MAX_DEPTH
+    assert parse(deepest)
+    with pytest.raises(JsonSyntaxError, match="recursion limit"):
+        parse(f'{{"a":{deepest}}}')

@@ -59,3 +59,7 @@ def test_invalid_array_index_returns_none(path: str) -> None:
 def test_path_without_leading_slash_panics() -> None:
     with pytest.raises(Panic, match=r"^Json.find: the path must start with `/`, got users/0$"):
         find_part("{}", "users/0", json_to_int)
+
+
+def test_pointer_is_unescaped_only_once() -> None:
+    assert find_part('{"~1":1,"/":2}', "/~01", int) == Some(1)

@@ -8,6 +8,7 @@ import pytest
 
 from meshc import ProjectError
 from meshc.manifest.installed import package_roots
+from meshc.manifest.lock import Locked, lock_text
 from tests.support.project_files import write_files
 
 
@@ -49,3 +50,15 @@ def test_two_packages_with_the_same_name_are_rejected(tmp_path: Path) -> None:
     write_files(tmp_path / "a", {"mesh.toml": manifest.replace("'b'", "'a'") + lines})
     with pytest.raises(ProjectError, match="`b` and `d` are both the package `b`"):
         package_roots(str(tmp_path / "a"))
+
+
+def test_git_package_must_be_installed_at_the_locked_commit(tmp_path: Path) -> None:
+    url = "https://example.com/b.git"
+    head = ".mesh/deps/b/.git/HEAD"
+    manifest = f"[package]\nname = 'a'\nversion = '1'\n[dependencies]\nb = {{ git = '{url}' }}\n"
+    lock = lock_text([Locked("b", "", url, "1" * 40)])
+    write_files(tmp_path, {"mesh.toml": manifest, "mesh.lock": lock, head: "1" * 40})
+    assert len(package_roots(str(tmp_path))) == 1
+    (tmp_path / head).write_text("2" * 40)
+    with pytest.raises(ProjectError, match="not installed at the required revision"):
+        package_roots(str(tmp_path))

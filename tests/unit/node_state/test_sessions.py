@@ -384,3 +384,14 @@ def test_node_list_is_sorted() -> None:
     for name in (HIGHER, LOWER, "m2@h"):
         lab.peer(name)
     assert lab.cluster.nodes() == [LOWER, "m2@h", HIGHER]
+
+
+def test_dial_from_before_a_session_is_not_current_during_the_next_dial() -> None:
+    lab = Lab()
+    lab.connect(LOWER)
+    (old,) = lab.every(do.Dial)
+    lab.lose(lab.peer(LOWER))
+    lab.connect(LOWER)
+    (new,) = lab.every(do.Dial)
+    assert lab.cluster.sessions.is_dialling(LOWER, new.attempt)
+    assert not lab.cluster.sessions.is_dialling(LOWER, old.attempt)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from math import inf
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -149,3 +150,20 @@ def test(me):
     answered.set()
 """)
     assert ran.log == [("stopping", [])]
+
+
+def test_late_exit_of_a_check_does_not_finish_its_next_run(monkeypatch: pytest.MonkeyPatch) -> None:
+    process = Mock()
+    scheduler = Mock()
+    monkeypatch.setattr(health, "spawn", lambda *_arguments: process)
+    monkeypatch.setattr(health, "scheduler", scheduler)
+    monkeypatch.setattr(health, "_LIFETIME", -inf)
+    check = health.Check(lambda: True)
+    check.refresh()
+    _, on_timeout = scheduler.timers.start.call_args.args
+    (on_exit,) = process.at_exit.call_args.args
+    on_timeout(None)
+    assert check.waiters is None
+    check.refresh()
+    on_exit(process)
+    assert check.waiters is not None

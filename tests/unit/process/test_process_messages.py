@@ -294,6 +294,20 @@ def main(me):
 """)
         assert ran.log == [30]
 
+    def test_zero_timeout_does_not_wait_for_a_later_message(self, program: Program) -> None:
+        ran = program("""
+def poll(me):
+    log.append((yield from select(me, lambda m: True, 0)) is TIMEOUT)
+
+def main(me):
+    pid = spawn(poll)
+    yield from settle(me)
+    # The first wait may end in the same round in which the timeout expires.
+    yield from settle(me)
+    pid.send("late")
+""")
+        assert ran.log == [True]
+
     def test_zero_timeout_preserves_an_unmatched_message(self, program: Program) -> None:
         ran = program("""
 def main(me):

@@ -131,3 +131,9 @@ def test_changed_default_is_certain_only_if_a_live_member_omits_the_field() -> N
     live, new = Record(build(NUMBER), is_live=True), build("tip :: Int = 5")
     assert not conflicts([Record(build()), live], new)[0].is_certain
     assert conflicts([Record(build(), is_live=True), live], new)[0].is_certain
+
+
+def test_apparent_rename_is_certain_while_a_member_has_the_old_name() -> None:
+    live = Record(build(NUMBER), is_live=True)
+    for new in (build(FEE), build(NUMBER, entity="Member"), build(NUMBER, handler="Enter")):
+        assert conflicts([live], new)[0].is_certain

@@ -492,3 +492,24 @@ def test_pool_without_a_read_timeout_waits_for_a_slow_query(
         return (yield from pool._0.execute(me, "SELECT pg_sleep(0.2)", []))
 
     assert in_process(main) == Ok(1)
+
+
+def test_waiter_does_not_get_a_connection_to_a_replaced_file(
+    in_process: InProcess, tmp_path: Path
+) -> None:
+    file = tmp_path / "db"
+
+    def waiter(me: Any, pool: Pool, parent: Any) -> Any:
+        parent.send((yield from pool.query(me, "SELECT * FROM old", [])))
+
+    def main(me: Any) -> Any:
+        pool = yield from opened(me, f"sqlite:{file}")
+        handle = yield from checkout(me, pool)
+        yield from handle.execute(me, "CREATE TABLE old (n)", [])
+        spawn(waiter, pool, me)
+        yield from wait_for_waiters(me, pool, 1)
+        file.rename(tmp_path / "away")
+        yield from pool.checkin(me, handle)
+        return (yield from received(me))
+
+    assert in_process(main) == Err("no such table: old")

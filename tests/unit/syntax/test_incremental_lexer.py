@@ -57,3 +57,20 @@ def test_only_items_near_an_edit_are_rescanned(monkeypatch: pytest.MonkeyPatch) 
     found = incremental_lexer.rescan(text, known, changed, SyntaxErrors(Source("a.mpl", changed)))
     assert found == tokens(changed)[0]
     assert len(read) == 1 and '  "fifty"\n' in read[0] and len(read[0]) < 100
+
+
+def test_rescan_does_not_start_inside_an_interpolation() -> None:
+    text = 'fn a() = """${\nfn -> 1 end\nfn -> 2 end\n}"""\nfn b() = 2\n'
+    changed = text.replace("1 end", "1 end}")
+    known, errors = tokens(text)
+    assert errors == []
+    found = incremental_lexer.rescan(text, known, changed, SyntaxErrors(Source("a.mpl", changed)))
+    assert found == tokens(changed)[0]
+
+
+def test_rescan_reports_a_new_lexical_error() -> None:
+    text = "fn a() = 1\nfn b() = 2\nfn c() = 3\nfn d() = 4\n"
+    changed = text.replace("2", '"2')
+    problems = SyntaxErrors(Source("a.mpl", changed))
+    incremental_lexer.rescan(text, tokens(text)[0], changed, problems)
+    assert [(error.message, error.span) for error in problems.reported] == tokens(changed)[1] != []

@@ -7,7 +7,6 @@ import errno
 import os
 import socket
 import tempfile
-from collections.abc import Callable, Generator
 from importlib import import_module
 from pathlib import Path
 from types import SimpleNamespace
@@ -28,29 +27,11 @@ from meshrt.web.http.response import Response
 from meshrt.web.http.static_files import FileResponse, Folder
 from meshrt.web.http.uploads import Upload
 from tests.support.descriptors import no_free_descriptors
+from tests.support.inline_process import ME, result_of
 
 TOO_MANY = os.strerror(errno.EMFILE)
 OS_ERROR = f"{TOO_MANY} (os error {errno.EMFILE})"
 UNKNOWN_HOST = socket.gaierror(socket.EAI_NONAME, "unknown host")
-
-
-class Inline:
-    """A stand-in for a process, which runs the work of a thread directly."""
-
-    def trio(
-        self, _run_sync: object, function: Callable[..., Any], *arguments: Any
-    ) -> Generator[Any, Any, Any]:
-        yield from ()
-        return function(*arguments)
-
-
-ME: Any = Inline()
-
-
-def result_of(steps: Generator[Any, Any, Any]) -> Any:
-    with pytest.raises(StopIteration) as stop:
-        next(steps)
-    return stop.value.value
 
 
 @pytest.mark.parametrize(("files", "limit"), [(256, 192), (1024, 768), (65536, 64512)])

@@ -177,3 +177,16 @@ def test_match_with_400_literal_arms_is_accepted(check: Callable[[str], Any]) ->
     arms = "\n".join(f"    {n} -> {n}" for n in range(400))
     text = f"fn f(v) do\n  case v do\n{arms}\n    _ -> 0\n  end\nend\n"
     assert check(text).diagnostics == []
+
+
+def test_guarded_last_arm_does_not_complete_an_unchecked_match(
+    check: Callable[[str], Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshc.types.matching.exhaustiveness._LIMIT", 0)
+    text = "fn f(v :: Int) do\n  case v do\n    0 -> 0\n    n when n > 0 -> n\n  end\nend\n"
+    (diagnostic,) = check(text).diagnostics
+    assert diagnostic.message.endswith("is too complex to check for exhaustiveness")
+
+
+def test_guarded_last_clause_does_not_cover_all_arguments(check: Callable[[str], Any]) -> None:
+    assert check("fn f(0) = 0\nfn f(n) when n > 0 = n\n").codes == ["E0012"]

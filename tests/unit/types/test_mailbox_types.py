@@ -225,3 +225,10 @@ def test_a_nested_call_of_an_actor_that_returns_has_no_result(
 ) -> None:
     actor = f"actor nested(n :: Int) do\n{body}\nend"
     assert errors(check, actor, "()") == expected
+
+
+def test_pid_in_a_variant_with_other_fields_has_one_type(check: Check) -> None:
+    definitions = "type Tagged<T> do\nTag(Int, T)\nend\nfn untag(Tag(_, value)) = value"
+    body = "let tagged = Tag(1, spawn(keep, []))\nsend(untag(tagged), 1)\n"
+    assert errors(check, definitions, body + "send(untag(tagged), 2)") == []
+    assert errors(check, definitions, body + "send(untag(tagged), 1.5)") == ["E0014"]

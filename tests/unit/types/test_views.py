@@ -137,3 +137,8 @@ def test_only_a_view_that_cannot_loop_is_inline() -> None:
     }
     assert views["r"]["columns"] == (("a", "Int", False), ("b", "String", True))
     assert views["r"]["indexes"] == (("a",), ("b", "a"))
+
+
+def test_every_top_level_value_of_a_view_is_checked() -> None:
+    (error,) = errors_of(main=viewing("(a, b, c)", "let a = 1\nlet b = Iter.from([1])\nlet c = 1"))
+    assert "iterator that all turns share" in error

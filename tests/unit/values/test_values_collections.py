@@ -496,3 +496,13 @@ def test_random_updates_with_user_defined_equality_match_the_model(own_equality:
         entries, model = choose.choice(versions)
         assert _numbers(entries) == list(model.items())
         assert entries.get(_CustomEq(number), None) == model.get(number)
+
+
+def test_prefixes_of_different_lengths_do_not_overwrite_each_other() -> None:
+    tail = EMPTY_LIST
+    for number in range(100):
+        tail = tail.prepend(number)
+    short = tail.prepend("a")
+    long = EMPTY_LIST.append("b").append("c").concat(tail)
+    assert list(short) == ["a", *tail]
+    assert list(long) == ["b", "c", *tail]

@@ -119,3 +119,11 @@ def test_upgrade_request_keeps_its_fields_and_its_chunked_body() -> None:
     head = CHUNKED_HEAD[:-2] + b"Connection: upgrade\r\nUpgrade: h2c\r\n\r\n"
     ((_, _, fields, body),) = read(iter([head + chunks([b"abc"])]))
     assert (fields["upgrade"], body) == ("h2c", b"abc")
+
+
+def test_chunked_body_needs_http_1_1() -> None:
+    head = b"POST / HTTP/1.%d\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
+    assert heads().read(head % 1)
+    with pytest.raises(HttpError) as error:
+        heads().read(head % 0)
+    assert error.value.status == 400

@@ -1,0 +1,15 @@
+"""Conversion of JSON from the command line to typed values."""
+
+from __future__ import annotations
+
+import pytest
+
+from meshc.tools.values.json_values import value_of
+from meshrt.json.decode import JsonMismatch
+
+
+@pytest.mark.parametrize("text", ["[1]", "[1, 2, 3]", "1"])
+def test_tuple_needs_an_array_of_its_length(text: str) -> None:
+    assert value_of("[1, 2]", "(Int, Int)", {}) == (1, 2)
+    with pytest.raises(JsonMismatch, match="an array of length 2"):
+        value_of(text, "(Int, Int)", {})

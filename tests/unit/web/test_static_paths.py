@@ -1,0 +1,35 @@
+"""The paths that a folder of static files serves."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from meshrt.web.http.static_files import Folder
+from tests.support.inline_process import ME, result_of
+from tests.support.project_files import write_files
+
+
+def status_of(folder: Path, path: str) -> int:
+    request: Any = SimpleNamespace(head=SimpleNamespace(path=path, query=""))
+    return result_of(Folder("/", str(folder)).handle_request(ME, request)).status
+
+
+@pytest.mark.parametrize(
+    ("name", "status"),
+    [("a/b", 200), ("a/.env", 404), (".git/config", 404), ("a/.git/config", 404)],
+)
+def test_hidden_files_and_directories_are_not_served(
+    name: str, status: int, tmp_path: Path
+) -> None:
+    assert status_of(write_files(tmp_path, {name: ""}), f"/{name}") == status
+
+
+@pytest.mark.parametrize(("target", "status"), [("www/a", 200), ("www-private/a", 404)])
+def test_link_is_followed_only_inside_the_folder(target: str, status: int, tmp_path: Path) -> None:
+    write_files(tmp_path, {"www/a": "", "www-private/a": ""})
+    (tmp_path / "www/link").symlink_to(tmp_path / target)
+    assert status_of(tmp_path / "www", "/link") == status
