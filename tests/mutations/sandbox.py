@@ -86,7 +86,10 @@ class Sandbox:
 
 
 def _replace_source(path: Path, text: str) -> None:
+    before = path.stat()
     path.write_text(text, encoding="utf-8")
-    # Python would reuse the bytecode of a text with the same size from the same second.
+    # The compiler caches nothing while its files are changing, which alone can fail a test.
+    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+    # Python would reuse the bytecode of a text with the same size and time.
     for bytecode in path.parent.glob(f"__pycache__/{path.stem}.*.pyc"):
         bytecode.unlink()

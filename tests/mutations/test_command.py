@@ -30,6 +30,7 @@ def test_slow(): assert not fits(3)
 def test_broken(): assert fits(9)
 def test_skipped(): pytest.skip()
 def test_exit(): fits(3) and os._exit(1)
+def test_old(): assert os.stat("limit.py").st_mtime == 1
 def test_hang(): signal.pause()
 
 def test_child():
@@ -48,6 +49,7 @@ def project(root: Path, *tests: str) -> Path:
     (root / AREAS).mkdir(parents=True)
     (root / "pytest.ini").write_text(CONFIGURATION)
     (root / "limit.py").write_text(PRODUCT)
+    os.utime(root / "limit.py", (1, 1))
     (root / "test_it.py").write_text(TESTS)
     entry = "[{0}]\nfile = 'limit.py'\nold = '< 3'\nnew = '< 4'\ntest = 'test_it.py::test_{0}'\n"
     (root / AREAS / "limits.toml").write_text("".join(map(entry.format, tests)))
@@ -156,3 +158,9 @@ def test_interrupt_leaves_no_process_and_no_copy(tmp_path: Path) -> None:
     assert set(tmp_path.iterdir()) == {root, pipe}
     with pytest.raises(ProcessLookupError):
         os.kill(test_pid, 0)
+
+
+@pytest.mark.slow
+def test_edit_keeps_the_modification_time(sandbox: Sandbox) -> None:
+    verdict = sandbox.check(replace(MUTATION, test="test_it.py::test_old"), timeout=300)
+    assert verdict.status == "survived"
