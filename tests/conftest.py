@@ -21,7 +21,7 @@ from meshrt.loading.loader import install
 from meshrt.log.handler import HANDLER
 from meshrt.system.cores import usable_cores
 from meshrt.system.run_mode import RUN_MODE
-from tests.support import assertion_cache, brief_reports, skips, tiers
+from tests.support import brief_reports, skips, tiers
 
 # A shell starts background jobs with SIGINT ignored, and the tests' subprocesses would inherit
 # that. Several tests need to interrupt a subprocess.
@@ -52,9 +52,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--strict-skips", action="store_true", help="fail for an unexpected skip")
 
 
-def pytest_xdist_auto_num_workers() -> int:
-    # Tests of nodes and servers often wait, so one more worker than CPUs keeps the CPUs busy.
-    return usable_cores() + 1
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
+    # Slow tests often wait for nodes and servers, so one more worker keeps the CPUs busy.
+    return usable_cores() + bool(config.getoption("all"))
 
 
 def _intervals_from_codec(codec: str) -> tuple[IntervalSet, IntervalSet]:
@@ -94,11 +94,10 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection(session: pytest.Session) -> Generator[None, object, object]:
+def pytest_collection() -> Generator[None, object, object]:
     # Collecting allocates millions of objects, and few of them become garbage in cycles.
     gc.disable()
     try:
-        assertion_cache.fill_share(session.config)
         return (yield)
     finally:
         # Each full collection would otherwise traverse all test items, which takes 0.2 seconds.

@@ -112,6 +112,7 @@ def test_command_prints_help_and_rejects_zero_rounds(capsys: pytest.CaptureFixtu
     assert ended.value.code == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("task", sampled(collections.TASKS, 5), ids=lambda task: task.title)
 def test_collections_task_produces_positive_results(task: collections.Task) -> None:
     outcome = collections.compare(task, collections.load(), 20, 1)
@@ -119,11 +120,13 @@ def test_collections_task_produces_positive_results(task: collections.Task) -> N
     assert collections.row(task, outcome).startswith(task.title)
 
 
+@pytest.mark.slow
 def test_different_collections_are_detected() -> None:
     assert not collections.same(collections.load()["append"](3), [0, 1])
     assert not collections.same(collections.load()["put"](2), {1: 1, 0: 0})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(code.SIZES, 10))
 def test_code_program_produces_positive_results(name: str) -> None:
     pair = load(code.PROGRAMS, name)
@@ -145,6 +148,7 @@ def test_programs_with_different_results_are_detected() -> None:
         compare(replace(pair, python=load(code.PROGRAMS, "loops").python), 5, 1)
 
 
+@pytest.mark.slow
 def test_code_benchmark_prints_its_table(capsys: pytest.CaptureFixture[str]) -> None:
     assert code.main(["--quick", "--rounds", "1", "strings"]) == 0
     shown = capsys.readouterr().out.splitlines()

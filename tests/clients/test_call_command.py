@@ -115,6 +115,7 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> str:
     return str(path)
 
 
+@pytest.mark.slow
 def test_entity_requests_print_json(bank: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     for key in ("17", '"17"'):
         assert bank("Account.deposit", key, "--id", "once", "100") == (0, "100", "")
@@ -127,6 +128,7 @@ def test_entity_requests_print_json(bank: Call, monkeypatch: pytest.MonkeyPatch)
     assert not (BANK / ".mesh").exists()
 
 
+@pytest.mark.slow
 def test_exit_status_says_whether_a_failure_can_have_had_an_effect(bank: Call) -> None:
     with reserved_ports(1) as (port,):
         unreachable = "--connect", f"127.0.0.1:{port}", "--timeout-ms", "100"
@@ -139,6 +141,7 @@ def test_exit_status_says_whether_a_failure_can_have_had_an_effect(bank: Call) -
             assert (status, output) == (expected, "") and text in errors
 
 
+@pytest.mark.slow
 def test_connection_follows_the_cookie_file(
     bank: Call, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -152,6 +155,7 @@ def test_connection_follows_the_cookie_file(
     assert watched == {(COOKIE, "")}
 
 
+@pytest.mark.slow
 def test_timeouts_leave_the_outcome_open(bank: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     # The short timeouts must not apply to the connection.
     connect = command.connect
@@ -163,12 +167,14 @@ def test_timeouts_leave_the_outcome_open(bank: Call, monkeypatch: pytest.MonkeyP
     assert status == 5 and "has not finished" in errors
 
 
+@pytest.mark.slow
 def test_workflow_is_started_and_awaited(bank: Call) -> None:
     assert bank("grant", "g1", "di", "7") == (0, '{"id":"g1","workflow":"Main.grant"}', "")
     assert bank("refund", "r1", "7", "--wait") == (0, "7", "")
     assert bank("refund", "r2", "0", "--wait") == (3, '"nothing to refund"', "")
 
 
+@pytest.mark.slow
 def test_run_is_signalled_inspected_and_cancelled(bank: Call) -> None:
     for run in ("approved", "cancelled"):
         assert bank("grant", run, "eve", "7")[0] == 0
@@ -187,6 +193,7 @@ def test_run_is_signalled_inspected_and_cancelled(bank: Call) -> None:
         assert (status, output) == (expected, "") and text in errors
 
 
+@pytest.mark.slow
 def test_timeout_applies_to_requests_to_runs(bank: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     timeouts, exchange = [], gateway.exchange
 
@@ -200,6 +207,7 @@ def test_timeout_applies_to_requests_to_runs(bank: Call, monkeypatch: pytest.Mon
     assert timeouts == [70] * 3
 
 
+@pytest.mark.slow
 def test_named_service_takes_calls_and_casts(bank: Call) -> None:
     assert bank("Vault.put", "--name", "vault", "4") == (0, "null", "")
     assert bank("Vault.empty", "--name", "main") == (0, "[4]", "")
@@ -208,6 +216,7 @@ def test_named_service_takes_calls_and_casts(bank: Call) -> None:
     assert bank("Vault.share", "--name", "fragile", "0")[0] == 4
 
 
+@pytest.mark.slow
 def test_ctrl_c_warns_that_the_request_was_sent(
     bank: Call, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -253,6 +262,7 @@ def test_listing_needs_no_cluster(call: Call, shop: str) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_result_has_the_form_of_an_argument(shop: str) -> None:
     analysis = command.analyse_program(command.discover(shop), needs_main=False, is_hosted=True)
     types = command._load(analysis)

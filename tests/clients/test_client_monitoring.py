@@ -26,6 +26,7 @@ def status_of(node: BankNode, *, as_json: bool) -> str:
     return cluster._query_output(options, COOKIE, 60)
 
 
+@pytest.mark.slow
 def test_tools_show_a_connected_client(
     bank: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -59,6 +60,7 @@ def test_only_the_busiest_of_many_clients_are_listed() -> None:
     assert (lines[0], lines[-1], len(lines)) == ("clients: 10000", "  … 9997 more", 6)
 
 
+@pytest.mark.slow
 def test_process_is_found_by_the_text_of_its_typed_name() -> None:
     homes = {
         "Name<A> till": "a",

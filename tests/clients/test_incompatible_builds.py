@@ -19,6 +19,8 @@ from tests.support.proxy import Proxy
 from tests.support.python_host import python_host
 from tests.unit.schema.programs import edited, field
 
+pytestmark = pytest.mark.slow
+
 OLD = """\
 pub struct Receipt do
   cents :: Int
@@ -184,7 +186,6 @@ def test_other_protocol_version_is_incompatible(
     connect(old_node.address, cookie=COOKIE, timeout=60_000)
 
 
-@pytest.mark.slow
 def test_verdict_follows_the_members(shop: Any, old_node: BankNode, folder: Path) -> None:
     def version(key: int) -> object:
         try:

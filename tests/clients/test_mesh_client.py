@@ -65,6 +65,7 @@ def test_late_client_opens_no_store_and_exits_after_main(node: BankNode, tmp_pat
     assert not (tmp_path / "local.db").exists()
 
 
+@pytest.mark.slow
 def test_call_before_the_start_fails_and_ctrl_c_is_clean(node: BankNode, tmp_path: Path) -> None:
     main = """
       show(Job.await(Job.async(fn -> Account.balance("early") end)))

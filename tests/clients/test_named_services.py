@@ -46,6 +46,7 @@ def kind_of_failure(request: Any, *arguments: Any, **options: Any) -> str:
     return raised.value.kind
 
 
+@pytest.mark.slow
 def test_calls_and_casts_stay_in_order_without_a_scheduler(vault: Any) -> None:
     service = vault.Vault.named("vault")
     asynchronous = import_module("bank.aio.vault").Vault.named("vault")

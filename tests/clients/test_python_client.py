@@ -60,6 +60,7 @@ from tests.support.free_ports import reserved_ports
 from tests.support.proxy import Proxy
 
 
+@pytest.mark.slow
 def test_client_calls_entities_without_a_scheduler_or_a_store(bank: Any, node: BankNode) -> None:
     assert bank.Account.deposit("ann", 100) == 100
     bank.Account.credit("ann", 5)

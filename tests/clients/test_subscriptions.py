@@ -50,6 +50,7 @@ def await_members(vault: Any, group: Any, count: int) -> None:
     assert any(vault.count_members(group) == count for _ in range(10_000))
 
 
+@pytest.mark.slow
 def test_subscriber_gets_typed_messages_in_threads_asyncio_and_trio(vault: Any) -> None:
     group, deposit = vault.deposits(), vault.Deposit("ann", [1, 2])
 
@@ -73,6 +74,7 @@ def test_subscriber_gets_typed_messages_in_threads_asyncio_and_trio(vault: Any) 
     assert scheduler.token is None
 
 
+@pytest.mark.slow
 def test_closed_or_collected_subscription_leaves_the_group(vault: Any) -> None:
     group = vault.notes("leaving")
     first, second = subscribe(group), subscribe(group)
@@ -82,6 +84,7 @@ def test_closed_or_collected_subscription_leaves_the_group(vault: Any) -> None:
     await_members(vault, group, 0)
 
 
+@pytest.mark.slow
 def test_reconnect_is_one_gap_and_disconnect_is_the_end(vault: Any, proxy: Proxy) -> None:
     group = vault.notes("reconnect")
     subscription = subscribe(group)
@@ -102,6 +105,7 @@ def test_reconnect_is_one_gap_and_disconnect_is_the_end(vault: Any, proxy: Proxy
         subscribe(group, timeout=1)
 
 
+@pytest.mark.slow
 def test_subscription_is_not_connected_during_an_outage(vault: Any, proxy: Proxy) -> None:
     with subscribe(vault.notes("outage")) as subscription:
         proxy.cut()
@@ -114,6 +118,7 @@ def test_subscription_is_not_connected_during_an_outage(vault: Any, proxy: Proxy
         assert not subscription.is_connected
 
 
+@pytest.mark.slow
 def test_forked_child_subscribes_again(vault: Any) -> None:
     group = vault.notes("fork")
 
@@ -132,6 +137,7 @@ def test_forked_child_subscribes_again(vault: Any) -> None:
         assert (child.exitcode, subscription.get(PATIENCE)) == (0, "from the child")
 
 
+@pytest.mark.slow
 def test_gateway_drops_messages_for_a_client_that_does_not_read(
     vault: Any, node: BankNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -147,6 +153,7 @@ def test_gateway_drops_messages_for_a_client_that_does_not_read(
         assert subscription.get(PATIENCE) == "after"
 
 
+@pytest.mark.slow
 def test_mesh_code_in_a_client_joins_publishes_and_leaves(
     vault: Any, proxy: Proxy, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -225,6 +232,7 @@ def test_full_buffer_has_one_gap_until_it_is_half_empty(capacity: int, size: int
     assert items == [0, 1, 2, 3, Gap(group_relay.TOO_SLOW), 7]
 
 
+@pytest.mark.slow
 def test_unreadable_message_is_a_gap() -> None:
     gap = unpack(b"\x81\xff\xa9Main.Gone")
     assert "this build lacks (Main.Gone). Build the client from" in gap.reason

@@ -7,9 +7,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.mesh_programs import COOKIE, Member
 from tests.support import forking
 from tests.support.certificates import VARIABLES, TestAuthority
+
+pytestmark = pytest.mark.slow
 
 
 def status(node: Member, **environment: str) -> subprocess.CompletedProcess[str]:

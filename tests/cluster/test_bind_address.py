@@ -59,6 +59,7 @@ def test_loopback_warning_is_given_once_and_only_for_other_hosts() -> None:
             sock.close()
 
 
+@pytest.mark.slow
 def test_node_keeps_its_name_and_listens_on_the_bind_address(port: int) -> None:
     with killing_programs():
         a = Program(MEMBER, MESH_NODE_BIND=f"127.0.0.1:{port}")

@@ -14,6 +14,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "bootstrap.mpl"
 
 Start = Callable[..., Program]

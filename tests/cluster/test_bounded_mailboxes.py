@@ -6,6 +6,8 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.mesh_programs import TIMEOUT, Program
 from tests.support import forking
 
@@ -59,6 +61,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_limit_applies_to_remote_messages_casts_and_calls(
     program: Callable[..., Program], tmp_path: Path
 ) -> None:

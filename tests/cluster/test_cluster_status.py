@@ -58,6 +58,7 @@ def pair(member: type[Member], request: pytest.FixtureRequest) -> tuple[Member, 
     return a, b
 
 
+@pytest.mark.slow
 def test_json_output_describes_membership_sessions_and_names(pair: tuple[Member, Member]) -> None:
     a, b = pair
     found = status_json(a)
@@ -85,6 +86,7 @@ def test_json_output_describes_membership_sessions_and_names(pair: tuple[Member,
     assert a.errors == b.errors == []
 
 
+@pytest.mark.slow
 def test_human_readable_output(pair: tuple[Member, Member]) -> None:
     a, b = pair
     code, out, err = status(b.name, MESH_CLUSTER_COOKIE=COOKIE)
@@ -114,6 +116,7 @@ def test_human_readable_output(pair: tuple[Member, Member]) -> None:
     assert re.fullmatch(r"processes: 2, \d runnable", lines[13])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pair", [0.01], indirect=True)
 def test_unresponsive_peer_has_no_round_trip_time(pair: tuple[Member, Member]) -> None:
     a, b = pair
@@ -126,6 +129,7 @@ def test_unresponsive_peer_has_no_round_trip_time(pair: tuple[Member, Member]) -
     assert found["membership"]["peer_nodes"] == [b.name]
 
 
+@pytest.mark.slow
 def test_cookie_is_read_from_a_private_file(member: type[Member], tmp_path: Path) -> None:
     a = member("a")
     path = tmp_path / "cookie"
@@ -139,6 +143,7 @@ def test_cookie_is_read_from_a_private_file(member: type[Member], tmp_path: Path
     assert "accessible to other users" in err
 
 
+@pytest.mark.slow
 def test_errors_are_reported_in_one_line(member: type[Member], port: int) -> None:
     a = member("a")
 
@@ -165,6 +170,7 @@ def listener() -> Iterator[socket.socket]:
         yield found
 
 
+@pytest.mark.slow
 def test_server_that_does_not_respond_is_reported(listener: socket.socket) -> None:
     name = f"a@127.0.0.1:{listener.getsockname()[1]}"
     code, _, err = status(name, "--cookie", COOKIE, "--timeout-ms", "300")
@@ -172,6 +178,7 @@ def test_server_that_does_not_respond_is_reported(listener: socket.socket) -> No
     assert f"no response from {name} within 0.3 s" in err
 
 
+@pytest.mark.slow
 def test_server_that_is_not_a_mesh_node_is_reported(listener: socket.socket) -> None:
     name = f"a@127.0.0.1:{listener.getsockname()[1]}"
     asking = forking.Popen(
@@ -185,6 +192,7 @@ def test_server_that_is_not_a_mesh_node_is_reported(listener: socket.socket) -> 
     assert "is not a Mesh node" in err
 
 
+@pytest.mark.slow
 def test_watch_prints_updates_until_interrupted(pair: tuple[Member, Member]) -> None:
     a, b = pair
     watching = forking.Popen(
@@ -252,6 +260,7 @@ def test_control_characters_in_names_are_escaped() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_command_needs_the_cluster_name(member: type[Member]) -> None:
     a = member("a", MESH_CLUSTER_NAME="shop")
     assert status(a.name, MESH_CLUSTER_COOKIE=COOKIE, MESH_CLUSTER_NAME="shop")[0] == 0

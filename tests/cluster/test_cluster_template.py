@@ -18,6 +18,8 @@ from tests.support.free_ports import reserved_ports
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import run_commands
 
+pytestmark = pytest.mark.slow
+
 
 def new_project(directory: Path, name: str) -> Path:
     output = run_commands(directory, f"init {name} --template cluster")
@@ -82,7 +84,6 @@ def test_image_gets_no_secret_files(tmp_path: Path) -> None:
     assert copied.isdisjoint(secrets) and {"main.mpl", "web/cookie.mpl"} <= copied
 
 
-@pytest.mark.slow
 def test_project_passes_its_tests(tmp_path: Path) -> None:
     project = new_project(tmp_path, "app")
     assert run_commands(project, "fmt --check .") == ""

@@ -13,6 +13,8 @@ from meshrt.node.wire.transport import HIGH_WATER
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Program, killing_programs
 from tests.support.free_ports import reserved_ports
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
 
 
@@ -66,7 +68,6 @@ def test_clustered_route_handles_text_binary_and_panics(workers: list[Worker]) -
         assert a.match(r"binary (\d+) .*")[1] == "400"
 
 
-@pytest.mark.slow
 def test_node_receives_requests_only_while_its_server_listens(tmp_path: Path) -> None:
     with reserved_ports(2) as ports, killing_programs():
         a = Worker(f"a@127.0.0.1:{ports[0]}", [], tmp_path)
@@ -108,7 +109,6 @@ def test_graceful_shutdown_completes_in_flight_requests(
     assert workers[0].match("who waited at (.*)")[1] == stopped.name
 
 
-@pytest.mark.slow
 def test_hung_node_does_not_stop_requests_between_the_others(workers: list[Worker]) -> None:
     a, b, hung = workers
     hung.process.send_signal(signal.SIGSTOP)

@@ -99,6 +99,7 @@ def test_finished_work_is_not_repeated_by_new_or_restarted_nodes(start: Start) -
     assert (runs("cat", a, b, c), runs("dog", a, b, c)) == (1, 0)
 
 
+@pytest.mark.slow
 def test_failed_work_is_not_retried_but_can_be_submitted_again(start: Start) -> None:
     a = start()
     for payload, text in (("panic", "too small"), ("err", "too large")):
@@ -128,6 +129,7 @@ def test_work_runs_where_it_is_defined_and_outlives_the_owner_of_its_record(
     assert new.await_phase("photo", "completed") == [attempt, new.name, ""]
 
 
+@pytest.mark.slow
 def test_rolling_restart_drops_no_accepted_work(start: Start, tmp_path: Path) -> None:
     running = start()
     assert running.tell("do", "photo", "wait")[0] == "accepted"
@@ -174,6 +176,7 @@ def test_work_that_outlasts_the_drain_time_is_rejected_and_logged(start: Start) 
     assert outcome == [attempt, a.name, "exit: shutdown"]
 
 
+@pytest.mark.slow
 def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
     a = start()
     outcome, kept, _ = a.tell("spawn", "handed over", "return")
@@ -205,6 +208,7 @@ def test_key_is_released_if_its_submitter_fails(start: Start) -> None:
     assert a.tell("done", "earlier request", earlier)[0] == "completed"
 
 
+@pytest.mark.slow
 def test_finished_record_is_deleted_after_the_retention_time(start: Start) -> None:
     a = start(MESH_CLUSTER_RETENTION_MS="1")
     for _ in range(2):

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
+
 from tests.cluster.mesh_programs import Program
 
 
+@pytest.mark.slow
 def test_both_processes_agree_after_concurrent_link_and_unlink(run: Callable[..., Program]) -> None:
     far = run("crossing")
     near = run("crossing", far.first_line())

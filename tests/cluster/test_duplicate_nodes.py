@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from multiprocessing.connection import wait
 
+import pytest
 import trio
 
 from meshrt.node.wire import names
@@ -15,6 +16,8 @@ from meshrt.node.wire.peer_log import Reporter
 from meshrt.terms.codec import TermCodec
 from tests.cluster.connected_nodes import Node, run
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Member
+
+pytestmark = pytest.mark.slow
 
 
 def dial_as(name: str, at: str) -> DialFailed | None:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
+
 from tests.cluster.mesh_programs import Program
 
 LEAVER = """
@@ -52,6 +54,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_exit_shuts_down_processes_before_disconnecting(program: Callable[..., Program]) -> None:
     leaver = program("leaver", LEAVER)
     observer = program("observer", OBSERVER, leaver.first_line())

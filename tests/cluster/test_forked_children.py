@@ -12,6 +12,8 @@ import pytest
 from tests.cluster.mesh_programs import COOKIE, TIMEOUT, Member, Program
 from tests.web.http_client import Client, port_of
 
+pytestmark = pytest.mark.slow
+
 CHILD = """
 import os, stat, warnings
 
@@ -93,7 +95,6 @@ end
 """
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
 @pytest.mark.parametrize("client", ["http", "websocket", "database"])
 def test_child_does_not_keep_the_socket_of_a_client(

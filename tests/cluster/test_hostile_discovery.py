@@ -98,6 +98,7 @@ def test_host_that_claims_a_name_but_never_authenticates_times_out(
     run(test)
 
 
+@pytest.mark.slow
 def test_addresses_and_concurrent_dials_are_limited(monkeypatch: pytest.MonkeyPatch) -> None:
     addresses = [f"10.0.{i // 256}.{i % 256}" for i in range(2 * MAX_ADDRESSES)]
     monkeypatch.setattr(discovery_task, "_resolve", resolving_to(addresses))

@@ -37,6 +37,7 @@ def hello() -> bytes:
     return stranger.data_to_send()
 
 
+@pytest.mark.slow
 def test_members_can_connect_during_a_connection_flood() -> None:
     """A thread opens thousands of connections per second, exceeding the handshake limit."""
     stop = threading.Event()

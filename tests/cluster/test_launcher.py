@@ -20,6 +20,8 @@ import pytest
 from tests.support import forking
 from tests.support.free_ports import consecutive_ports
 
+pytestmark = pytest.mark.slow
+
 TIMEOUT = 30
 
 SERVER = """
@@ -180,7 +182,6 @@ end
     assert re.search(r'main.mpl", line \d+ in block', launcher.text), launcher.text
 
 
-@pytest.mark.slow
 def test_paused_node_is_replaced_but_a_computing_node_is_not(launch: Launch) -> None:
     source = """
 fn main() do
@@ -200,7 +201,6 @@ end
     assert "most recent call first" in launcher.text
 
 
-@pytest.mark.slow
 def test_restarted_node_does_not_wait_for_a_node_that_has_finished(launch: Launch) -> None:
     source = """
 fn main() do
@@ -224,7 +224,6 @@ end
     launcher.expect("ready", 3)
 
 
-@pytest.mark.slow
 def test_unread_output_does_not_block_the_shutdown(launch: Launch) -> None:
     launcher = launch("""
 fn main() do
@@ -238,7 +237,6 @@ end
     assert launcher.process.wait(TIMEOUT) == 128 + signal.SIGTERM
 
 
-@pytest.mark.slow
 def test_start_up_failure_is_retried_until_the_other_node_finishes(
     launch: Launch, tmp_path: Path
 ) -> None:
@@ -260,7 +258,6 @@ end
     assert "exited with status 3 " in launcher.text
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(not os.path.exists("/dev/full"), reason="needs /dev/full")
 def test_full_disk_is_reported(tmp_path: Path, environment: dict[str, str]) -> None:
     (tmp_path / "a.mpl").write_text('fn main() = println("")\n')
@@ -296,7 +293,6 @@ def test_invalid_use_is_reported(
     assert message in done.stderr
 
 
-@pytest.mark.slow
 def test_built_program_runs_nodes_with_json_logs(
     tmp_path: Path, environment: dict[str, str]
 ) -> None:
@@ -311,7 +307,6 @@ def test_built_program_runs_nodes_with_json_logs(
     assert nodes == ["node1", "node2"]
 
 
-@pytest.mark.slow
 def test_nodes_share_a_port_and_entities_and_survive_a_kill(
     launch: Launch, tmp_path: Path, environment: dict[str, str]
 ) -> None:
@@ -343,7 +338,6 @@ def test_nodes_share_a_port_and_entities_and_survive_a_kill(
     assert get(port, "/node")[0] in nodes
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGHUP])
 def test_nodes_drain_even_if_they_also_receive_the_signal_directly(
     launch: Launch, tmp_path: Path, number: int
@@ -361,7 +355,6 @@ def test_nodes_drain_even_if_they_also_receive_the_signal_directly(
     assert not list(tmp_path.glob("*/*.cookie"))
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(not hasattr(os, "pidfd_open"), reason="needs Linux")
 def test_no_process_outlives_a_killed_node_or_launcher(launch: Launch) -> None:
     launcher = launch("""
@@ -384,7 +377,6 @@ end
             assert select.select([process], [], [], TIMEOUT)[0]
 
 
-@pytest.mark.slow
 def test_nodes_of_two_machines_form_one_cluster(launch: Launch) -> None:
     source = """
 fn main() do

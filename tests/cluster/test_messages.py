@@ -50,6 +50,7 @@ def test_every_value_type_round_trips(run: Run) -> None:
     assert a.errors == b.errors == []
 
 
+@pytest.mark.slow
 def test_pids_are_valid_on_every_node(run: Run) -> None:
     a = run("pids", "a")
     name_of_a = a.first_line()
@@ -66,6 +67,7 @@ def test_pids_are_valid_on_every_node(run: Run) -> None:
     assert a.errors == b.errors == c.errors == []
 
 
+@pytest.mark.slow
 def test_many_and_large_messages_arrive_and_unsendable_ones_panic(run: Run) -> None:
     a = run("stream")
     b = run("stream", a.first_line())
@@ -81,6 +83,7 @@ def test_many_and_large_messages_arrive_and_unsendable_ones_panic(run: Run) -> N
     assert a.errors == []
 
 
+@pytest.mark.slow
 def test_unknown_type_and_unsendable_value_do_not_affect_the_rest_of_a_batch(
     run: Run, program: Callable[..., Program]
 ) -> None:
@@ -118,6 +121,7 @@ def test_remote_service_calls(run: Run) -> None:
     assert b.line() == "Err(NoConnection)"
 
 
+@pytest.mark.slow
 def test_calls_and_replies_do_not_overtake_earlier_messages(run: Run) -> None:
     a = run("orders")
     b = run("orders", a.first_line())
@@ -125,6 +129,7 @@ def test_calls_and_replies_do_not_overtake_earlier_messages(run: Run) -> None:
     b.expect("answers that overtook: 0")
 
 
+@pytest.mark.slow
 def test_rejected_service_calls_crash_only_the_caller(
     run: Run, program: Callable[..., Program]
 ) -> None:
@@ -169,6 +174,7 @@ def silent() -> Iterator[str]:
         yield f"silent@127.0.0.1:{listener.getsockname()[1]}"
 
 
+@pytest.mark.slow
 def test_remote_function_calls(run: Run, program: Callable[..., Program], silent: str) -> None:
     text = (PROGRAMS / "calls.mpl").read_text()
     text = text.replace("fn only_here()", "fn only_there()").replace(
@@ -217,6 +223,7 @@ def test_remote_function_calls(run: Run, program: Callable[..., Program], silent
     assert re.findall("Mesh panic at .*: (.*)", errors) == ["division by zero"]
 
 
+@pytest.mark.slow
 def test_remote_calls_and_spawns_work_outside_the_entry_module(run: Run) -> None:
     a = run("modules")
     b = run("modules", a.first_line())
@@ -225,6 +232,7 @@ def test_remote_calls_and_spawns_work_outside_the_entry_module(run: Run) -> None
     a.stop()
 
 
+@pytest.mark.slow
 def test_values_are_rejected_when_builds_differ_in_field_types(
     run: Run, program: Callable[..., Program]
 ) -> None:

@@ -58,6 +58,7 @@ def cluster(programs: Programs, request: pytest.FixtureRequest) -> Cluster:
     return Cluster(programs, request.param)
 
 
+@pytest.mark.slow
 def test_starting_a_node(cluster: Cluster) -> None:
     app = cluster.start("start")
     assert app.line() == "Node started"
@@ -65,6 +66,7 @@ def test_starting_a_node(cluster: Cluster) -> None:
     app.stop()
 
 
+@pytest.mark.slow
 def test_connecting_nodes(cluster: Cluster) -> None:
     partner = cluster.start_worker()
     app = cluster.start("connect")
@@ -83,6 +85,7 @@ def test_different_cookie_is_rejected(programs: Programs) -> None:
     assert partner.process.poll() is None
 
 
+@pytest.mark.slow
 def test_querying_the_cluster(cluster: Cluster) -> None:
     partner = cluster.start_worker()
     app = cluster.start("query")
@@ -93,6 +96,7 @@ def test_querying_the_cluster(cluster: Cluster) -> None:
     partner.stop()
 
 
+@pytest.mark.slow
 def test_spawning_on_a_remote_node(cluster: Cluster) -> None:
     partner = cluster.start_worker()
     app = cluster.start("spawn")
@@ -101,6 +105,7 @@ def test_spawning_on_a_remote_node(cluster: Cluster) -> None:
     partner.stop()
 
 
+@pytest.mark.slow
 def test_spawning_with_links(cluster: Cluster) -> None:
     partner = cluster.start_worker()
     app = cluster.start("spawn_link")
@@ -109,6 +114,7 @@ def test_spawning_with_links(cluster: Cluster) -> None:
     partner.stop()
 
 
+@pytest.mark.slow
 def test_spawning_with_links_fails_without_the_partner(programs: Programs) -> None:
     status, _, errors = programs.start("spawn_link").end()
     assert status == 1
@@ -122,6 +128,7 @@ def test_registering_a_name(cluster: Cluster) -> None:
     cluster.join_app()
 
 
+@pytest.mark.slow
 def test_looking_up_a_name(cluster: Cluster) -> None:
     # The last node owns the name. With more than two nodes, the example does not name that one.
     entry = f"db@localhost:{cluster.ports[1]}"
@@ -134,6 +141,7 @@ def test_looking_up_a_name(cluster: Cluster) -> None:
     app.stop()
 
 
+@pytest.mark.slow
 def test_unregistering_a_name(cluster: Cluster) -> None:
     app = cluster.start("unregister")
     _wait_for_listener(int(cluster.ports[0]))
@@ -142,6 +150,7 @@ def test_unregistering_a_name(cluster: Cluster) -> None:
     app.stop()
 
 
+@pytest.mark.slow
 def test_node_monitoring(cluster: Cluster) -> None:
     partner = cluster.start_worker()
     app = cluster.start("monitor")
@@ -151,6 +160,7 @@ def test_node_monitoring(cluster: Cluster) -> None:
     assert app.end(signal.SIGTERM)[:2] == (128 + signal.SIGTERM, [])
 
 
+@pytest.mark.slow
 def test_watcher_receives_nodedown_for_a_killed_node(cluster: Cluster) -> None:
     partner = cluster.start_worker()
     app = cluster.start("watched")

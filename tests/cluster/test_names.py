@@ -43,6 +43,7 @@ def test_name_is_visible_on_all_nodes_when_register_returns(three: Three) -> Non
     assert c.call("register", "nobody", "nobody at all") == "1"
 
 
+@pytest.mark.slow
 def test_name_is_removed_by_unregister_and_on_process_exit(three: Three) -> None:
     a, b, c = three
     assert a.call("register", "x", "agent a") == "0"
@@ -62,6 +63,7 @@ def test_name_is_removed_by_unregister_and_on_process_exit(three: Three) -> None
     assert a.call("whereis", "y").startswith(f"<{b.name}.")
 
 
+@pytest.mark.slow
 def test_concurrent_registrations_have_one_winner(three: Three) -> None:
     for i in range(10):
         for node in three:
@@ -75,6 +77,7 @@ def test_concurrent_registrations_have_one_winner(three: Three) -> None:
             assert where.startswith(expected)
 
 
+@pytest.mark.slow
 def test_names_are_synchronized_when_connect_returns(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("early")
@@ -88,6 +91,7 @@ def test_names_are_synchronized_when_connect_returns(member: type[Member]) -> No
     assert a.call("whereis", "late").startswith(f"<{b.name}.")
 
 
+@pytest.mark.slow
 def test_names_registered_before_node_start_are_published(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     b.agent("old", "older")
@@ -101,6 +105,7 @@ def test_names_registered_before_node_start_are_published(member: type[Member]) 
     b.expect("old: reached")
 
 
+@pytest.mark.slow
 def test_older_registration_wins_when_clusters_merge(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     a.agent("x")

@@ -29,6 +29,7 @@ def test_sigkill_is_detected_immediately(member: type[Member]) -> None:
     a.error(f"lost {b.name}")
 
 
+@pytest.mark.slow
 def test_node_with_an_infinite_loop_detects_a_suspended_peer(member: type[Member]) -> None:
     """The heartbeat runs only because of the timer signal. A stall causes the same timeout."""
     a, b = member("a", ticktime=0.5), member("b")
@@ -55,6 +56,7 @@ def test_infinite_loop_in_an_actor_does_not_delay_heartbeats(member: type[Member
     assert a.errors == []
 
 
+@pytest.mark.slow
 def test_restarted_node_is_a_new_incarnation(member: type[Member], port: int) -> None:
     a, b = member("a"), member("b", port=port)
     a.agent("m", "l")
@@ -86,6 +88,7 @@ def test_restarted_node_is_a_new_incarnation(member: type[Member], port: int) ->
     assert a.unseen() == []
 
 
+@pytest.mark.slow
 def test_every_node_receives_one_nodedown_for_a_killed_member(member: type[Member]) -> None:
     a, b, c = (member(part) for part in "abc")
     b.agent("x")
@@ -103,6 +106,7 @@ def test_every_node_receives_one_nodedown_for_a_killed_member(member: type[Membe
     assert not [line for node in (a, c) for line in node.unseen() if "nodedown" in line]
 
 
+@pytest.mark.slow
 def test_demonitor_stops_nodedown_messages(member: type[Member]) -> None:
     a, b = member("a"), member("b")
     assert a.call("connect", b.name) == "0"

@@ -16,6 +16,8 @@ from tests.cluster.observe_command import command, observe, observed
 from tests.support.free_ports import reserved_ports
 from tests.support.terminal import Terminal
 
+pytestmark = pytest.mark.slow
+
 MAIN = """\
 service Till do
   fn init(cents :: Int) = cents
@@ -144,7 +146,6 @@ def test_human_readable_output(shop: tuple[Program, str]) -> None:
     assert tree[1].startswith("└─ till <0.") and tree[1].endswith("> (permanent, 1 restart)")
 
 
-@pytest.mark.slow
 def test_recent_messages_of_a_process_are_shown(private_shop: tuple[Program, str]) -> None:
     program, node = private_shop
     found = observed(node, "clerk")
@@ -167,7 +168,6 @@ def test_service_calls_are_shown_as_messages(shop: tuple[Program, str]) -> None:
     assert observed(node, till["pid"])["messages"] == ["Main.Till.peek(2)"]
 
 
-@pytest.mark.slow
 def test_output_refreshes_on_a_terminal_until_interrupted(
     shop: tuple[Program, str], tmp_path: Path
 ) -> None:

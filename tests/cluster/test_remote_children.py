@@ -5,7 +5,11 @@ from __future__ import annotations
 import signal
 from collections.abc import Callable
 
+import pytest
+
 from tests.cluster.mesh_programs import Program
+
+pytestmark = pytest.mark.slow
 
 Run = Callable[..., Program]
 

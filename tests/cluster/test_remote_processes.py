@@ -10,6 +10,8 @@ import pytest
 
 from tests.cluster.mesh_programs import MEMBER, Member
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def pair(member: type[Member]) -> tuple[Member, Member]:

@@ -7,9 +7,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.mesh_programs import COOKIE, Program
 from tests.support import forking
 from tests.support.free_ports import reserved_ports
+
+pytestmark = pytest.mark.slow
 
 MODULE = "pub fn price(id :: Int) -> Int = id * 3\n"
 MAIN = """\

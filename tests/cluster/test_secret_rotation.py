@@ -81,6 +81,7 @@ def write_cookies(path: Path, first: str, second: str | None) -> None:
         write_secret(path.with_suffix(".also"), second)
 
 
+@pytest.mark.slow
 def test_nodes_can_connect_at_every_step_of_a_cookie_rotation(tmp_path: Path) -> None:
     async def scenario() -> None:
         a, b = map(Node, TWO)
@@ -219,6 +220,7 @@ end
 FROM_ENVIRONMENT = "fn main() do\n  Node.start_from_env()\n  println(Node.self())\nend\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "source",
     [

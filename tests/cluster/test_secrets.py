@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
+
 from tests.cluster.mesh_programs import Member, Program
+
+pytestmark = pytest.mark.slow
 
 COOKIE = "hunter2hunter2"
 

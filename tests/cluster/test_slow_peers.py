@@ -13,6 +13,8 @@ import pytest
 
 from tests.cluster.mesh_programs import Program
 
+pytestmark = pytest.mark.slow
+
 Run = Callable[..., Program]
 
 
@@ -71,7 +73,6 @@ def test_messages_sent_before_node_stop_are_delivered(run: Run) -> None:
     assert victim.unseen() == []
 
 
-@pytest.mark.slow
 def test_concurrent_large_requests_wait_for_buffer_space(run: Run) -> None:
     served = run("crowd")
     name = served.first_line()

@@ -11,6 +11,8 @@ import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = """
 @cluster pub fn index() do
   println("indexing")

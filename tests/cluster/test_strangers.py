@@ -8,10 +8,14 @@ import ssl
 from contextlib import ExitStack
 from pathlib import Path
 
+import pytest
+
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.peer_log import BURST
 from meshrt.node.wire.self_signed import client_context
 from tests.cluster.mesh_programs import TIMEOUT, Member
+
+pytestmark = pytest.mark.slow
 
 GARBAGE = (
     b"",

@@ -6,6 +6,8 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.mesh_programs import TIMEOUT, Program
 from tests.support import forking
 
@@ -55,6 +57,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_periodic_timer_is_cancelled_when_its_remote_receiver_exits(
     program: Callable[..., Program], tmp_path: Path
 ) -> None:

@@ -300,6 +300,7 @@ def test_other_senders_interleave_with_the_fragments_of_a_large_message() -> Non
     run(test)
 
 
+@pytest.mark.slow
 def test_oversized_or_unsendable_message_does_not_affect_the_connection() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
@@ -448,6 +449,7 @@ def test_drained_returns_at_the_low_water_mark() -> None:
     run(test)
 
 
+@pytest.mark.slow
 def test_large_registry_sync_does_not_close_the_connection() -> None:
     pid = PidTriple("a@h:1", 7, 1)
     entry = Entry("n" * MAX_NAME_LENGTH, pid, "a@h:1", "a@h:1", 1, 1)

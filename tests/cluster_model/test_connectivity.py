@@ -49,6 +49,7 @@ def heal(cluster: SimulatedCluster) -> None:
     cluster.audit()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", ORDERS)
 @pytest.mark.parametrize("batch", sampled(range(BATCHES), BATCHES))
 def test_every_connectivity_graph_yields_full_meshes_and_heals(order: str, batch: int) -> None:
@@ -111,6 +112,7 @@ def test_second_break_of_an_old_member_brings_back_the_node_that_it_displaced(se
     heal(cluster)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [83, 151])
 def test_many_faulty_nodes_stop_displacing_each_other(seed: int) -> None:
     Breakage(seed, 7, 8).play()

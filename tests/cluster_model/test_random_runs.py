@@ -10,6 +10,8 @@ import pytest
 from tests.cluster_model.run import Plan, play
 from tests.support.tiers import sampled
 
+pytestmark = pytest.mark.slow
+
 RUNS = 180
 IN_ONE_TEST = 5
 
@@ -25,7 +27,6 @@ def test_invariants_hold(first: int) -> None:
             )
 
 
-@pytest.mark.slow
 def test_invariants_hold_with_25_nodes() -> None:
     outcome = play(Plan(4, 25, 25))
     assert (outcome.failure, outcome.nodes) == ("", 25)

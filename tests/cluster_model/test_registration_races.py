@@ -14,12 +14,14 @@ from tests.cluster_model.simulated_process import Violation
 from tests.support.tiers import sampled
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", sampled(range(0, 100, 10), 10))
 def test_name_has_one_owner(first: int) -> None:
     for seed in range(first, first + 10):
         Race(seed).play()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", sampled(range(0, 100, 10), 10))
 def test_name_has_one_owner_while_members_are_unresponsive(first: int) -> None:
     for seed in range(first, first + 10):

@@ -223,6 +223,7 @@ def test_stopped_node_rejoins_on_restart() -> None:
     cluster.audit()
 
 
+@pytest.mark.slow
 def test_concurrent_link_and_unlink_converge() -> None:
     """Two processes link and unlink each other concurrently, and agree on the final state."""
     linked = [_cross_links(seed) for seed in range(20)]
@@ -251,6 +252,7 @@ def _cross_links(seed: int) -> int:
     return linked
 
 
+@pytest.mark.slow
 def test_duplicate_node_is_rejected_until_the_original_stops() -> None:
     """The original stays connected, and the duplicate logs why it was rejected."""
     cluster = full_mesh("a@h", "b@h", "c@h")
@@ -372,6 +374,7 @@ def test_stopping_during_a_handshake_leaves_no_session() -> None:
     assert stopped_in_time > 3
 
 
+@pytest.mark.slow
 def test_duplicate_nodes_joining_through_different_members_cause_no_loss() -> None:
     """Each member stays connected to the duplicate that it met first."""
     cluster = SimulatedCluster(1)

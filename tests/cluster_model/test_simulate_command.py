@@ -36,6 +36,7 @@ def output(*arguments: str, **environment: str) -> str:
     return stdout
 
 
+@pytest.mark.slow
 def test_seed_replays_exactly() -> None:
     # The result must not depend on set iteration order, which varies with the hash seed.
     stories = {
@@ -86,6 +87,7 @@ def test_failure_includes_the_event_log(monkeypatch: pytest.MonkeyPatch) -> None
     assert outcome.story
 
 
+@pytest.mark.slow
 def test_join_and_register_cost_a_fixed_number_of_messages_per_peer() -> None:
     small, large = cost.measure(4), cost.measure(8)
     # Registering takes a request, a vote, a commit and an acknowledgement per peer. Joining

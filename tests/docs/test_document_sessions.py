@@ -54,6 +54,7 @@ def case(document: Path) -> object:
     return pytest.param(document, id=document.name, marks=marks)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("document", [case(document) for document in SESSIONS])
 def test_shell_session_prints_the_documented_output(
     document: Path, tmp_path: Path, request: pytest.FixtureRequest

@@ -110,6 +110,7 @@ def documented() -> list[str]:
     return [name for cell in cells for name in NAME.findall(cell)]
 
 
+@pytest.mark.slow
 def test_table_lists_exactly_the_variables_that_the_code_reads() -> None:
     assert sorted(documented()) == sorted(read_by_project())
 

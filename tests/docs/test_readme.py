@@ -72,6 +72,7 @@ def command(path: Path) -> list[str]:
     return [sys.executable, "-m", "meshc", "run", str(path)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("example", sampled(programs("text"), 3), ids=lambda pair: pair[0].place)
 def test_program_prints_the_documented_output(example: tuple[Block, Block], tmp_path: Path) -> None:
     program, output = example
@@ -105,6 +106,7 @@ def wrong_programs() -> list[tuple[Block, Block]]:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("program", "report"), wrong_programs(), ids=lambda b: b.place)
 def test_invalid_program_reports_the_documented_error(
     program: Block, report: Block, tmp_path: Path
@@ -126,6 +128,7 @@ def test_invalid_program_reports_the_documented_error(
     assert "Traceback" not in done.stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("program", "session"), programs("console"), ids=lambda b: b.place)
 def test_server_sends_the_documented_responses(
     program: Block, session: Block, tmp_path: Path
@@ -210,6 +213,7 @@ def test_two_node_example_prints_the_documented_output(document: str, tmp_path: 
         worker.wait()
 
 
+@pytest.mark.slow
 def test_readme_commands_exist_in_the_checkout() -> None:
     commands = [line for b in README if b.language == "sh" for line in b.text.splitlines()]
     # `./scripts/test` runs this suite, so it cannot run here. test_deploying.py installs with pip.

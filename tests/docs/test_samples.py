@@ -14,6 +14,8 @@ from tests.docs.shell import Shell
 from tests.support import forking
 from tests.support.free_ports import free_ports
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("sample", "runs"),

@@ -43,6 +43,7 @@ def test_saga_page_shows_the_sample() -> None:
         assert all(line.startswith("#") for line in header.splitlines() if line), name
 
 
+@pytest.mark.slow
 def test_mesh_tests_of_the_pages_pass(tmp_path: Path) -> None:
     for page in ("saga.md", "job-queue.md", "cron.md"):
         for name, text in files_of(f"how-to/{page}").items():

@@ -14,6 +14,8 @@ import pytest
 
 from tests.editors.samples import ROOT
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = """fn twice(n) do
   let doubled = n * 2
   doubled + 0

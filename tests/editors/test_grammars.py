@@ -98,6 +98,7 @@ def test_textmate_highlighting_matches_the_lexer() -> None:
         assert misclassified(path, seen) == [], path
 
 
+@pytest.mark.slow
 def test_pygments_highlighting_matches_the_lexer() -> None:
     assert get_lexer_by_name("mesh").__class__ is MeshLexer
     assert [each.value for each in entry_points(group="pygments.lexers", name="mesh")]

@@ -10,6 +10,8 @@ import pytest
 from tests.simulator.running import outcomes
 from tests.support.tiers import examples, slow
 
+pytestmark = pytest.mark.slow
+
 _PROGRAMS = Path(__file__).with_name("simulated")
 
 
@@ -24,12 +26,10 @@ def test_history_is_correct_under_random_faults() -> None:
     assert failure("a few histories are correct", "--sim-seeds", str(examples(4))) == ""
 
 
-@pytest.mark.slow
 def test_seeds_reach_failovers_fencing_and_retries() -> None:
     assert failure("the history is correct", "--sim-seeds", "40") == ""
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("removed", "violation"),
     [
@@ -51,17 +51,14 @@ def _clients_failure(seeds: str, removed: str = "") -> str:
     return results["no call of a client is doubled or lost"].failure
 
 
-@pytest.mark.slow
 def test_calls_of_clients_take_effect_once_under_random_faults() -> None:
     assert _clients_failure("4") == ""
 
 
-@pytest.mark.slow
 def test_history_check_fails_without_the_deduplication_of_clients() -> None:
     assert "extra write" in _clients_failure("20", "client deduplication")
 
 
-@pytest.mark.slow
 def test_single_faults_with_the_default_settings() -> None:
     results = outcomes(str(_PROGRAMS / "failover.test.mpl"), "-j", "1")
     assert [each.failure for each in results.values()] == [""] * 6

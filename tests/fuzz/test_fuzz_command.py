@@ -68,6 +68,7 @@ def test_command_fuzzes_random_programs() -> None:
     assert "12 of 12 inputs in " in output and " 0 failed; " in output
 
 
+@pytest.mark.slow
 def test_wrong_program_output_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("tests.fuzz.generators.random_meaning.wrap", lambda number: number + 1)
     monkeypatch.setattr("tests.fuzz.generators.random_expressions.wrap", lambda number: number + 1)

@@ -26,6 +26,7 @@ HELLO = 'fn main() = println("hello")\n'
 MODULES = f'fn g1() = "hello"\n{BOUNDARY}fn main() = println(g1())\n'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", sampled(range(1, 8 * BATCH, BATCH), 8))
 def test_random_programs_do_not_go_wrong(first: int) -> None:
     for seed in range(first, first + BATCH):
@@ -48,26 +49,31 @@ def test_layouts_reuse_names_in_different_modules() -> None:
     assert {"S1": "Item", "S2": "Item"} in names
 
 
+@pytest.mark.slow
 def test_programs_run_in_virtual_time() -> None:
     source = 'fn main() do\n  Timer.sleep(3600000)\n  println("late")\nend\n'
     assert examine(Case(source, "test", expected="late\n")).outcome == "ran"
 
 
+@pytest.mark.slow
 def test_state_of_an_earlier_run_is_no_finding() -> None:
     source = 'fn main() = println("${Process.monitor(self())}")\n'
     assert examine(Case(source, "test")).outcome == "ran"
 
 
+@pytest.mark.slow
 def test_wrong_message_in_an_untyped_mailbox_is_inconclusive() -> None:
     source = 'fn main() do\n  send(self(), "a")\n  receive do n -> n + 1 end\nend\n'
     assert examine(Case(source, "test")).outcome == "inconclusive"
     assert examine(Case(source, "test", has_laws=True)).outcome == "finding"
 
 
+@pytest.mark.slow
 def test_endless_loop_is_inconclusive() -> None:
     assert examine(Case("fn main() = main()\n", "test")).outcome == "inconclusive"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("case", "signature"),
     [
@@ -98,6 +104,7 @@ def plant(monkeypatch: pytest.MonkeyPatch, replacement: object, *, optimized_onl
     monkeypatch.setattr(pipeline, "generate", miscompile)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("replacement", "signature"),
     [("bye", "output differs from the optimized build"), (1, "internal error when optimized")],
@@ -110,6 +117,7 @@ def test_miscompilation_by_the_optimizer_is_detected(
     assert examine(Case(source, "test")).signature.startswith(signature)
 
 
+@pytest.mark.slow
 def test_effect_of_the_layout_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     assert examine(Case(MODULES, "test", layout=1)).outcome == "ran"
     plant(monkeypatch, "bye", optimized_only=False)
@@ -129,6 +137,7 @@ def test_compiler_crash_and_timeout_are_detected(monkeypatch: pytest.MonkeyPatch
     assert examine(Case(HELLO, "test")).signature == "compiler timeout"
 
 
+@pytest.mark.slow
 def test_command_groups_minimizes_and_saves_findings(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:

@@ -60,6 +60,7 @@ def wire() -> Any:
     connection.process.communicate()
 
 
+@pytest.mark.slow
 def test_invalid_requests_get_error_codes_throughout_the_lifecycle(wire: Wire) -> None:
     wire.send({"id": 1, "method": "textDocument/hover"})
     assert wire.receive()["error"]["code"] == -32002
@@ -78,6 +79,7 @@ def test_invalid_requests_get_error_codes_throughout_the_lifecycle(wire: Wire) -
     assert wire.process.wait(60) == 0
 
 
+@pytest.mark.slow
 def test_exit_without_shutdown_has_status_1(wire: Wire) -> None:
     wire.send({"id": 1, "method": "initialize", "params": {}})
     wire.receive()
@@ -85,6 +87,7 @@ def test_exit_without_shutdown_has_status_1(wire: Wire) -> None:
     assert wire.process.wait(60) == 1
 
 
+@pytest.mark.slow
 def test_server_exits_when_stdin_is_closed(wire: Wire) -> None:
     assert wire.process.stdin is not None
     wire.process.stdin.close()
@@ -92,6 +95,7 @@ def test_server_exits_when_stdin_is_closed(wire: Wire) -> None:
     wire.process.stdin = None
 
 
+@pytest.mark.slow
 def test_invalid_json_gets_a_parse_error(wire: Wire) -> None:
     assert wire.process.stdin is not None
     wire.process.stdin.write(b"Content-Length: 3\r\n\r\n{x}")
@@ -99,6 +103,7 @@ def test_invalid_json_gets_a_parse_error(wire: Wire) -> None:
     assert wire.receive()["error"]["code"] == -32700
 
 
+@pytest.mark.slow
 def test_cancelled_requests_are_dropped(wire: Wire, tmp_path: Path) -> None:
     uri = (tmp_path / "main.mpl").as_uri()
     document = {"uri": uri, "languageId": "mesh", "version": 1, "text": PROGRAM}
@@ -115,6 +120,7 @@ def test_cancelled_requests_are_dropped(wire: Wire, tmp_path: Path) -> None:
     assert wire.response(3)["error"]["code"] == -32800
 
 
+@pytest.mark.slow
 def test_diagnostics_carry_the_document_version(shared: Editor) -> None:
     shared.open(PROGRAM)
     assert [d.code for d in shared.diagnostics()] == ["E0001"]
@@ -124,6 +130,7 @@ def test_diagnostics_carry_the_document_version(shared: Editor) -> None:
     assert shared.diagnostics() == []
 
 
+@pytest.mark.slow
 def test_incremental_changes_are_applied_in_order(shared: Editor) -> None:
     shared.open('fn main() do\n  println("grüße 🙂")\nend\n')
     assert shared.diagnostics() == []
@@ -139,6 +146,7 @@ def test_incremental_changes_are_applied_in_order(shared: Editor) -> None:
     assert (found.code, found.range.start.character, found.range.end.character) == ("E0001", 10, 12)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("encoding", "character"), [("utf-8", 18), ("utf-16", 15)])
 def test_positions_use_the_negotiated_encoding(
     tmp_path: Path, encoding: str, character: int
@@ -151,6 +159,7 @@ def test_positions_use_the_negotiated_encoding(
     editor.close()
 
 
+@pytest.mark.slow
 def test_change_updates_the_diagnostics_of_importers(editor: Editor) -> None:
     editor.open("pub fn one() = 1\n", "other.mpl")
     editor.open('from Other import one\n\nfn main() = println("${one() + 1}")\n')
@@ -162,6 +171,7 @@ def test_change_updates_the_diagnostics_of_importers(editor: Editor) -> None:
     assert [d.code for d in found.diagnostics] == ["E0001"]
 
 
+@pytest.mark.slow
 def test_closing_a_document_clears_its_diagnostics(editor: Editor) -> None:
     editor.open(PROGRAM)
     assert len(editor.diagnostics()) == 1
@@ -170,6 +180,7 @@ def test_closing_a_document_clears_its_diagnostics(editor: Editor) -> None:
     assert editor.published.get(timeout=60).diagnostics == ()
 
 
+@pytest.mark.slow
 def test_invalid_manifest_is_reported_in_the_open_file(shared: Editor) -> None:
     (shared.root / "mesh.toml").write_text("[package]\nversion = 1\n")
     shared.open(PROGRAM)
@@ -178,6 +189,7 @@ def test_invalid_manifest_is_reported_in_the_open_file(shared: Editor) -> None:
     assert messages[1].startswith("expected String")
 
 
+@pytest.mark.slow
 def test_project_modules_resolve_despite_a_missing_package(shared: Editor) -> None:
     manifest = '[package]\nname = "a"\nversion = "1"\n[dependencies]\nb = "1.0"\n'
     (shared.root / "mesh.toml").write_text(manifest)
@@ -188,11 +200,13 @@ def test_project_modules_resolve_despite_a_missing_package(shared: Editor) -> No
     assert messages[1].startswith("expected String")
 
 
+@pytest.mark.slow
 def test_unsaved_document_gets_diagnostics(shared: Editor) -> None:
     shared.open(PROGRAM, "elsewhere/new.mpl", save=False)
     assert [d.code for d in shared.diagnostics("elsewhere/new.mpl")] == ["E0001"]
 
 
+@pytest.mark.slow
 def test_unsaved_file_is_part_of_its_project(shared: Editor) -> None:
     shared.open("import Fresh\n\nfn main() = println(Fresh.one())\n")
     assert [d.code for d in shared.diagnostics()] == ["E0031"]
@@ -202,6 +216,7 @@ def test_unsaved_file_is_part_of_its_project(shared: Editor) -> None:
     assert shared.diagnostics() == []
 
 
+@pytest.mark.slow
 def test_import_cycle_is_reported_and_analysis_continues(shared: Editor) -> None:
     shared.open("import A\nimport Sound\n\nfn main() = println(Sound.text(1))\n")
     assert [d.code for d in shared.diagnostics()] == ["E0031", "E0031"]
@@ -225,6 +240,7 @@ def test_client_helper_applies_edits_at_utf16_positions() -> None:
     assert applied(text, [edit]) == "a\nü🙂xb"
 
 
+@pytest.mark.slow
 def test_change_to_a_watched_file_updates_diagnostics(wire: Wire, tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("")
     (tmp_path / "other.mpl").write_text("pub fn one() = 1\n")
@@ -247,6 +263,7 @@ def test_change_to_a_watched_file_updates_diagnostics(wire: Wire, tmp_path: Path
     assert [d["code"] for d in wire.receive()["params"]["diagnostics"]] == ["E0001"]
 
 
+@pytest.mark.slow
 def test_sigint_stops_the_server_cleanly(wire: Wire) -> None:
     wire.send({"id": 1, "method": "initialize", "params": {}})
     wire.receive()

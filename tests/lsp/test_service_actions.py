@@ -10,6 +10,8 @@ from tests.lsp.editor import Editor
 from tests.lsp.requests import apply_action, offered
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 BANK = """\
 type Request do
   Deposit(Int)

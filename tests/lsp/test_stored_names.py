@@ -9,6 +9,8 @@ import pytest
 from tests.lsp.editor import Editor, applied
 from tests.lsp.requests import apply_action, renamed
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = """\
 module Money do
   ## An amount.

@@ -34,6 +34,7 @@ def at(text: str, word: str) -> str:
     return f"{before}{word[0]}¦{word[1:]}{after}"
 
 
+@pytest.mark.slow
 def test_completion_offers_decorators_options_and_library_functions(shared: Editor) -> None:
     assert labels(shared, "@¦\n") == [
         "cluster",
@@ -53,6 +54,7 @@ def test_completion_offers_decorators_options_and_library_functions(shared: Edit
     assert "retries" not in labels(shared, "fn step(n) = step(¦)\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("word", "expected"),
     [
@@ -71,6 +73,7 @@ def test_hover_describes_workflows_and_steps(shared: Editor, word: str, expected
 START = "Workflow.start(id: String, workflow: checkout, order: String, cents: Int) -> Run<String>"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "active"),
     [
@@ -87,12 +90,14 @@ def test_signature_of_start_has_the_parameters_of_the_workflow(
     assert (result.signatures[0].label, result.active_parameter) == (START, active)
 
 
+@pytest.mark.slow
 def test_outline_marks_workflows_and_steps(shared: Editor) -> None:
     shared.open(program("1"))
     symbols = shared.request_document("DocumentSymbol", "text_document_document_symbol")
     assert [symbol.detail for symbol in symbols] == [None, "step", "workflow", None]
 
 
+@pytest.mark.slow
 def test_names_in_library_calls_and_options_refer_to_their_definitions(shared: Editor) -> None:
     for word, line in (("checkout", 5), ("charge", 3), ("patience", 0)):
         cursor = shared.open(at(program(USES), word))
@@ -101,6 +106,7 @@ def test_names_in_library_calls_and_options_refer_to_their_definitions(shared: E
     assert shared.diagnostics() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("word", "before", "after"),
     [
@@ -116,6 +122,7 @@ def test_renaming_keeps_the_stored_name(shared: Editor, word: str, before: str, 
     assert renamed(shared, at(once, "first"), word) == text
 
 
+@pytest.mark.slow
 def test_quick_fix_turns_a_function_with_an_effect_into_a_step(shared: Editor) -> None:
     text = (
         "## A die.\npub fn roll() = Random.int(1..7)\n\nfn twice() = roll() + roll()\n\n"
@@ -128,6 +135,7 @@ def test_quick_fix_turns_a_function_with_an_effect_into_a_step(shared: Editor) -
     assert "## A die.\n@step pub fn roll()" in apply_action(shared, text, "Add `@step` to `roll`")
 
 
+@pytest.mark.slow
 def test_quick_fix_adds_pub_after_a_decorator(editor: Editor) -> None:
     editor.open("@step(rate: 1)\nfn charge() = 1\n", "cards.mpl")
     text = "from Cards import cha¦rge\n\nfn main() = charge()\n"

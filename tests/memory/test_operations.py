@@ -120,6 +120,7 @@ def assert_frees_payload(nodes: list[ProbedNode], case: str) -> None:
     assert found == ([], [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "case", [pytest.param(case, marks=pytest.mark.slow) if case in SLOW else case for case in CASES]
 )
@@ -127,6 +128,7 @@ def test_operation_frees_its_payload(nodes: list[ProbedNode], case: str) -> None
     assert_frees_payload(nodes, case)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CLIENT_CASES)
 def test_client_frees_its_payload(client_and_nodes: list[ProbedNode], case: str) -> None:
     assert_frees_payload(client_and_nodes, case)
@@ -139,16 +141,19 @@ def test_operation_frees_its_payload_with_postgresql_and_tracing(
     assert_frees_payload(production_nodes, case)
 
 
+@pytest.mark.slow
 def test_probe_finds_a_kept_payload(nodes: list[ProbedNode]) -> None:
     blocks, _ = leftovers(nodes, "keep", 0)
     assert any("main.mpl" in block for block in blocks)
 
 
+@pytest.mark.slow
 def test_probe_finds_a_cycle(nodes: list[ProbedNode]) -> None:
     _, garbage = leftovers(nodes, "cycle", 0)
     assert "make_cycle.<locals>.itself" in garbage
 
 
+@pytest.mark.slow
 def test_every_function_has_a_case_or_no_payload() -> None:
     std.load()
     names = {name.partition("/")[0] for name in LIBRARY}

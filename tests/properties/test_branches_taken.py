@@ -6,6 +6,7 @@ import sys
 from types import FrameType
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 
 from meshc.effects import analyse
@@ -28,6 +29,7 @@ from tests.properties.patterns import (
 from tests.support.tiers import examples
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(60))
 @given(choices())
 def test_coverage_reports_the_arm_taken(chosen: Chosen) -> None:

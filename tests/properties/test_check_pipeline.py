@@ -84,6 +84,7 @@ def test_random_tokens(words: list[str]) -> None:
     check("soup", " ".join(words))
 
 
+@pytest.mark.slow
 @few
 @given(st.randoms(use_true_random=False), st.integers(1, 80))
 def test_random_words_from_programs(choose: random.Random, count: int) -> None:
@@ -120,12 +121,14 @@ def mutated(text: str, choose: random.Random) -> str:
     return text
 
 
+@pytest.mark.slow
 @settings(few, max_examples=examples(150))
 @given(st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_mutated_programs(path: Path, choose: random.Random) -> None:
     check("mutated", mutated(text_of(path), choose))
 
 
+@pytest.mark.slow
 @settings(few, max_examples=examples(30))
 @given(st.sampled_from(PROGRAMS), st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_programs_nested_in_modules_and_functions(

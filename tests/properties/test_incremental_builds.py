@@ -205,6 +205,7 @@ def private_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("meshc.build.cache.source_files", cache(source_files))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", tiers.sampled(range(8), every=8))
 def test_incremental_build_equals_cold_build_after_random_edits(seed: int) -> None:
     random = Random(seed)

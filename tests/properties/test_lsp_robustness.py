@@ -75,6 +75,7 @@ def run(program: str, seed: int, count: int, directory: Path) -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("program", sampled(PROGRAMS, 5))
 def test_requests_at_random_positions_never_crash(program: str, tmp_path: Path) -> None:
     run(program, 1, 8, tmp_path)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 
 from meshc.effects import analyse
@@ -27,6 +28,8 @@ from tests.properties.patterns import (
     universe,
 )
 from tests.support.tiers import examples
+
+pytestmark = pytest.mark.slow
 
 
 def typed_and_lowered(text: str) -> tuple[dict[str, Any], list[Any]]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_state_machine_as_test
@@ -136,10 +137,12 @@ class SetVersions(RuleBasedStateMachine):
             assert display(elements) == f"#{{{', '.join(map(str, model))}}}"
 
 
+@pytest.mark.slow
 def test_queues_are_persistent() -> None:
     run_state_machine_as_test(QueueVersions, settings=MANY)
 
 
+@pytest.mark.slow
 def test_sets_are_persistent() -> None:
     run_state_machine_as_test(SetVersions, settings=MANY)
 

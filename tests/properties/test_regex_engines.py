@@ -41,6 +41,7 @@ PATTERNS = st.recursive(ATOMS, _combined, max_leaves=8)
 TEXTS = st.text("aabbcé👍1 \n", max_size=12)
 
 
+@pytest.mark.slow
 @given(PATTERNS, TEXTS)
 @settings(max_examples=examples(300))
 def test_pike_vm_agrees_with_re2(source: str, text: str) -> None:
@@ -60,6 +61,7 @@ def test_pike_vm_agrees_with_re2(source: str, text: str) -> None:
         assert machine.search(text, 0) == spans
 
 
+@pytest.mark.slow
 @given(PATTERNS, st.text("aabbcA1 \n", max_size=12), st.sampled_from(["", "i", "s", "m"]))
 @settings(max_examples=examples(500))
 def test_fast_path_for_hot_patterns_returns_the_same_matches(
@@ -130,6 +132,7 @@ def repeats_nullable(source: str) -> bool:
     return False
 
 
+@pytest.mark.slow
 @given(PATTERNS, TEXTS)
 @settings(max_examples=examples(300))
 def test_matches_agree_with_a_backtracking_engine(source: str, text: str) -> None:

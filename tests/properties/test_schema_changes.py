@@ -22,6 +22,7 @@ from tests.properties.schema_changes.sequence import STEPS, play
 
 
 # Few sequences have every kind of refusal, so these seeds are chosen.
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seeds", [[0, 94], pytest.param([3, 12, 15, 16, 44, 67, 100], marks=pytest.mark.slow)]
 )

@@ -151,6 +151,7 @@ def mutated(text: str, choose: random.Random) -> str:
     return text
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(120))
 @given(st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_mutated_programs(path: Path, choose: random.Random) -> None:
@@ -196,6 +197,7 @@ def test_parser_recovers_after_an_error() -> None:
     assert len(module.items) == 50
 
 
+@pytest.mark.slow
 def test_at_most_20_errors_are_reported() -> None:
     _, diagnostics = parse(Source("t.mpl", "fn f(x y) = 1\n" * 500))
     assert 0 < len(diagnostics) <= 20
@@ -229,6 +231,7 @@ def nested(name: str, depth: int) -> str:
     return opening * depth + middle + closing * depth
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NESTED)
 def test_moderate_nesting_is_accepted_and_extreme_nesting_rejected(name: str) -> None:
     assert check(nested(name, 60))
@@ -295,11 +298,13 @@ LONG_CHAINS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(LONG_CHAINS, 3))
 def test_long_right_nested_chains(name: str) -> None:
     check(LONG_CHAINS[name])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "unit", ['"', '"""', "#=", "${", '"${', "(", "fn ", "do ", "end ", "|", "~r/"]
 )

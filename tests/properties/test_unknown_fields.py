@@ -127,6 +127,7 @@ def value_of(model: Outer, sample: Any) -> Any:
     return decode_term(msgpack.packb(term))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seed", "disabled"),
     [

@@ -228,6 +228,7 @@ class MapVersions(RuleBasedStateMachine):
             assert entries == Map.from_pairs(model.items())
 
 
+@pytest.mark.slow
 def test_lists_are_persistent() -> None:
     run_state_machine_as_test(
         ListVersions, settings=settings(max_examples=examples(60), stateful_step_count=40)
@@ -241,6 +242,7 @@ stack_steps = st.lists(
 )
 
 
+@pytest.mark.slow
 @given(stack_steps)
 def test_stacks_with_shared_tails_stay_unchanged(
     steps: list[tuple[int, int, list[int], int]],
@@ -263,6 +265,7 @@ def test_stacks_with_shared_tails_stay_unchanged(
         assert items.to_python() == model
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(60))
 @given(st.lists(st.tuples(st.integers(0, 7), at, at), min_size=30, max_size=150))
 def test_updates_of_long_lists_leave_all_versions_unchanged(
@@ -323,12 +326,14 @@ def test_in_place_operations_keep_a_python_list_as_the_buffer(steps: list[tuple[
     assert (EMPTY_LIST.items, EMPTY_LIST.start, EMPTY_LIST.stop) == ([], 0, 0)
 
 
+@pytest.mark.slow
 def test_maps_are_persistent() -> None:
     run_state_machine_as_test(
         MapVersions, settings=settings(max_examples=examples(60), stateful_step_count=150)
     )
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(30))
 @given(st.lists(st.tuples(st.booleans(), keys), min_size=100, max_size=600), st.randoms())
 def test_map_versions_over_many_epochs(changes: list[tuple[bool, int]], random: object) -> None:

@@ -12,6 +12,7 @@ import tracemalloc
 from typing import Any
 
 import msgpack
+import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
@@ -135,6 +136,7 @@ def only_mesh(value: Any) -> bool:
     return not isinstance(value, dict | list | msgpack.ExtType | msgpack.Timestamp)
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(400))
 @given(json_like)
 def test_arbitrary_msgpack_is_rejected_or_decodes_to_mesh_values(value: Any) -> None:
@@ -146,6 +148,7 @@ def test_arbitrary_msgpack_is_rejected_or_decodes_to_mesh_values(value: Any) -> 
     assert only_mesh(decoded)
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(400))
 @given(st.lists(json_like, max_size=9), st.sampled_from(sorted(MESSAGES)))
 def test_messages_with_arbitrary_fields(fields: list[Any], tag: int) -> None:

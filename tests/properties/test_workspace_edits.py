@@ -68,6 +68,7 @@ def compare(path: str, seed: int, count: int) -> list[str]:
     return wrong
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", sampled(PROJECTS, 4))
 def test_incremental_analysis_matches_fresh_analysis(path: str) -> None:
     assert compare(path, 1, 12) == []

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -20,6 +21,8 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 from tests.support.tiers import examples
+
+pytestmark = pytest.mark.slow
 
 INT_MIN, INT_MAX = -(2**63), 2**63 - 1
 Env = dict[str, int]

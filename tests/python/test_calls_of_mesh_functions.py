@@ -27,6 +27,7 @@ def kinds() -> Any:
     return meshc.importer.install(Path(__file__).parent / "kinds.mpl")
 
 
+@pytest.mark.slow
 def test_values_are_converted_in_both_directions(kinds: Any) -> None:
     moment = datetime(2024, 1, 2, tzinfo=UTC)
     note = kinds.Note(1, None, moment, "new", {"x": [1, 2]})

@@ -139,6 +139,7 @@ def django_site(site: Path) -> Path:
     return write_files(site, files)
 
 
+@pytest.mark.slow
 def test_path_is_relative_to_the_manifest(site: Path) -> None:
     done = meshc("run", "site/flows", cwd=site.parent)
     assert (done.stdout, done.stderr) == ("1\n", "")

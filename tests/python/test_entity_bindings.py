@@ -11,6 +11,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 BANK = """\
 @entity service Account do
   fn init(_owner :: String) = 0
@@ -70,7 +72,6 @@ def run_caller(tmp_path: Path, source: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-@pytest.mark.slow
 def test_python_calls_entities_with_options(tmp_path: Path) -> None:
     done = run_caller(tmp_path, CALLER)
     expected = "6 6\n5 ['ann'] []\nexpected `timeout` in whole milliseconds"
@@ -92,7 +93,6 @@ for call in (
 """
 
 
-@pytest.mark.slow
 def test_failed_call_raises_an_error_with_its_kind(tmp_path: Path) -> None:
     kinds = run_caller(tmp_path, FAILING_CALLER).stdout.split()
     assert kinds == ["Panicked", "Refused"]

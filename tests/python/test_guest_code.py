@@ -12,6 +12,8 @@ from tests.support import forking
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = """
 from pathlib import Path
 
@@ -56,7 +58,6 @@ def test_install_does_not_replace_the_running_program(project: Path) -> None:
     assert done.stdout.startswith(OUTPUT), done.stderr
 
 
-@pytest.mark.slow
 def test_check_of_signatures_does_not_connect(project: Path) -> None:
     done = meshc("check", "--python", ".", cwd=project)
     assert (done.returncode, done.stderr) == (0, "")
@@ -76,7 +77,6 @@ def test_install_does_not_replace_the_tests(project: Path, check: str) -> None:
     assert "left: 1" in " ".join(done.stdout.split())
 
 
-@pytest.mark.slow
 def test_install_does_not_replace_a_built_program_or_the_repl(project: Path) -> None:
     assert meshc("build", "shop", cwd=project.parent).returncode == 0
     assert subprocess.check_output([project / "shop"], text=True).startswith(OUTPUT)
@@ -90,7 +90,6 @@ def test_install_does_not_replace_a_built_program_or_the_repl(project: Path) -> 
     assert OUTPUT in done.stdout, done.stderr
 
 
-@pytest.mark.slow
 def test_install_does_not_replace_the_program_of_a_host(project: Path) -> None:
     (project.parent / "host.py").write_text(
         "import meshc.importer\n"

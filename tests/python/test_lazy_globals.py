@@ -120,6 +120,7 @@ def test_only_a_let_that_uses_processes_is_evaluated_again_in_the_next_run(
     assert probe.names == ["model", "counter", "counter"]
 
 
+@pytest.mark.slow
 def test_host_of_entities_evaluates_all_lets_before_a_handler(
     lazy: Any, probe: Probe, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -139,6 +140,7 @@ def test_client_evaluates_no_other_lets_although_it_has_a_store(
     assert (lazy.next(), probe.names) == (8, ["counter"])
 
 
+@pytest.mark.slow
 def test_background_start_of_hosting_waits_for_all_lets(
     lazy: Any, probe: Probe, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

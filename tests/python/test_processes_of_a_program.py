@@ -12,6 +12,7 @@ import pytest
 HERE = Path(__file__).parent
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("program", "number", "output"),
     [
@@ -56,6 +57,7 @@ def outcome(code: str) -> tuple[int, str, str]:
 START = "import meshc.importer as m; shop = m.install('shop'); from meshrt.python import *; "
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "expected"),
     [
@@ -95,6 +97,7 @@ def test_exit_status_and_output_of_host_programs(code: str, expected: tuple[int,
     assert outcome(START + code) == expected
 
 
+@pytest.mark.slow
 def test_project_without_processes_imports_no_event_loop() -> None:
     code = "import sys, meshc.importer as m; tax_rate = m.install('shop/pricing/tax_rate.mpl'); "
     shown = "print(tax_rate.gross(100), {'trio', 'asyncio'} & sys.modules.keys())"

@@ -171,6 +171,7 @@ def test_afterwards():
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "count"),
     [

@@ -11,6 +11,8 @@ import pytest
 from tests.python.pytest_runs import run
 from tests.support.project_files import write_files
 
+pytestmark = pytest.mark.slow
+
 FILES = {
     "main.mpl": """\
 pub fn gross(net :: Int) -> Int = net * 119 / 100
@@ -72,7 +74,6 @@ def project(tmp_path: Path) -> Path:
     return write_files(tmp_path, FILES)
 
 
-@pytest.mark.slow
 def test_python_tests_and_mesh_tests_run_together(project: Path) -> None:
     output = run(project, "-v", autoload=True)
     for line in (
@@ -119,7 +120,6 @@ def test_cluster(mesh_cluster):
 }
 
 
-@pytest.mark.slow
 def test_each_test_has_its_own_entity_store(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -130,7 +130,6 @@ def test_each_test_has_its_own_entity_store(
     assert not list(tmp_path.rglob("store.db"))
 
 
-@pytest.mark.slow
 def test_only_selected_tests_run(project: Path) -> None:
     output = run(project, "-s", "-k", "goes")
     assert "\ndown\n" in output
@@ -138,7 +137,6 @@ def test_only_selected_tests_run(project: Path) -> None:
     assert "1 passed, 3 deselected" in output
 
 
-@pytest.mark.slow
 def test_tests_generated_by_a_loop_are_one_item(project: Path) -> None:
     (project / "cases.test.mpl").write_text(
         """for n in [1, 2, 3] do
@@ -157,7 +155,6 @@ end
     assert "cases.test.mpl::other PASSED" in output
 
 
-@pytest.mark.slow
 def test_file_runs_only_once_with_several_xdist_workers(project: Path) -> None:
     log = project / "log"
     (project / "x.test.mpl").write_text(
@@ -213,7 +210,6 @@ def pytest_unconfigure():
 }
 
 
-@pytest.mark.slow
 def test_a_timeout_kills_the_process_of_a_test_file(tmp_path: Path) -> None:
     write_files(tmp_path, TIMED_OUT)
     command = [sys.executable, "-m", "pytest", "-q"]

@@ -17,6 +17,8 @@ from meshrt.system.run_mode import RUN_MODE
 from tests.support import forking
 from tests.support.python_host import python_host
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """\
 @entity service Total do
   call Add(n :: Int) :: Int do |total|

@@ -12,6 +12,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 PROJECT = Path(__file__).parent / "saga"
 
 

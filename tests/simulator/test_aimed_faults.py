@@ -12,6 +12,8 @@ import pytest
 from tests.simulator.running import PROGRAMS, outcomes, project
 from tests.support.forking import meshc
 
+pytestmark = pytest.mark.slow
+
 AIMED = "faults/aimed.test.mpl"
 WINDOW = "faults/window.test.mpl"
 
@@ -77,7 +79,6 @@ def test_repeated_steps() -> None:
     assert scripted == [("", "faults: 1 repeat")] * 2
 
 
-@pytest.mark.slow
 def test_narrow_window_is_found_shrunk_replayed_and_kept_by_a_regression_test(
     tmp_path: Path,
 ) -> None:

@@ -38,6 +38,7 @@ def results() -> dict[str, Outcome]:
     return {name.removeprefix("fails: "): outcome for name, outcome in results.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [

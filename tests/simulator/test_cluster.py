@@ -14,6 +14,8 @@ import pytest
 
 from tests.simulator.running import PROGRAMS, outcomes
 
+pytestmark = pytest.mark.slow
+
 MEMBERSHIP = "cluster/membership.test.mpl"
 JOINING = "cluster/joining.test.mpl"
 COOKIES = "cluster/cookies.test.mpl"
@@ -121,7 +123,6 @@ def test_typed_monitors_work_across_nodes() -> None:
     traces("cluster/monitors.test.mpl", "--sim-seed", "0")
 
 
-@pytest.mark.slow
 def test_actors_and_names_under_single_faults() -> None:
     traces("cluster/faults.test.mpl")
 
@@ -144,12 +145,10 @@ def test_starting_node_waits_for_its_peers() -> None:
     }
 
 
-@pytest.mark.slow
 def test_cold_start_has_one_leader_under_other_schedules() -> None:
     traces(JOINING, "-k", "cold start", "--sim-seeds", "10")
 
 
-@pytest.mark.slow
 def test_nodes_recover_under_priority_scheduling() -> None:
     traces(MEMBERSHIP, "--sim-seed", "1")
 
@@ -162,12 +161,10 @@ def test_nodes_recover_with_entities(tests: str, tmp_path: Path) -> None:
     traces(str(file), "-k", tests, "--sim-seed", "0", ENTITIES="1")
 
 
-@pytest.mark.slow
 def test_clustered_work_fails_over() -> None:
     traces(WORK, "--sim-seeds", "2")
 
 
-@pytest.mark.slow
 def test_clustered_work_that_crashes_its_node_is_rejected_alone() -> None:
     traces("cluster/crashes.test.mpl", "--sim-seed", "0")
 

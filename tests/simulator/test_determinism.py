@@ -13,6 +13,7 @@ INTERPRETERS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("program", "seed", "landmarks"),
     [

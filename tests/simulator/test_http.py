@@ -8,6 +8,8 @@ import pytest
 
 from tests.simulator.running import outcomes
 
+pytestmark = pytest.mark.slow
+
 HTTP = "http/http.test.mpl"
 
 ERRORS = {
@@ -50,7 +52,6 @@ def test_requests_cross_the_simulated_network_and_appear_in_the_trace() -> None:
     assert re.search(r"the response to GET / \(.*\) is lost: the connection is closed", trace)
 
 
-@pytest.mark.slow
 def test_a_stop_acts_like_sigterm_and_external_machines_stay_out_of_the_cluster() -> None:
     failures = [outcome.failure for outcome in outcomes("http/stop.test.mpl", "-j", "1").values()]
     assert set(failures) == {""}, "\n".join(failures)

@@ -8,6 +8,8 @@ import pytest
 
 from tests.simulator.running import PROGRAMS, outcomes
 
+pytestmark = pytest.mark.slow
+
 MACHINES = "kernel/machines.test.mpl"
 FAILURES = "kernel/failures.test.mpl"
 RACES = "kernel/races.test.mpl"
@@ -61,7 +63,6 @@ def test_each_failure_has_its_message_and_position() -> None:
         assert failure.startswith(f"failures.test.mpl:{marked[name]}: "), failure
 
 
-@pytest.mark.slow
 def test_seeded_scheduling_finds_both_races_and_accepts_their_repairs() -> None:
     results = outcomes(RACES, "-j", "1")
     assert {name: "assert_eq failed" in each.failure for name, each in results.items()} == {

@@ -8,6 +8,8 @@ import pytest
 
 from tests.simulator.running import outcomes
 
+pytestmark = pytest.mark.slow
+
 NETWORK = "network/network.test.mpl"
 EVENTS = "network/events.test.mpl"
 FAULTS = "network/faults.test.mpl"
@@ -31,7 +33,6 @@ def chaos(seed: str) -> str:
     return outcomes(FAULTS, "-j", "1", "--sim-seed", seed)["faults"].output
 
 
-@pytest.mark.slow
 def test_the_network_behaves_like_tcp_and_bad_arguments_fail_with_a_position() -> None:
     # One test, because each xdist worker would otherwise run the whole file.
     failures = {name: each.failure for name, each in outcomes(NETWORK, "-j", "1").items()}
@@ -61,20 +62,17 @@ def test_the_trace_shows_messages_calls_replies_and_peers() -> None:
         assert f" {event}\n" in trace
 
 
-@pytest.mark.slow
 def test_a_fault_can_be_omitted_without_moving_the_others() -> None:
     everything, some = faults(chaos("2")), faults(chaos("2:2"))
     assert some
     assert some[0] in everything[1:]
 
 
-@pytest.mark.slow
 def test_a_global_name_allows_two_leaders() -> None:
     (outcome,) = outcomes("network/leaders.test.mpl", "-j", "1", "--sim-no-shrink").values()
     assert 'the invariant "at most one leader" is violated' in outcome.failure
 
 
-@pytest.mark.slow
 def test_an_application_with_supervisors_jobs_pools_and_clustered_work_runs_unchanged() -> None:
     (outcome,) = outcomes("network/application.test.mpl", "-j", "1").values()
     assert not outcome.failure

@@ -15,6 +15,7 @@ from tests.simulator.__main__ import main
 from tests.simulator.planted_bugs import Outcome
 
 
+@pytest.mark.slow
 def test_every_twin_passes_the_type_checker() -> None:
     # The switch is a value, so this also checks the code of the bug.
     for name in planted_bugs.names():

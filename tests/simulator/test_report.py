@@ -271,6 +271,7 @@ def test_long_text_keeps_its_end() -> None:
     assert drawn([Event(0, "a", "failure", "long " * 99 + "the error")]).endswith("the error")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ['it\'s $HOME `id` "x" *!', "-1 is odd", "-k", "a\nlong\x1b", ""])
 def test_replay_command_survives_the_shell_and_selects_the_test(name: str) -> None:
     command = rendering.replay_command("-my tests/a.test.mpl", name)

@@ -35,12 +35,14 @@ def on_machine(name: str) -> Outcome:
     return outcomes(MACHINE, "--sim-seed", "0")[name]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", names(SQLITE))
 def test_sqlite(name: str) -> None:
     assert outcomes(SQLITE, "-j", "1")[name].failure == ""
 
 
 # The admin routes need `prometheus_client`.
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [
@@ -52,6 +54,7 @@ def test_machine(name: str) -> None:
     assert on_machine(name).failure == ""
 
 
+@pytest.mark.slow
 def test_output_and_logs_are_in_the_trace() -> None:
     trace = on_machine("output goes into the trace, and input is empty").output
     lines = re.findall(r"(\w) +output +(.*)", trace)
@@ -63,22 +66,26 @@ def test_output_and_logs_are_in_the_trace() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_output_of_python_is_in_the_trace() -> None:
     trace = on_machine("Python runs in place with virtual time").output
     assert "from Python" in trace
     assert "careful" in trace
 
 
+@pytest.mark.slow
 def test_output_to_a_descriptor_is_in_the_trace() -> None:
     trace = on_machine("Python uses the standard descriptors").output
     assert re.findall(r"test +output +(.*)", trace) == ["to 1", "to 2", "to the original"]
 
 
+@pytest.mark.slow
 def test_trace_has_no_temporary_path() -> None:
     trace = on_machine("paths are the same in every run").output
     assert " /sim/machines/test/work/menu " in trace
 
 
+@pytest.mark.slow
 def test_second_server_on_a_port_fails() -> None:
     outcome = on_machine("a port cannot be used twice on one machine")
     assert "Failed to start HTTP server on [::]:80: Address already in use" in outcome.output

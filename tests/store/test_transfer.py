@@ -202,6 +202,7 @@ def test_keys_are_readable_and_no_number_exceeds_a_double(source: Store) -> None
     ]
 
 
+@pytest.mark.slow
 def test_import_refuses_a_changed_file_and_leaves_nothing(
     source: Store, store: Store, command: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:

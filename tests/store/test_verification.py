@@ -21,6 +21,8 @@ from meshrt.terms.stored import encode_term
 from meshrt.workflows.rules import limits
 from tests.store.stores import Store, joined, using
 
+pytestmark = pytest.mark.slow
+
 LEDGER = Path(__file__).with_name("ledger.mpl")
 ACCOUNT, AUDIT = "Main.Account", "@workflow Main.audit"
 VIEW = "view funded"

@@ -35,6 +35,7 @@ SHORT = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(SHORT, 5))
 def test_short_run_passes(name: str) -> None:
     output, option = SHORT[name]
@@ -75,6 +76,7 @@ def test_memory_growth_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     runs.check_no_growth([9, 5_000, 5_010, 4_000, 5_005, 5_001])
 
 
+@pytest.mark.slow
 def test_command_prints_help_and_rejects_unknown_names() -> None:
     assert stress("--help").returncode == 0
     wrong = stress("fires")

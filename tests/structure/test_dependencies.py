@@ -103,12 +103,14 @@ def test_constraints_contain_only_exact_versions() -> None:
         assert re.fullmatch(r"#.*|[a-z0-9-]+==[\w.]+( ; .+)?", line), line
 
 
+@pytest.mark.slow
 def test_update_constraints_has_help() -> None:
     script = ROOT / "scripts" / "update-constraints"
     done = subprocess.run([script, "--help"], capture_output=True, text=True, check=True)
     assert done.stdout.startswith("usage: ")
 
 
+@pytest.mark.slow
 def test_groups_can_be_listed_in_an_empty_environment() -> None:
     command = [sys.executable, "-S", "scripts/dependencies.py", "groups", "test", "lint"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True)

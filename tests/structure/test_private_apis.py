@@ -161,6 +161,7 @@ sim.loop.switch()
 """
 
 
+@pytest.mark.slow
 def test_trio_runs_interleaved_loops_in_virtual_time_and_in_a_seeded_order() -> None:
     done = subprocess.run(
         [sys.executable, "-c", SIMULATED_LOOPS], capture_output=True, text=True, check=False
@@ -369,6 +370,7 @@ assert event.is_set()
 """
 
 
+@pytest.mark.slow
 def test_debugpy_vendors_pydevd_with_an_input_hook() -> None:
     done = subprocess.run(
         [sys.executable, "-Xfrozen_modules=off", "-c", PYDEVD_CHECK],

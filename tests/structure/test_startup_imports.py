@@ -94,6 +94,7 @@ def test_warm_start_without_actors_imports_no_heavy_modules(tmp_path: Path) -> N
     assert "meshrt.values.collections.custom_keys" not in loaded
 
 
+@pytest.mark.slow
 def test_warm_start_with_actors_imports_neither_compiler_nor_cluster(tmp_path: Path) -> None:
     loaded = loaded_by_warm_run(ACTORS, tmp_path)
     assert "trio" in loaded
@@ -119,11 +120,13 @@ fn main() = println("${Till.get()}")
     assert not loaded & {"meshrt.schema.comparison", "meshrt.entities.schemas.search"}
 
 
+@pytest.mark.slow
 def test_leases_import_no_schema() -> None:
     code = "import sys, meshrt.entities.lease_driver; exit('meshrt.schema.model' in sys.modules)"
     subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)
 
 
+@pytest.mark.slow
 def test_cluster_state_machine_does_not_import_the_transport() -> None:
     code = "import sys, meshrt.node.state.cluster; print(*sys.modules)"
     done = subprocess.run(
@@ -133,6 +136,7 @@ def test_cluster_state_machine_does_not_import_the_transport() -> None:
     assert wire == {"meshrt.node.wire.messages", "meshrt.node.wire.names"}
 
 
+@pytest.mark.slow
 def test_launcher_loads_the_scheduler_before_it_forks() -> None:
     code = "import sys, meshrt.launcher.supervisor; sys.modules['meshrt.process.lifecycle']"
     subprocess.run([sys.executable, "-c", code], cwd=ROOT, check=True)

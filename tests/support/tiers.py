@@ -1,7 +1,7 @@
 """Test tiers: helpers that scale a test between `./scripts/test` and `./scripts/test --all`.
 
-The default tier leaves out tests marked `slow` or `external`. A test over many similar inputs runs
-a sample of them in the default tier and all of them with `--all`.
+The default tier leaves out tests marked `slow`, `external` or `release`. A test over many similar
+inputs runs a sample of them in the default tier and all of them with `--all`.
 """
 
 from __future__ import annotations

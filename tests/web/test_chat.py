@@ -16,6 +16,8 @@ from tests.web.browser import Browser, running_browser
 from tests.web.http_client import port_of
 from tests.web.websocket_client import Peer
 
+pytestmark = pytest.mark.slow
+
 SAMPLE = Path(__file__).parents[2] / "samples" / "chat"
 
 

@@ -17,6 +17,8 @@ from tests.support import forking
 from tests.support.free_ports import consecutive_ports
 from tests.web.http_client import TIMEOUT, Client
 
+pytestmark = pytest.mark.slow
+
 SERVER = """
 fn printing(_request) do
   println("123456789")

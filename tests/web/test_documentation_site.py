@@ -15,6 +15,8 @@ import pytest
 from tests.support import forking
 from tests.web.browser import running_browser
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = """\
 ##! A shop. Its `prices` are **whole** numbers.
 
@@ -129,7 +131,6 @@ def test_search_works_from_a_file_url(site: Path) -> None:
             assert topic.lower() in page.value("found.querySelector('a').textContent").lower()
 
 
-@pytest.mark.slow
 def test_compile_and_file_system_errors_are_reported(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do x end\n")
     done = write(tmp_path)

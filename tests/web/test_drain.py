@@ -8,11 +8,15 @@ import ssl
 from contextlib import ExitStack
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.cluster.store_cluster import wait_until
 from tests.support.certificates import TestAuthority
 from tests.web.http_client import Client, request
 from tests.web.websocket_client import handshake
+
+pytestmark = pytest.mark.slow
 
 LARGE = 8 << 20
 

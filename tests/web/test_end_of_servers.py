@@ -11,6 +11,8 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer
 
+pytestmark = pytest.mark.slow
+
 SERVER = """
 fn slow(request) do
   println("asked")

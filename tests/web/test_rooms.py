@@ -5,6 +5,8 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
+import pytest
+
 from tests.cluster.mesh_programs import Member, Program, killing_programs
 from tests.support.websocket_frames import client_frame
 from tests.web.http_client import port_of
@@ -15,6 +17,7 @@ NO_PINGS = {"meshrt.web.websocket.connection.PEER_TIMEOUT": 3600.0}
 """A client cannot answer a ping while the test reads from another client."""
 
 
+@pytest.mark.slow
 def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
     with killing_programs():
         programs = [Program(PROGRAM, name, constants=NO_PINGS) for name in ("a", "b")]

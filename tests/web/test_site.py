@@ -50,6 +50,7 @@ def site(program: Program) -> int:
     return port_of(program)
 
 
+@pytest.mark.slow
 def test_websocket_route_shares_the_http_port(site: int) -> None:
     with Peer(site, "/live/x?y=1") as peer:
         assert peer.receive_text() == "/live/x?y=1"
@@ -59,12 +60,14 @@ def test_websocket_route_shares_the_http_port(site: int) -> None:
             assert client.request("/").body == "page"
 
 
+@pytest.mark.slow
 def test_handshake_with_invalid_utf8_is_rejected(site: int) -> None:
     with Client(site) as client:
         client.send(handshake("/live/x", X_Name="latin").replace(b"latin", b"\xe4"))
         assert client.read_response().body == "Bad Request: a header is not valid UTF-8"
 
 
+@pytest.mark.slow
 def test_middleware_runs_for_a_websocket_handshake(site: int) -> None:
     with Client(site) as client:
         client.send(handshake("/live/x", X_Forbidden="yes"))
@@ -76,6 +79,7 @@ def test_middleware_runs_for_a_websocket_handshake(site: int) -> None:
         assert client.read_head()[0] == 101
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("target", "type_", "body"),
     [
@@ -103,6 +107,7 @@ def test_static_file_supports_get_head_and_conditional_requests(
         assert client.request(target, fields=since).status == 304
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "target",
     [
@@ -119,6 +124,7 @@ def test_hidden_missing_and_outside_files_are_not_served(site: int, target: str)
         assert (response.status, response.body) == (404, "Not Found")
 
 
+@pytest.mark.slow
 def test_link_inside_the_folder_is_followed(site: int) -> None:
     with Client(site) as client:
         assert client.request("/files/alias/").body == "p {}"
@@ -133,6 +139,7 @@ def test_link_created_after_the_path_was_resolved_is_not_followed(
         static_files._open(str(folder / resolved), str(folder))
 
 
+@pytest.mark.slow
 def test_folder_without_a_trailing_slash_redirects(site: int) -> None:
     with Client(site) as client:
         response = client.request("/files/sub%20dir")
@@ -141,6 +148,7 @@ def test_folder_without_a_trailing_slash_redirects(site: int) -> None:
         assert client.request("/files/index.html", method="DELETE").status == 405
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "target",
     [
@@ -160,6 +168,7 @@ def test_file_is_served_only_at_its_canonical_path(site: int, target: str) -> No
             assert client.request(response.fields["location"]).status == 200
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("written", "own"),
     [
@@ -177,6 +186,7 @@ def test_other_encodings_redirect_to_the_canonical_path(site: int, written: str,
         assert client.request(f"/files/{own}").status == 200
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("wanted", "status", "part"),
     [
@@ -221,6 +231,7 @@ def read_chunked(client: Client) -> str:
             return body.decode()
 
 
+@pytest.mark.slow
 def test_streamed_response_is_chunked_except_in_http_1_0(site: int) -> None:
     events = "data: 1\n\ndata: 2\n\ndata: 3\n\n"
     with Client(site) as client:
@@ -240,6 +251,7 @@ def test_streamed_response_is_chunked_except_in_http_1_0(site: int) -> None:
         assert client.read_to_end().decode() == events
 
 
+@pytest.mark.slow
 def test_actor_streams_the_messages_that_it_receives(site: int) -> None:
     with Client(site) as client, Client(site) as other:
         client.send(request("/feed"))
@@ -254,6 +266,7 @@ def test_actor_streams_the_messages_that_it_receives(site: int) -> None:
             pass
 
 
+@pytest.mark.slow
 def test_failed_stream_closes_without_a_final_chunk(site: int) -> None:
     with Client(site) as client:
         client.send(request("/broken"))
@@ -261,6 +274,7 @@ def test_failed_stream_closes_without_a_final_chunk(site: int) -> None:
         assert client.read_to_end() == b"5\r\nfirst\r\n"
 
 
+@pytest.mark.slow
 def test_upload_is_saved_to_a_file(site: int, folder: Path) -> None:
     data = bytes(range(256)) * 100_000
     with Client(site) as client:
@@ -276,6 +290,7 @@ def test_upload_is_saved_to_a_file(site: int, folder: Path) -> None:
         assert client.request("/").body == "page"
 
 
+@pytest.mark.slow
 def test_rejected_or_truncated_upload_leaves_the_file_unchanged(site: int, folder: Path) -> None:
     (folder / "kept").write_text("old")
     expect = "Expect: 100-continue\r\nContent-Length: 30000000\r\n"
@@ -297,6 +312,7 @@ def test_rejected_or_truncated_upload_leaves_the_file_unchanged(site: int, folde
     assert (folder / "kept").read_text() == "old"
 
 
+@pytest.mark.slow
 def test_cookies_round_trip(site: int) -> None:
     with Client(site) as client:
         client.send(request("/visit"))
@@ -313,6 +329,7 @@ def test_cookies_round_trip(site: int) -> None:
         assert client.request("/visit", fields=cookie).body == "again: 1; ü"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", ["/long", "/files/"])
 def test_response_is_compressed_if_the_client_accepts_gzip(site: int, target: str) -> None:
     with Client(site) as client:
@@ -327,6 +344,7 @@ def test_response_is_compressed_if_the_client_accepts_gzip(site: int, target: st
         assert refused.fields == plain.fields
 
 
+@pytest.mark.slow
 def test_access_log_records_path_and_status(program: Program, site: int) -> None:
     with Client(site) as client:
         client.request("/nowhere?secret=1")

@@ -14,6 +14,8 @@ from tests.support.certificates import TestAuthority
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer, handshake
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "secure.mpl"
 
 

@@ -53,6 +53,7 @@ def all_routes(project: Path, **settings: str) -> None:
         assert program.end(signal.SIGTERM)[0] == 128 + signal.SIGTERM
 
 
+@pytest.mark.slow
 def test_all_routes_with_sqlite(tmp_path: Path) -> None:
     database = tmp_path / "todos.sqlite3"
     all_routes(new_project(tmp_path, "sqlite"), DATA_DIR=str(tmp_path))
@@ -67,6 +68,7 @@ def test_all_routes_with_postgresql(tmp_path: Path, postgres: str) -> None:
     all_routes(project, DATABASE_URL=postgres)
 
 
+@pytest.mark.slow
 def test_acknowledged_writes_are_not_lost(tmp_path: Path) -> None:
     """A failed delete must not roll back concurrent inserts by other clients."""
     project = new_project(tmp_path, "sqlite")
@@ -97,6 +99,7 @@ def test_acknowledged_writes_are_not_lost(tmp_path: Path) -> None:
         assert (len(written), written - there) == (120, set())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("database", ["sqlite", *slow("postgres")])
 def test_startup_failure_exits_with_status_1(database: str, tmp_path: Path) -> None:
     """A process manager needs the exit status to detect the failure."""

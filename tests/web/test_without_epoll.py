@@ -11,6 +11,8 @@ import pytest
 
 from tests.web.http_client import Client, parse_responses, request
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "http.mpl"
 
 # This hides `epoll` from the reactor only. Trio still uses it.

@@ -11,6 +11,8 @@ from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.http_client import port_of
 from tests.web.websocket_client import Peer
 
+pytestmark = pytest.mark.slow
+
 PROGRAM = Path(__file__).parent / "programs" / "pace.mpl"
 LONG = "x" * 100_000
 
@@ -37,7 +39,6 @@ def test_sender_waits_for_a_slow_client_without_losing_messages(server: Program)
     server.expect("left 1006 []")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["send", "once"])
 def test_client_that_does_not_read_is_disconnected(server: Program, how: str) -> None:
     with Peer(port_of(server)) as peer:

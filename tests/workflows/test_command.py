@@ -132,6 +132,7 @@ def operator(
     return Operator(setting, capsys)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("operator", STORES, indirect=True)
 def test_list_and_show_describe_runs_without_the_project(operator: Operator) -> None:
     everything = operator.report("list")["runs"]
@@ -174,6 +175,7 @@ def test_list_and_show_describe_runs_without_the_project(operator: Operator) -> 
     assert "checksum" in operator.run("list done")[1]
 
 
+@pytest.mark.slow
 def test_requests_that_cannot_work_store_nothing(operator: Operator) -> None:
     for line, reason in {
         "cancel done a": "is already completed",
@@ -198,6 +200,7 @@ def test_requests_that_cannot_work_store_nothing(operator: Operator) -> None:
     assert operator.casts() == []
 
 
+@pytest.mark.slow
 def test_bulk_change_applies_only_to_the_runs_that_were_shown(
     operator: Operator, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -209,6 +212,7 @@ def test_bulk_change_applies_only_to_the_runs_that_were_shown(
     assert operator.report("cancel --older-than 1d")["stored"] == 2
 
 
+@pytest.mark.slow
 def test_stored_requests_take_effect_when_the_program_starts(operator: Operator) -> None:
     value = '{"tag": "Approve", "fields": [{"amount": 5}]}'
     result = operator.fork(
@@ -245,6 +249,7 @@ def test_running_program_applies_requests_at_once(operator: Operator) -> None:
         assert result.returncode == 0 and "no problems" in result.stdout, result
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("operator", STORES, indirect=True)
 def test_check_names_each_run_and_line_without_any_effect(operator: Operator) -> None:
     async def store_starts(store: SqlStore) -> None:
@@ -288,6 +293,7 @@ def test_check_names_each_run_and_line_without_any_effect(operator: Operator) ->
         assert text in finding[3]
 
 
+@pytest.mark.slow
 def test_check_reads_a_run_again_if_it_has_changed(
     operator: Operator, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -349,6 +355,7 @@ def test_json_becomes_a_value_of_exactly_the_type(type: str, text: str, expected
         assert term_text(encode_term(value_of(text, type, {}))) == expected
 
 
+@pytest.mark.slow
 def test_entity_commands_set_the_types_of_workflows_apart(operator: Operator) -> None:
     listing = operator.report("list", "entities")
     assert [row["type"] for row in listing["types"]] == ["Main.Stock"]

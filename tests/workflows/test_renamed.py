@@ -17,6 +17,8 @@ from meshc.discovery import discover
 from meshc.optimize.pipeline import generate
 from tests.support.forking import meshc
 
+pytestmark = pytest.mark.slow
+
 _PROJECTS = Path(__file__).with_name("renamed")
 _REGISTRATIONS = ("Service", "EntityType", "call", "cast", "define_step", "define_workflow")
 # The twin changes the state type of `Tally`, and the other omitted columns contain times.
@@ -76,7 +78,6 @@ def rows(store: Path) -> list[set[Any]]:
         return [set(database.execute(query)) for query in _QUERIES]
 
 
-@pytest.mark.slow
 def test_twin_writes_the_same_bytes_and_continues_the_store(tmp_path: Path) -> None:
     store, other = tmp_path / "before.db", tmp_path / "after.db"
     output = 'charging\nName<Main.Till>("till") Group<Main.Page<Main.Status>>("pages")\n'

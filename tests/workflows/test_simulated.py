@@ -14,6 +14,8 @@ import pytest
 
 from tests.simulator.running import outcomes, project
 
+pytestmark = pytest.mark.slow
+
 _PROGRAM = str(Path(__file__).with_name("simulated") / "sagas.test.mpl")
 
 _STUB_WITH_A_PID = "quick: a stub with a pid fails on another machine"
@@ -59,7 +61,6 @@ def test_trace_describes_the_operations_of_runs() -> None:
         assert text in trace
 
 
-@pytest.mark.slow
 def test_entities_runs_and_leases_under_single_faults() -> None:
     program = str(Path(_PROGRAM).with_name("durable.test.mpl"))
     results = outcomes(program, "--sim-no-shrink", "-j", "1")
@@ -67,12 +68,10 @@ def test_entities_runs_and_leases_under_single_faults() -> None:
     assert results
 
 
-@pytest.mark.slow
 def test_sagas_survive_random_faults() -> None:
     assert list(failures("random faults").values()) == [""]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("safeguard", "violation"),
     [
@@ -86,7 +85,6 @@ def test_check_fails_without_a_safeguard(safeguard: str, violation: str) -> None
     assert re.search(violation, failures("removed")[f"removed: {safeguard}"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["fails", "is cancelled"])
 def test_saga_survives_a_crash_at_each_commit_boundary(ending: str) -> None:
     assert failures("boundaries")[f"boundaries of a saga that {ending}"] == ""

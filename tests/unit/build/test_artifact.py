@@ -59,6 +59,7 @@ def run(command: list[str], env: dict[str, str] | None = None) -> subprocess.Com
     return subprocess.run(command, env=env, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.slow
 def test_executable_runs_without_the_compiler(
     program: Program, tmp_path: Path, runtime_only: dict[str, str]
 ) -> None:
@@ -69,6 +70,7 @@ def test_executable_runs_without_the_compiler(
     assert done.returncode == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("parameters", ["", "me"], ids=["without processes", "with processes"])
 def test_executable_exits_with_the_status_of_the_program(tmp_path: Path, parameters: str) -> None:
     text = f"""
@@ -103,6 +105,7 @@ def __mesh_main__():
     assert (done.stdout, done.stderr) == ("ada old.mpl\n", "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variables", [{}, {"MESH_PYTHON": " \t"}], ids=["unset", "blank"])
 def test_executable_defaults_to_the_interpreter_that_built_it(
     program: Program, tmp_path: Path, variables: dict[str, str]
@@ -113,6 +116,7 @@ def test_executable_defaults_to_the_interpreter_that_built_it(
     assert (done.stdout, done.stderr) == ("types ada [] False\n", "")
 
 
+@pytest.mark.slow
 def test_unpacked_build_runs_and_has_no_stale_files(
     program: Program, tmp_path: Path, runtime_only: dict[str, str]
 ) -> None:
@@ -133,6 +137,7 @@ def test_unpacked_build_runs_and_has_no_stale_files(
     assert done.stdout == "types ada ['x'] False\n"
 
 
+@pytest.mark.slow
 def test_missing_runtime_is_reported_without_a_traceback(program: Program, tmp_path: Path) -> None:
     output = str(tmp_path / "prog")
     artifact.write_runnable(program, output)
@@ -145,6 +150,7 @@ def test_missing_runtime_is_reported_without_a_traceback(program: Program, tmp_p
     assert "Traceback" not in done.stderr
 
 
+@pytest.mark.slow
 def test_other_python_version_is_rejected(
     program: Program, tmp_path: Path, runtime_only: dict[str, str]
 ) -> None:
@@ -157,6 +163,7 @@ def test_other_python_version_is_rejected(
     assert done.stderr.startswith("error: this program was built for Python 3.4, but ")
 
 
+@pytest.mark.slow
 def test_build_of_another_mesh_version_is_rejected(
     program: Program, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -62,6 +62,7 @@ def edited(sources: dict[str, str], name: str, old: str, new: str) -> dict[str, 
     return sources | {name: sources[name].replace(old, new)}
 
 
+@pytest.mark.slow
 def test_edit_checks_and_lowers_only_the_modules_that_depend_on_it() -> None:
     assert work(built(SOURCES)) == (ALL, ALL)
     assert work(built(SOURCES)) == ("", "")
@@ -84,6 +85,7 @@ def test_new_effect_lowers_the_callers_again() -> None:
     assert work(build) == ("Base Left Main", "Base Left Main")
 
 
+@pytest.mark.slow
 def test_options_select_the_code_but_share_the_check() -> None:
     inputs = inputs_of(SOURCES)
     Build(inputs, ModuleStore()).check()
@@ -292,6 +294,7 @@ def test_summary_can_create_only_data_classes_of_the_compiler(value: object) -> 
         Reader(pickle.dumps(value), Links(Facts())).load()
 
 
+@pytest.mark.slow
 def test_commands_share_the_cache_and_print_its_warnings(tmp_path: Path, folder: Path) -> None:
     sources = edited(SOURCES, "left", "pub fn", "1 + 1\npub fn")
     for name, text in sources.items():

@@ -14,6 +14,8 @@ from meshc.discovery import discover
 from scripts.benchmarks.check import program
 from tests.support.tiers import slow
 
+pytestmark = pytest.mark.slow
+
 
 def calls(lines: int, folder: Path) -> int:
     file = folder / f"{lines}.mpl"

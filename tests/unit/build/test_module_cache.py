@@ -73,6 +73,7 @@ def project(directory: Path, shop: str) -> Path:
     return directory
 
 
+@pytest.mark.slow
 def test_cache_does_not_affect_test_results(tmp_path: Path) -> None:
     project(tmp_path, SHOP)
     for jobs in ("1", "2"):

@@ -17,6 +17,7 @@ beyond_python = pytest.mark.skipif(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("expression", "column"),
     [

@@ -62,6 +62,7 @@ def test_file_without_a_valid_manifest_has_no_name(project: Path, manifest: str 
     assert package_name() == ""
 
 
+@pytest.mark.slow
 def test_top_level_let_of_a_built_program_sees_the_name(project: Path, tmp_path: Path) -> None:
     program = compile_program(discover(str(project)))[0]
     built, unpacked = str(tmp_path / "built"), str(tmp_path / "unpacked")

@@ -62,6 +62,7 @@ def test_a_second_program_replaces_the_first() -> None:
     assert importlib.import_module("mesh.main").X == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "text"),
     [
@@ -116,6 +117,7 @@ def test_recursion_can_be_100000_calls_deep(capsys: pytest.CaptureFixture[str]) 
     assert capsys.readouterr().out == "100000\n"
 
 
+@pytest.mark.slow
 def test_loader_does_not_import_the_compiler(tmp_path: Path) -> None:
     assert not any(name.startswith("meshc") for name in _imports_of("meshrt.loading.loader"))
 

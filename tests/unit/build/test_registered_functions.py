@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 MAIN = """import Jobs
 
 fn main() do
@@ -30,6 +32,7 @@ print(*sorted(f"{name}/{arity}" for name, arity in FUNCTIONS))
 """
 
 
+@pytest.mark.slow
 def test_functions_of_an_imported_but_unused_module_are_registered(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(MAIN)
     (tmp_path / "jobs.mpl").write_text(JOBS)

@@ -36,6 +36,7 @@ def test_version_is_printed() -> None:
     assert (done.stdout, done.stderr, done.returncode) == (f"meshc {__version__}\n", "", 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arguments", [["--help"], ["-h"], ["help"]])
 def test_help_lists_the_commands(arguments: list[str]) -> None:
     done = meshc(*arguments)
@@ -45,6 +46,7 @@ def test_help_lists_the_commands(arguments: list[str]) -> None:
         assert command in done.stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["build", "check", "run"])
 def test_every_command_has_help(command: str) -> None:
     first, second = meshc(command, "--help"), meshc("help", command)
@@ -53,6 +55,7 @@ def test_every_command_has_help(command: str) -> None:
     assert first.returncode == second.returncode == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "mention"),
     [
@@ -83,6 +86,7 @@ def test_invalid_arguments_are_a_usage_error(arguments: list[str], mention: str)
 # Invalid paths and projects
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["run", "check", "build"])
 @pytest.mark.parametrize(
     ("path", "message"),
@@ -117,11 +121,13 @@ def test_invalid_target_is_reported_in_one_line(
 # meshc check
 
 
+@pytest.mark.slow
 def test_check_prints_nothing_on_success(project: Path) -> None:
     done = meshc("check", str(project))
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 0)
 
 
+@pytest.mark.slow
 def test_check_accepts_a_package_without_an_entry_file(tmp_path: Path) -> None:
     (tmp_path / "mesh.toml").write_text('[package]\nname = "prices"\nversion = "1"\n')
     (tmp_path / "prices.mpl").write_text("pub fn price() = 3\n")
@@ -131,6 +137,7 @@ def test_check_accepts_a_package_without_an_entry_file(tmp_path: Path) -> None:
     assert "[E0004]" in meshc("check", ".", cwd=tmp_path).stderr
 
 
+@pytest.mark.slow
 def test_check_reports_all_errors_and_a_summary(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do\n  println(a)\n  println(b)\nend\n")
     done = meshc("check", ".", cwd=tmp_path)
@@ -142,6 +149,7 @@ def test_check_reports_all_errors_and_a_summary(tmp_path: Path) -> None:
     assert done.stderr.endswith("error: Compilation failed due to errors above.\n")
 
 
+@pytest.mark.slow
 def test_json_output_has_one_object_per_line(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do\n  println(a)\n  println(b)\nend\n")
     done = meshc("check", "--json", ".", cwd=tmp_path, env={"FORCE_COLOR": "1"})
@@ -154,6 +162,7 @@ def test_json_output_has_one_object_per_line(tmp_path: Path) -> None:
     assert [json.loads(line)["code"] for line in done.stderr.splitlines()] == ["C0001"]
 
 
+@pytest.mark.slow
 def test_piped_output_is_coloured_only_when_forced(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() do\n  println(a)\nend\n")
     assert "\x1b" not in meshc("check", ".", cwd=tmp_path).stderr
@@ -186,6 +195,7 @@ def test_colour_depends_on_the_environment_and_the_terminal(
 # meshc run
 
 
+@pytest.mark.slow
 def test_run_passes_arguments_and_shows_warnings_every_time(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(
         "fn main() do\n  case 1 do\n    _ -> ()\n    2 -> ()\n  end\n"
@@ -202,6 +212,7 @@ def test_run_passes_arguments_and_shows_warnings_every_time(tmp_path: Path) -> N
     assert len(list((tmp_path / "cache" / "mesh-py").iterdir())) == 1
 
 
+@pytest.mark.slow
 def test_cached_run_repeats_the_warnings_of_a_project(tmp_path: Path) -> None:
     manifest = '[package]\nname = "app"\nversion = "1.0.0"\ncolour = "red"\n'
     (tmp_path / "mesh.toml").write_text(manifest)
@@ -216,12 +227,14 @@ def test_cached_run_repeats_the_warnings_of_a_project(tmp_path: Path) -> None:
         assert {json.loads(line)["code"] for line in lines} == {"W0001", "W0008"}
 
 
+@pytest.mark.slow
 def test_run_works_without_a_writable_cache(project: Path) -> None:
     for _ in range(2):
         done = meshc("run", str(project), env={"XDG_CACHE_HOME": "/proc/nothing"})
         assert (done.stdout, done.stderr, done.returncode) == ("hello\n", "", 0)
 
 
+@pytest.mark.slow
 def test_run_reports_no_error_for_a_broken_pipe(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(
         'fn main() do\n  for n in 0..100000 do\n    println("line ${n}")\n  end\nend\n'
@@ -240,6 +253,7 @@ def test_run_reports_no_error_for_a_broken_pipe(tmp_path: Path) -> None:
     assert running.wait(60) != 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "status"),
     [('  println("up")\n  spin(0)\n', 130), ('  println("up")\n  spawn(busy)\n', 130)],
@@ -261,6 +275,7 @@ def test_interrupt_stops_a_program_cleanly(body: str, status: int, tmp_path: Pat
     assert running.returncode == status
 
 
+@pytest.mark.slow
 def test_interrupt_during_compilation_exits_with_status_130(project: Path) -> None:
     script = (
         "import sys\n"
@@ -274,6 +289,7 @@ def test_interrupt_during_compilation_exits_with_status_130(project: Path) -> No
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 130)
 
 
+@pytest.mark.slow
 def test_internal_compiler_error_is_reported_in_one_line(project: Path) -> None:
     script = (
         "import sys\n"
@@ -294,6 +310,7 @@ def test_internal_compiler_error_is_reported_in_one_line(project: Path) -> None:
 # meshc build
 
 
+@pytest.mark.slow
 def test_build_writes_an_executable_and_compiled_modules(project: Path) -> None:
     done = meshc("build", str(project))
     output = project / project.name
@@ -306,6 +323,7 @@ def test_build_writes_an_executable_and_compiled_modules(project: Path) -> None:
     assert meshc("build", str(project)).returncode == 0
 
 
+@pytest.mark.slow
 def test_build_of_the_current_directory_is_named_output(project: Path) -> None:
     done = meshc("build", ".", cwd=project)
     assert done.stderr == "  Compiled: ./output\n"
@@ -314,6 +332,7 @@ def test_build_of_the_current_directory_is_named_output(project: Path) -> None:
         assert ran.stdout == "hello\n"
 
 
+@pytest.mark.slow
 def test_build_names_its_output_after_the_file_or_the_option(project: Path) -> None:
     assert meshc("build", "main.mpl", cwd=project).stderr == "  Compiled: main\n"
     assert meshc("build", ".", "-o", "there", "--json", cwd=project).stderr == ""
@@ -322,6 +341,7 @@ def test_build_names_its_output_after_the_file_or_the_option(project: Path) -> N
         assert ran.stdout == "hello\n"
 
 
+@pytest.mark.slow
 def test_build_warns_about_ignored_native_compiler_flags(project: Path) -> None:
     done = meshc("build", str(project), "--target", "x86_64", "--emit-llvm", "--opt-level", "3")
     assert done.returncode == 0
@@ -329,6 +349,7 @@ def test_build_warns_about_ignored_native_compiler_flags(project: Path) -> None:
     assert "warning: --emit-llvm is ignored" in done.stderr
 
 
+@pytest.mark.slow
 def test_build_fails_if_the_output_path_is_a_directory(project: Path) -> None:
     (project / project.name).mkdir()
     done = meshc("build", str(project))
@@ -336,12 +357,14 @@ def test_build_fails_if_the_output_path_is_a_directory(project: Path) -> None:
     assert done.stderr.startswith("error: cannot write '")
 
 
+@pytest.mark.slow
 def test_build_with_errors_writes_nothing(project: Path) -> None:
     (project / "main.mpl").write_text("fn main() do\n  println(1)\nend\n")
     assert meshc("build", str(project)).returncode == 1
     assert [p.name for p in project.iterdir()] == ["main.mpl"]
 
 
+@pytest.mark.slow
 def test_emit_python_prints_the_modules(project: Path) -> None:
     (project / "lib.mpl").write_text("pub fn f(x) = x\n")
     (project / "main.mpl").write_text("import Lib\n" + HELLO)
@@ -364,6 +387,7 @@ def test_emit_python_reports_no_error_for_a_broken_pipe(project: Path) -> None:
     assert done.stderr == ""
 
 
+@pytest.mark.slow
 def test_built_program_runs_without_the_compiler(project: Path, tmp_path: Path) -> None:
     import shutil
 

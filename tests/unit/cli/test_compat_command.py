@@ -273,6 +273,7 @@ def test_renamed_name_is_breaking() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_command_prints_positions_and_fails_for_breaking_changes(tmp_path: Path) -> None:
     def project(name: str, cart: str, price: str) -> None:
         files = {"mesh.toml": '[package]\nname = "shop"\nversion = "0.1.0"\n', "carts.mpl": cart}

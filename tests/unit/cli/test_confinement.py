@@ -233,6 +233,7 @@ def test_another_users_cache_is_not_used(shared: Path, monkeypatch: pytest.Monke
 TRAP = "open('trap-ran', 'w').close()\nraise ImportError\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command", ["deps", pytest.param("python subprocess.run", marks=pytest.mark.slow)]
 )
@@ -245,6 +246,7 @@ def test_an_optional_import_does_not_find_a_file_in_the_current_directory(
     assert not (app / "trap-ran").exists()
 
 
+@pytest.mark.slow
 def test_the_launcher_of_a_built_program_imports_nothing_from_the_current_directory(
     app: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -258,6 +260,7 @@ def test_the_launcher_of_a_built_program_imports_nothing_from_the_current_direct
     assert not (app / "trap-ran").exists()
 
 
+@pytest.mark.slow
 @needs_root
 def test_a_built_program_does_not_start_another_users_python(
     app: Path, shared: Path, monkeypatch: pytest.MonkeyPatch

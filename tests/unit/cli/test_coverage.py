@@ -80,6 +80,7 @@ def shop(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.slow
 def test_coverage_is_reported_as_a_table_html_and_lcov(shop: Path) -> None:
     result = meshc_test(shop, "--coverage", "--html", "pages", "--lcov", "lcov.info")
     assert (result.returncode, result.stderr) == (0, "")
@@ -92,6 +93,7 @@ def test_coverage_is_reported_as_a_table_html_and_lcov(shop: Path) -> None:
     assert "BRDA:24,0,jump to line 25,1\nBRDA:24,0,jump to line 26,0\n" in lcov
 
 
+@pytest.mark.slow
 def test_project_path_may_contain_a_symlink_and_a_bracket(shop: Path) -> None:
     (shop / "a[b").mkdir()
     for file in list(shop.glob("*.mpl")):
@@ -101,6 +103,7 @@ def test_project_path_may_contain_a_symlink_and_a_bracket(shop: Path) -> None:
     assert re.search(r"a\[b/shop\.mpl +14 +4 ", result.stdout), result
 
 
+@pytest.mark.slow
 def test_uncalled_one_line_function_is_reported_as_missed(shop: Path) -> None:
     (shop / "shop.mpl").write_text("pub fn used(n) = n + 1\npub fn unused(n) = n + 1\n")
     (shop / "sizes.test.mpl").write_text(
@@ -110,6 +113,7 @@ def test_uncalled_one_line_function_is_reported_as_missed(shop: Path) -> None:
     assert re.search(r"^shop.mpl +2 +1 +0 +0 +50% +2$", out, re.MULTILINE), out
 
 
+@pytest.mark.slow
 def test_coverage_of_parallel_test_files_is_combined(shop: Path) -> None:
     """An arm counts as covered if any of the test files reaches it."""
     (shop / "cake.test.mpl").write_text(
@@ -122,6 +126,7 @@ def test_coverage_of_parallel_test_files_is_combined(shop: Path) -> None:
     assert "11->13" in out
 
 
+@pytest.mark.slow
 def test_compile_errors_and_unwritable_reports_fail_without_a_traceback(shop: Path) -> None:
     (shop / "wrong.test.mpl").write_text("nonsense(\n")
     result = meshc_test(shop, "--coverage", "--lcov", "shop.mpl/lcov.info")
@@ -133,6 +138,7 @@ def test_compile_errors_and_unwritable_reports_fail_without_a_traceback(shop: Pa
     assert result.stdout.endswith("No modules to measure.\n")
 
 
+@pytest.mark.slow
 def test_interrupt_exits_without_output(shop: Path) -> None:
     (shop / "sizes.test.mpl").write_text(
         'test("long") do\n  println("begun")\n  Timer.sleep(60000)\nend\n'

@@ -10,6 +10,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """\
 fn rate(n :: Int) -> Int = 100 / n
 fn price(n :: Int) -> Int = rate(n) + 1
@@ -116,7 +118,6 @@ def test_meshc_run_shows_message_and_state_by_default(tmp_path: Path) -> None:
     assert run([*forking.MESHC, "run", "main.mpl"], tmp_path) == FULL
 
 
-@pytest.mark.slow
 def test_built_program_shows_values_only_on_request(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(SOURCE)
     forking.run([*forking.MESHC, "build", ".", "-o", "shop"], cwd=tmp_path, check=True)
@@ -151,7 +152,6 @@ end
 """
 
 
-@pytest.mark.slow
 def test_report_names_the_supervisor(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(SUPERVISED)
     done = forking.meshc(["run", "main.mpl"], tmp_path, {**os.environ, "MESH_CRASH": "stack"})

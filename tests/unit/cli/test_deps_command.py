@@ -27,6 +27,7 @@ def run_meshc(directory: Path, *arguments: str, status: int = 0) -> str:
     return done.stdout + done.stderr
 
 
+@pytest.mark.slow
 def test_path_dependency_is_used_in_place(tmp_path: Path) -> None:
     package(tmp_path / "shapes", "shapes", 'base = { path = "../base" }')
     write_files(
@@ -51,6 +52,7 @@ def test_path_dependency_is_used_in_place(tmp_path: Path) -> None:
     assert run_meshc(app, "deps") == "Dependencies up to date\n"
 
 
+@pytest.mark.slow
 def test_built_program_imports_the_python_modules_of_a_dependency(tmp_path: Path) -> None:
     area = '@python("geometry.area", :here) pub fn area(w :: Int, h :: Int) -> Int\n'
     files = {"shapes/area.mpl": area, "geometry.py": "def area(w, h): return w * h\n"}
@@ -64,6 +66,7 @@ def test_built_program_imports_the_python_modules_of_a_dependency(tmp_path: Path
         assert "there is no Python package `geometry`" in done.stderr
 
 
+@pytest.mark.slow
 def test_locked_installs_only_what_the_lock_file_pins(tmp_path: Path) -> None:
     origin = package(tmp_path / "shapes", "shapes")
     git(origin, "init")
@@ -86,6 +89,7 @@ def test_locked_installs_only_what_the_lock_file_pins(tmp_path: Path) -> None:
     assert locked(copy) == locked(app)
 
 
+@pytest.mark.slow
 def test_git_dependency_is_fetched_locked_and_updated(tmp_path: Path) -> None:
     origin = package(tmp_path / "shapes", "shapes")
     git(origin, "init")
@@ -259,6 +263,7 @@ def test_locally_modified_packages_are_restored(tmp_path: Path) -> None:
         assert changed.exists()
 
 
+@pytest.mark.slow
 def test_unused_packages_are_removed(tmp_path: Path) -> None:
     """Their modules must not remain importable or conflict with other modules."""
     source = package(tmp_path / "shapes", "shapes")
@@ -280,6 +285,7 @@ def test_unused_packages_are_removed(tmp_path: Path) -> None:
     assert run_meshc(app, "deps") == "No dependencies\n"
 
 
+@pytest.mark.slow
 def test_missing_python_requirement_of_a_dependency_is_a_warning(tmp_path: Path) -> None:
     money = package(tmp_path / "shapes", "shapes")
     app = project(tmp_path / "app", 'shapes = { path = "../shapes" }')
@@ -294,6 +300,7 @@ def test_missing_python_requirement_of_a_dependency_is_a_warning(tmp_path: Path)
         assert "shapes/mesh.toml:7:14" in output
 
 
+@pytest.mark.slow
 def test_cyclic_conflicting_and_missing_dependencies_are_errors(tmp_path: Path) -> None:
     package(tmp_path / "shapes", "shapes", 'other = { path = "../other" }')
     package(tmp_path / "other", "other", 'shapes = { path = "../shapes" }')
@@ -312,6 +319,7 @@ def test_cyclic_conflicting_and_missing_dependencies_are_errors(tmp_path: Path) 
     assert "the package `shapes` is not in '../gone'" in run_meshc(app, "run", ".", status=1)
 
 
+@pytest.mark.slow
 def test_package_with_a_path_dependency_cannot_be_published(tmp_path: Path) -> None:
     source = package(tmp_path / "shapes", "shapes", 'other = { path = "../other" }')
     package(tmp_path / "other", "other")

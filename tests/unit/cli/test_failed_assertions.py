@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.unit.cli.commands import output_of
 
 
@@ -49,6 +51,7 @@ end
     )
 
 
+@pytest.mark.slow
 def test_failure_messages_tell_different_values_apart(tmp_path: Path) -> None:
     text = """
 struct Secret do

@@ -47,6 +47,7 @@ def meshc(directory: Path, *arguments: str) -> tuple[int, str, str]:
     return done.returncode, done.stdout, done.stderr
 
 
+@pytest.mark.slow
 def test_run_imports_project_modules(project: Path) -> None:
     assert meshc(project, "run", "tools/script.mpl") == (0, "script #3\n", "")
     assert meshc(project / "types", "run", "../tools/script.mpl") == (0, "script #3\n", "")
@@ -56,6 +57,7 @@ def test_run_imports_project_modules(project: Path) -> None:
     assert meshc(project, "run", "tools/script.mpl") == (0, "script no. 3\n", "")
 
 
+@pytest.mark.slow
 def test_check_reports_errors_in_imported_modules(project: Path) -> None:
     assert meshc(project, "check", "ledger.mpl") == (0, "", "")
     assert meshc(project, "check", "types/user_id.mpl") == (0, "", "")
@@ -65,6 +67,7 @@ def test_check_reports_errors_in_imported_modules(project: Path) -> None:
     assert "undefined variable: nowhere" in errors and "types/user_id.mpl:1:29" in errors
 
 
+@pytest.mark.slow
 def test_build_includes_imported_modules(project: Path) -> None:
     status, _, errors = meshc(project, "build", "tools/script.mpl", "-o", "made")
     assert (status, errors) == (0, "  Compiled: made\n")

@@ -42,6 +42,7 @@ def fmt(
     return done.stdout.decode(), done.stderr.decode(), done.returncode
 
 
+@pytest.mark.slow
 def test_files_are_formatted_in_place(project: Path) -> None:
     before = (project / "lib/b.test.mpl").stat()
     (project / "main.mpl").chmod(0o640)
@@ -52,6 +53,7 @@ def test_files_are_formatted_in_place(project: Path) -> None:
     assert fmt(".", cwd=project) == ("", "Formatted 2 file(s)\n", 0)
 
 
+@pytest.mark.slow
 def test_check_writes_nothing(project: Path) -> None:
     message = "  would reformat: ./main.mpl\n1 file(s) would be reformatted\n"
     for _ in range(2):
@@ -62,6 +64,7 @@ def test_check_writes_nothing(project: Path) -> None:
     assert fmt("--check", ".", cwd=project) == ("", "", 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [b"\xef\xbb\xbflet a = 1\n", b"let a = 1\r\n", b"let a = 1"])
 def test_line_endings_and_byte_order_marks_are_normalized(tmp_path: Path, text: bytes) -> None:
     (tmp_path / "a.mpl").write_bytes(text)
@@ -70,6 +73,7 @@ def test_line_endings_and_byte_order_marks_are_normalized(tmp_path: Path, text: 
     assert (tmp_path / "a.mpl").read_bytes() == FORMATTED.encode()
 
 
+@pytest.mark.slow
 def test_diff_prints_a_unified_diff_and_writes_nothing(project: Path) -> None:
     difference = "--- main.mpl\n+++ main.mpl\n@@ -1 +1 @@\n-let a=1\n+let a = 1\n"
     assert fmt("--diff", "main.mpl", "lib", cwd=project) == (difference, "", 1)
@@ -80,6 +84,7 @@ def test_diff_prints_a_unified_diff_and_writes_nothing(project: Path) -> None:
     assert fmt("--diff", "main.mpl", cwd=project)[0].endswith(shown)
 
 
+@pytest.mark.slow
 def test_dash_formats_standard_input(tmp_path: Path) -> None:
     assert fmt("-", cwd=tmp_path, stdin=UNFORMATTED.encode()) == (FORMATTED, "", 0)
     assert fmt("-", "--check", cwd=tmp_path, stdin=FORMATTED.encode()) == ("", "", 0)
@@ -96,6 +101,7 @@ def test_dash_formats_standard_input(tmp_path: Path) -> None:
     assert "<stdin>:1:" in err
 
 
+@pytest.mark.slow
 def test_file_with_errors_is_reported_and_left_unchanged(project: Path) -> None:
     (project / "a.mpl").write_text(BROKEN)
     (project / "b.mpl").write_bytes(b'let a = "\xff"\n')
@@ -110,6 +116,7 @@ def test_file_with_errors_is_reported_and_left_unchanged(project: Path) -> None:
     assert fmt("--check", ".", cwd=project)[2] == 1
 
 
+@pytest.mark.slow
 def test_options_set_indent_size_and_line_width(tmp_path: Path) -> None:
     text = b"fn f() do\nmany(one, two)\nend\n"
     wide = "fn f() do\n    many(one, two)\nend\n"
@@ -130,6 +137,7 @@ def test_directory_search_skips_hidden_files_and_build_output(tmp_path: Path) ->
     assert fmt("--check", ".", cwd=root)[1] == "".join(message) + "3 file(s) would be reformatted\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
@@ -143,6 +151,7 @@ def test_invalid_path_is_an_error(tmp_path: Path, arguments: list[str], message:
     assert fmt(*arguments, cwd=tmp_path) == ("", f"error: {message}\n", 1)
 
 
+@pytest.mark.slow
 def test_standard_input_with_a_file_is_a_usage_error(tmp_path: Path) -> None:
     out, err, status = fmt("-", "a.mpl", cwd=tmp_path)
     assert (out, status) == ("", 2)
@@ -151,6 +160,7 @@ def test_standard_input_with_a_file_is_a_usage_error(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(
     not hasattr(os, "getuid") or os.getuid() == 0, reason="root bypasses file permissions"
 )
@@ -163,6 +173,7 @@ def test_unreadable_or_unwritable_file_is_an_error(project: Path) -> None:
     assert fmt("main.mpl", cwd=project) == ("", message, 1)
 
 
+@pytest.mark.slow
 def test_corrupt_or_unwritable_cache_is_ignored(project: Path) -> None:
     cache = project / "cache"
     write_files(cache, {"mesh-py/formatted": "nonsense"})
@@ -185,11 +196,13 @@ def test_long_run_shows_progress_on_a_terminal(
     assert sys.stderr.getvalue() == "0 of 1 files\x1b[K\r\x1b[K"
 
 
+@pytest.mark.slow
 def test_standard_input_may_contain_test_syntax(tmp_path: Path) -> None:
     text = 'test("x") do\n  assert_receive {}3, 10\nend\n'
     assert fmt("-", cwd=tmp_path, stdin=text.format("  ").encode()) == (text.format(""), "", 0)
 
 
+@pytest.mark.slow
 def test_unchanged_files_do_not_load_the_parser(project: Path) -> None:
     fmt(".", cwd=project)
     code = (

@@ -12,6 +12,7 @@ from tests.support.free_ports import reserved_ports
 from tests.unit.cli.commands import meshc, run_commands
 
 
+@pytest.mark.slow
 def test_a_new_project_runs_and_has_a_test(tmp_path: Path) -> None:
     assert run_commands(tmp_path, "init app") == "Created project 'app'\n"
     app = tmp_path / "app"
@@ -22,6 +23,7 @@ def test_a_new_project_runs_and_has_a_test(tmp_path: Path) -> None:
     assert manifest == {"package": {"name": "app", "version": "0.1.0"}, "dependencies": {}}
 
 
+@pytest.mark.slow
 def test_clustered_project_runs_standalone_and_as_a_node(tmp_path: Path) -> None:
     assert run_commands(tmp_path, "init --clustered app") == "Created clustered project 'app'\n"
     app = tmp_path / "app"
@@ -68,6 +70,7 @@ TEMPLATES = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("template", TEMPLATES)
 def test_new_project_has_no_warnings_or_hints(template: str, tmp_path: Path) -> None:
     run_commands(tmp_path, f"init app {template}")
@@ -87,6 +90,7 @@ def test_package_is_named_after_the_last_path_component(name: str, tmp_path: Pat
     assert run_commands(tmp_path / name, "run .") == "Hello, world!\n"
 
 
+@pytest.mark.slow
 def test_invalid_package_name_is_reported(tmp_path: Path) -> None:
     assert "other projects cannot depend on a package named 'my shop'" in (
         meshc("init", "my shop", cwd=tmp_path).stderr
@@ -128,6 +132,7 @@ def test_invalid_name_or_option_is_rejected_and_creates_nothing(
     assert sorted(path.name for path in tmp_path.rglob("*")) == ["file", "there"]
 
 
+@pytest.mark.slow
 def test_unknown_database_is_a_usage_error(tmp_path: Path) -> None:
     done = meshc("init", "app", "--template", "todo-api", "--db", "mysql", cwd=tmp_path)
     assert done.returncode == 2

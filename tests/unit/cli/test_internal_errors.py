@@ -37,6 +37,7 @@ def miscompile(expression: str) -> str:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("expression", "exception"),
     [
@@ -71,6 +72,7 @@ def test_untyped_pid_in_another_module_explains_a_type_error(tmp_path: Path) -> 
     assert REPORT not in report
 
 
+@pytest.mark.slow
 def test_untyped_values_do_not_explain_a_name_error(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(TYPED + "pub fn tell(pid :: Pid) = send(pid, 1)\n")
     report = run_with_pass(miscompile("deleted"), tmp_path, "run", "main.mpl").stderr
@@ -128,6 +130,7 @@ def test_exception_of_python_code_is_not_an_internal_error(tmp_path: Path) -> No
     assert message == f"exception in the Python module `{__name__}`: TypeError: my own bug"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("bug", "arguments", "exception"),
     [

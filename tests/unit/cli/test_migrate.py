@@ -80,6 +80,7 @@ def project(tmp_path: Path) -> Project:
     return Project(tmp_path, f"sqlite:{tmp_path / 'shop.db'}")
 
 
+@pytest.mark.slow
 def test_migrations_are_applied_listed_and_rolled_back(project: Project) -> None:
     assert project.migrate("up")[2] == [
         "No migrations/ directory: create the first migration with `meshc migrate generate NAME`"
@@ -139,12 +140,14 @@ pub fn down(pool :: PoolHandle) -> Int!String = Ok(0)
 """
 
 
+@pytest.mark.slow
 def test_recreating_a_table_preserves_the_rows_that_reference_it(project: Project) -> None:
     """Recreating the table is the only way to alter a column in SQLite."""
     project.add("1_anew", RECREATE_TABLE)
     assert project.migrate("up")[:2] == (0, "[%{team_id => 7}]\n")
 
 
+@pytest.mark.slow
 def test_bare_path_is_rejected_as_a_database_url(project: Project) -> None:
     project.add("1_add_users", USERS)
     project.url = "shop.db"
@@ -165,6 +168,7 @@ REASONS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("code", "reason", "before"), REASONS)
 def test_failed_migration_is_rolled_back(
     project: Project, code: str, reason: str, before: list[str]
@@ -190,6 +194,7 @@ INCOMPLETE = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("text", "lacking"), INCOMPLETE)
 def test_migration_must_define_up_and_down(project: Project, text: str, lacking: str) -> None:
     project.add("1_half", text)
@@ -198,6 +203,7 @@ def test_migration_must_define_up_and_down(project: Project, text: str, lacking:
     assert lines[2:] == [f"error: meshc migrate: migrations/1_half.mpl must define {lacking}"]
 
 
+@pytest.mark.slow
 def test_pool_of_a_migration_can_be_used_as_a_connection(project: Project) -> None:
     body = 'println("${Pg.begin(pool).is_err()} ${Pg.transaction(pool, fn _ -> Ok(1) end)}")'
     project.add("1_pool", f"{UP} do\n  {body}\n  Ok(0)\nend\n{DOWN} = Ok(0)")
@@ -231,6 +237,7 @@ def test_postgres_supports_nested_transactions_and_concurrent_indexes(
     assert project.migrate("down")[2] == ["Rolling back: 2_add_index", "Rolled back: 2_add_index"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "database", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)]
 )

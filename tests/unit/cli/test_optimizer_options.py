@@ -47,6 +47,7 @@ def meshc(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     return forking.meshc([*arguments], directory, os.environ)
 
 
+@pytest.mark.slow
 def test_run_caches_each_set_of_disabled_passes_separately(project: Path) -> None:
     variants = [
         ([], "optimized\n"),
@@ -61,6 +62,7 @@ def test_run_caches_each_set_of_disabled_passes_separately(project: Path) -> Non
         assert run_with_pass("pass", project, "run", *options, ".").stdout == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [["--pdb"], ["--profile", "profile"]], ids=" ".join)
 def test_instrumented_run_honours_no_optimize(project: Path, options: list[str]) -> None:
     assert (
@@ -68,6 +70,7 @@ def test_instrumented_run_honours_no_optimize(project: Path, options: list[str])
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "expected"),
     [
@@ -85,6 +88,7 @@ def test_built_program_follows_the_options(
     assert subprocess.check_output([project / "app"], text=True) == expected + "\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [[], ["-j", "2"], ["--coverage"]], ids=" ".join)
 def test_test_command_honours_no_optimize(project: Path, options: list[str]) -> None:
     assert "2 failed" in run_with_pass(REWRITE, project, "test", *options).stdout
@@ -93,6 +97,7 @@ def test_test_command_honours_no_optimize(project: Path, options: list[str]) -> 
     assert (done.returncode, done.stderr) == (0, "")
 
 
+@pytest.mark.slow
 def test_watch_keeps_passes_disabled_after_a_change(project: Path) -> None:
     command = meshc_with_pass(REWRITE, "test", "--watch", "--disable-pass", PLANTED)
     with forking.Popen(command, cwd=project, stdout=subprocess.PIPE, bufsize=0) as process:
@@ -112,6 +117,7 @@ def test_watch_keeps_passes_disabled_after_a_change(project: Path) -> None:
             process.kill()
 
 
+@pytest.mark.slow
 def test_emit_after_includes_the_named_pass_and_no_later_one(project: Path) -> None:
     def emitted(*options: str) -> str:
         done = meshc(project, "build", ".", "--emit", "python", *options)
@@ -133,6 +139,7 @@ def test_list_passes_prints_names_and_summaries_in_order(tmp_path: Path) -> None
     assert rows == [[each.name, each.summary] for each in PASSES]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "arguments",
     [
@@ -149,6 +156,7 @@ def test_unknown_pass_is_a_usage_error_that_lists_the_passes(project: Path, argu
     assert all(name in done.stderr for name in ALL_PASSES)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "message"),
     [
@@ -164,6 +172,7 @@ def test_contradictory_options_are_a_usage_error(project: Path, options: str, me
     assert message in done.stderr
 
 
+@pytest.mark.slow
 def test_help_does_not_import_the_optimizer() -> None:
     script = (
         "import sys\n"

@@ -69,6 +69,7 @@ def test_fmt_escapes_file_names(tmp_path: Path, capsys: pytest.CaptureFixture[st
         assert_harmless(output)
 
 
+@pytest.mark.slow
 def test_reports_of_tests_are_escaped(tmp_path: Path) -> None:
     (tmp_path / "mesh.toml").write_text('[package]\nname = "app"\nversion = "1.0.0"\n')
     # coverage.py rejects a file name with `[`.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.unit.cli.commands import output_of
 
 TEXT = """
@@ -65,6 +67,7 @@ def test_failing_property_reports_a_shrunk_counterexample(tmp_path: Path) -> Non
     assert "4 failed, 1 passed" in out
 
 
+@pytest.mark.slow
 def test_generated_values_depend_only_on_the_seed(tmp_path: Path) -> None:
     text = 'test("x") do\n  Test.property(fn -> println("${Test.any_int(0..1000)}") end)\nend\n'
     once = output_of(tmp_path, text)

@@ -49,6 +49,7 @@ def names(out: str) -> list[str]:
     return re.findall(r"[✓✗] (\w+)", out)
 
 
+@pytest.mark.slow
 def test_failed_option_reruns_only_the_failed_tests(project: Path, cache: dict[str, str]) -> None:
     assert names(meshc_test(project, env=cache).stdout) == ["alone", "first", "price"]
     # A test that is filtered out retains its previous result.
@@ -63,6 +64,7 @@ def test_failed_option_reruns_only_the_failed_tests(project: Path, cache: dict[s
     assert (result.returncode, result.stdout) == (0, "No tests failed in the last run.\n")
 
 
+@pytest.mark.slow
 def test_slowest_option_lists_tests_by_duration(project: Path, cache: dict[str, str]) -> None:
     out = meshc_test(project, "--slowest", env=cache).stdout
     rows = re.findall(r"^ +(\d+\.\d\d)s  (.+)$", out.partition("\nSlowest:\n")[2], re.MULTILINE)
@@ -71,6 +73,7 @@ def test_slowest_option_lists_tests_by_duration(project: Path, cache: dict[str, 
     assert list(seconds.values()) == sorted(seconds.values(), reverse=True)
 
 
+@pytest.mark.slow
 def test_watch_reruns_only_the_affected_tests(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "test", cache) as running:
         assert names(_read_until_idle(running)) == ["alone", "first", "price"]
@@ -89,6 +92,7 @@ def test_watch_reruns_only_the_affected_tests(project: Path, cache: dict[str, st
         assert "first" in names(_read_until_idle(running))
 
 
+@pytest.mark.slow
 def test_watch_detects_changes_in_path_dependencies(project: Path, cache: dict[str, str]) -> None:
     package = '[package]\nname = "{}"\nversion = "1"\n'
     depends = '[dependencies]\nmoney = { path = "../money" }\n'
@@ -104,6 +108,7 @@ def test_watch_detects_changes_in_path_dependencies(project: Path, cache: dict[s
         assert names(out) == ["euro"]
 
 
+@pytest.mark.slow
 def test_check_watch_rechecks_after_each_change(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "check", cache, ".") as running:
         assert (

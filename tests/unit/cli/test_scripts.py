@@ -79,6 +79,7 @@ def test_only_the_first_run_creates_the_environment(project: Path) -> None:
     assert take_calls(project) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", ["pyproject.toml", "scripts/constraints.txt"])
 def test_changed_dependencies_update_the_environment_in_place(project: Path, file: str) -> None:
     run(project)
@@ -93,6 +94,7 @@ def last_installation(project: Path) -> str:
     return (project.parent / "log").read_text().splitlines()[-1]
 
 
+@pytest.mark.slow
 def test_pip_installs_and_builds_with_the_constraints(project: Path) -> None:
     run(project, "stress", script="check")
     command = last_installation(project)
@@ -100,6 +102,7 @@ def test_pip_installs_and_builds_with_the_constraints(project: Path) -> None:
     assert command.endswith("--editable . [scripts/constraints.txt scripts/constraints.txt] test")
 
 
+@pytest.mark.slow
 def test_uv_installs_and_builds_with_the_constraints(project: Path) -> None:
     run(project)
     (project / "pyproject.toml").write_text("two")
@@ -114,6 +117,7 @@ def test_uv_installs_and_builds_with_the_constraints(project: Path) -> None:
     assert " --build-constraint scripts/constraints.txt" in command
 
 
+@pytest.mark.slow
 def test_adding_a_group_does_not_reinstall_the_package(project: Path) -> None:
     run(project)
     run(project, "stress", script="check")
@@ -121,6 +125,7 @@ def test_adding_a_group_does_not_reinstall_the_package(project: Path) -> None:
     assert "--editable" not in last_installation(project)
 
 
+@pytest.mark.slow
 def test_an_update_invalidates_the_groups_that_it_leaves_out(project: Path) -> None:
     run(project, "stress", script="check")
     (project / "pyproject.toml").write_text("two")
@@ -128,6 +133,7 @@ def test_an_update_invalidates_the_groups_that_it_leaves_out(project: Path) -> N
     assert not (project / ".venv" / ".mesh-test").exists()
 
 
+@pytest.mark.slow
 def test_an_incomplete_environment_is_recreated(project: Path) -> None:
     run(project)
     take_calls(project)
@@ -138,6 +144,7 @@ def test_an_incomplete_environment_is_recreated(project: Path) -> None:
     assert not (project / ".venv" / "rubbish").exists()
 
 
+@pytest.mark.slow
 def test_a_moved_project_gets_a_new_environment(project: Path) -> None:
     run(project)
     take_calls(project)
@@ -147,6 +154,7 @@ def test_a_moved_project_gets_a_new_environment(project: Path) -> None:
     assert take_calls(moved) == ["venv", "pip"]
 
 
+@pytest.mark.slow
 def test_a_failed_installation_is_reported_and_cleaned_up(project: Path) -> None:
     (project / "fail").write_text("")
     output, errors, status = run(project)
@@ -157,6 +165,7 @@ def test_a_failed_installation_is_reported_and_cleaned_up(project: Path) -> None
     assert run(project, "now")[0] == "ran now\n"
 
 
+@pytest.mark.slow
 def test_a_benchmark_runs_even_if_its_optional_packages_fail_to_install(project: Path) -> None:
     run(project)
     take_calls(project)
@@ -187,6 +196,7 @@ def test_check_script_installs_the_test_group(project: Path) -> None:
     assert (project / ".venv" / ".mesh-test").exists()
 
 
+@pytest.mark.slow
 def test_concurrent_first_runs_create_one_environment(project: Path) -> None:
     runs = [start(project, str(n)) for n in range(4)]
     for n, running in enumerate(runs):
@@ -220,6 +230,7 @@ def test_the_lock_has_one_owner_at_a_time(project: Path, release: str) -> None:
     assert done.stdout.count("entered") == 6 * 4, done.stderr
 
 
+@pytest.mark.slow
 def test_the_lock_of_a_dead_process_is_ignored(project: Path) -> None:
     dead = subprocess.Popen(["true"])
     dead.wait()
@@ -228,6 +239,7 @@ def test_the_lock_of_a_dead_process_is_ignored(project: Path) -> None:
     assert not list(project.glob(".venv.lock*"))
 
 
+@pytest.mark.slow
 def test_a_run_waits_for_the_owner_of_the_lock(project: Path) -> None:
     claim = project / f".venv.lock.{os.getpid()}"
     claim.touch()
@@ -239,6 +251,7 @@ def test_a_run_waits_for_the_owner_of_the_lock(project: Path) -> None:
     assert running.communicate(timeout=60)[0] == "ran on\n"
 
 
+@pytest.mark.slow
 def test_setup_does_not_start_python_in_the_current_directory(
     project: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -251,6 +264,7 @@ def test_setup_does_not_start_python_in_the_current_directory(
     assert set((project.parent / "directories").read_text().splitlines()) == {str(project)}
 
 
+@pytest.mark.slow
 def test_missing_or_outdated_python_is_an_error(project: Path) -> None:
     python = project.parent / "python3"
     python.write_text("#!/bin/sh\nexit 1\n")
@@ -276,6 +290,7 @@ def _tools(project: Path) -> Path:
     return tools
 
 
+@pytest.mark.slow
 def test_a_link_to_the_script_works(project: Path) -> None:
     link = project.parent / "mesh"
     link.symlink_to(project / "scripts" / "meshc")

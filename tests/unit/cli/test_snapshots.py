@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.unit.cli.commands import meshc_test, output_of
 
 TEXT = """
@@ -48,6 +50,7 @@ SNAPSHOT = """= items
 """
 
 
+@pytest.mark.slow
 def test_update_saves_snapshots_and_a_mismatch_shows_a_diff(tmp_path: Path) -> None:
     saved = tmp_path / "x.test.snap"
     out = output_of(tmp_path, TEXT)
@@ -73,6 +76,7 @@ def test_update_saves_snapshots_and_a_mismatch_shows_a_diff(tmp_path: Path) -> N
     assert saved.read_text() == SNAPSHOT
 
 
+@pytest.mark.slow
 def test_snapshot_fails_when_only_the_content_of_a_value_changes(tmp_path: Path) -> None:
     changes = [
         ('String.to_bytes("abc")', 'String.to_bytes("xyz")'),
@@ -95,6 +99,7 @@ def test_snapshot_fails_when_only_the_content_of_a_value_changes(tmp_path: Path)
     assert out.count("the snapshot is of a String, or was recorded by Mesh 0.2.0") == 1
 
 
+@pytest.mark.slow
 def test_filtered_update_preserves_the_other_snapshots(tmp_path: Path) -> None:
     output_of(tmp_path, TEXT, "--update")
     output_of(tmp_path, TEXT.replace("Some(1)", "Some(2)"), "--update", "-k", "other")
@@ -131,6 +136,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_snapshot_names_are_unique_and_independent_of_test_order(tmp_path: Path) -> None:
     output_of(tmp_path, NAMES, "--update")
     saved = (tmp_path / "x.test.snap").read_text()
@@ -143,6 +149,7 @@ def test_snapshot_names_are_unique_and_independent_of_test_order(tmp_path: Path)
     assert output_of(tmp_path, NAMES.replace("b1", "a1"), "-k", "x").endswith("status 0\n")
 
 
+@pytest.mark.slow
 def test_update_removes_a_snapshot_file_that_becomes_empty(tmp_path: Path) -> None:
     saved = tmp_path / "x.test.snap"
     for without in ('test("plain") do\nend\n', "fn main() = ()\n"):
@@ -155,6 +162,7 @@ def test_update_removes_a_snapshot_file_that_becomes_empty(tmp_path: Path) -> No
         assert not saved.exists()
 
 
+@pytest.mark.slow
 def test_update_removes_the_snapshots_of_a_deleted_test_file(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     (tmp_path / "deep").mkdir()
@@ -175,6 +183,7 @@ def test_update_removes_the_snapshots_of_a_deleted_test_file(tmp_path: Path) -> 
     assert [path.name for path in tmp_path.rglob("*.snap")] == ["other.snap"]
 
 
+@pytest.mark.slow
 def test_unreadable_snapshot_file_fails_the_tests(tmp_path: Path) -> None:
     (tmp_path / "x.test.snap").mkdir()
     out = output_of(tmp_path, TEXT)

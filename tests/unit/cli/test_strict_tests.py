@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.unit.cli.commands import output_of
 
 TEXT = """
@@ -32,6 +34,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_strict_fails_tests_that_leak_messages_or_processes(tmp_path: Path) -> None:
     assert output_of(tmp_path, TEXT).endswith("status 0\n")
     out = output_of(tmp_path, TEXT, "--strict")

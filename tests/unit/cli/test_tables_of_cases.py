@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.unit.cli.commands import output_of
 
 TEXT = """
@@ -58,5 +60,6 @@ def test_each_case_runs_as_a_separate_test(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.slow
 def test_case_can_be_selected_by_name(tmp_path: Path) -> None:
     assert "1 passed in 0.00s (1 test)" in output_of(tmp_path, TEXT, "-k", "size of 1")

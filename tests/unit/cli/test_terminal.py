@@ -62,6 +62,7 @@ def test_diagnostics_are_coloured_on_a_terminal(program: Path) -> None:
     assert text.endswith(f"{HINT}\nerror: Compilation failed due to errors above.\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "environment"),
     [
@@ -78,11 +79,13 @@ def test_option_or_environment_variable_disables_colour(
     assert "[E0004] Error: undefined variable: totl" in text and HINT in text
 
 
+@pytest.mark.slow
 def test_json_output_on_a_terminal_contains_only_objects(program: Path) -> None:
     text = on_terminal(program, "--json")
     assert [line[0] + line[-1] for line in text.splitlines()] == ["{}", "{}"]
 
 
+@pytest.mark.slow
 def test_piped_output_has_no_explain_hint_or_colour(program: Path) -> None:
     done = forking.run(
         [sys.executable, "-m", "meshc", "check", str(program)],

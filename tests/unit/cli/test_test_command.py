@@ -55,6 +55,7 @@ def test_passing_file_lists_its_tests_and_exits_with_status_0(project: Path) -> 
     )
 
 
+@pytest.mark.slow
 def test_failed_assertions_report_location_and_values_and_the_test_continues(project: Path) -> None:
     text = """
 test("sums") do
@@ -99,6 +100,7 @@ def test_each_file_reports_its_own_duration(project: Path) -> None:
     assert first + second <= total + 0.02
 
 
+@pytest.mark.slow
 def test_failures_show_the_payload_of_variants(project: Path) -> None:
     text = """
 type Shape do
@@ -116,6 +118,7 @@ end
     assert "in the mailbox: Circle(3)\n" in out
 
 
+@pytest.mark.slow
 def test_assert_raises_passes_on_a_panic_and_on_a_failed_assertion(project: Path) -> None:
     text = """
 test("raises") do
@@ -128,6 +131,7 @@ end
     assert "1 passed in 0.00s (1 test)\nstatus 0\n" in output_of(project, text)
 
 
+@pytest.mark.slow
 def test_returning_err_fails_the_test(project: Path) -> None:
     text = """
 fn number(text :: String) -> Int!String = Err("no number: ${text}")
@@ -143,6 +147,7 @@ end
     assert "1 failed, 1 passed in 0.00s\n" in output
 
 
+@pytest.mark.slow
 def test_returning_none_early_fails_the_test(project: Path) -> None:
     text = """
 test("early") do
@@ -180,6 +185,7 @@ end
     assert "2 failed, 3 passed in 0.00s\n" in output
 
 
+@pytest.mark.slow
 def test_a_panic_fails_its_test_only_and_teardown_runs(project: Path) -> None:
     text = """
 describe("outer") do
@@ -258,6 +264,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_teardown_sees_the_variables_that_the_test_has_bound(project: Path) -> None:
     out = output_of(project, TEARDOWN_WITH_VARIABLES, "-k", "all bound")
     assert "body 3\nboth: 1, 2\nfirst: 1\nalways: setup\n  ✓" in out
@@ -274,6 +281,7 @@ def test_teardown_sees_the_variables_that_the_test_has_bound(project: Path) -> N
     assert out.startswith("x.test.mpl\nboth: 1, 2\nfirst: 1\nalways: body\n  ✓")
 
 
+@pytest.mark.slow
 def test_failing_teardown_runs_once(project: Path) -> None:
     text = """
 describe("once") do
@@ -292,6 +300,7 @@ end
     )
 
 
+@pytest.mark.slow
 def test_teardown_cannot_use_a_variable_that_only_some_tests_bind(project: Path) -> None:
     text = """
 describe("some") do
@@ -310,6 +319,7 @@ end
     assert "[E0004] Error: undefined variable: n" in out
 
 
+@pytest.mark.slow
 def test_an_exit_signal_fails_the_test_and_teardown_runs(project: Path) -> None:
     text = """
 actor bomb() do
@@ -332,6 +342,7 @@ end
     assert "the test received the exit signal boom" in out
 
 
+@pytest.mark.slow
 def test_an_exit_fails_its_test_only_and_teardown_runs(project: Path) -> None:
     text = """
 fn leave(status :: Int) = exit(status)
@@ -361,6 +372,7 @@ end
     assert "not reached" not in out
 
 
+@pytest.mark.slow
 def test_a_test_receives_messages_that_it_sent_to_itself(project: Path) -> None:
     """`assert_receive` works with both the default and an explicit timeout."""
     text = """
@@ -376,6 +388,7 @@ end
     assert "2 passed" in output_of(project, text)
 
 
+@pytest.mark.slow
 def test_assert_receive_removes_only_the_first_matching_message(project: Path) -> None:
     text = """
 fn limit() do
@@ -407,6 +420,7 @@ end
     )
 
 
+@pytest.mark.slow
 def test_leftover_processes_are_killed_after_each_test(project: Path) -> None:
     text = """
 actor idler() do
@@ -425,6 +439,7 @@ end
     assert "2 passed" in output_of(project, text)
 
 
+@pytest.mark.slow
 def test_mock_actor_runs_until_stopped_and_its_panic_fails_the_test(project: Path) -> None:
     text = """
 test("echo") do
@@ -456,6 +471,7 @@ end
     assert "x.test.mpl:17: panic: mock got 1\n" in out
 
 
+@pytest.mark.slow
 def test_nested_groups_interpolated_labels_and_optional_parentheses_work(project: Path) -> None:
     text = """
 describe "a ${1 + 1}" do
@@ -480,6 +496,7 @@ end
     )
 
 
+@pytest.mark.slow
 def test_contextual_test_keywords_can_be_identifiers(project: Path) -> None:
     text = """
 fn test(n) = n + 1
@@ -507,6 +524,7 @@ end
     assert result.stdout == "own true\n"
 
 
+@pytest.mark.slow
 def test_user_function_can_shadow_assert(project: Path) -> None:
     text = """
 fn assert(n) do
@@ -519,6 +537,7 @@ end
     assert "own 3\n  ✓ calls it\n" in output_of(project, text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("call", ["assert(true)", "assert_eq(1, 1)", "assert_raises(fn -> 1 end)"])
 def test_assertions_are_unknown_outside_test_files(project: Path, call: str) -> None:
     (project / "ledger.mpl").write_text(f"pub fn total(xs) do\n  {call}\nend\n")
@@ -527,6 +546,7 @@ def test_assertions_are_unknown_outside_test_files(project: Path, call: str) -> 
     assert f"undefined variable: {call.partition('(')[0]}" in out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "code", "message"),
     [
@@ -550,12 +570,14 @@ def test_invalid_test_file_is_reported_as_a_compile_error(
     assert "1 failed, 0 passed in 0.00s (0 tests)\nstatus 1\n" in out
 
 
+@pytest.mark.slow
 def test_a_file_without_tests_runs_its_main(project: Path) -> None:
     assert "1 passed in 0.00s (0 tests)\nstatus 0\n" in output_of(project, "fn main() do\nend\n")
     text = 'fn main() do\n  panic("no")\nend\n'
     assert "1 failed, 0 passed in 0.00s (0 tests)\nstatus 1\n" in output_of(project, text)
 
 
+@pytest.mark.slow
 def test_file_that_exits_before_running_all_tests_fails(project: Path) -> None:
     text = 'fn zero() = 0\ntest("a") do\nend\ntest("${1 / zero()}") do\nend\n'
     out = output_of(project, text)
@@ -563,6 +585,7 @@ def test_file_that_exits_before_running_all_tests_fails(project: Path) -> None:
     assert "1 failed, 0 passed in 0.00s (1 test)\nstatus 1\nMesh panic at x.test.mpl:4:" in out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "start",
     ['@python("leaving.one") fn one() -> Int', "fn leave() -> Int = exit(0)\nlet status = leave()"],
@@ -576,6 +599,7 @@ def test_file_that_exits_with_status_0_before_its_first_test_fails(
     assert "1 failed, 0 passed in 0.00s (0 tests)\nstatus 1\n" in out
 
 
+@pytest.mark.slow
 def test_files_are_discovered_filtered_and_summarized(project: Path) -> None:
     (project / "a.test.mpl").write_text('test("a") do\n  assert(false)\nend\n')
     for hidden in (".hidden", "target"):
@@ -604,12 +628,14 @@ def test_files_are_discovered_filtered_and_summarized(project: Path) -> None:
     assert _without_times(result.stdout).endswith("\n2 passed in 0.00s (1 test)\n")
 
 
+@pytest.mark.slow
 def test_timeout_fails_only_the_blocked_test(project: Path) -> None:
     text = 'test("waits") do\n  receive do\n    :never -> ()\n  end\nend\ntest("next") do\nend\n'
     out = output_of(project, text, "--timeout", "20")
     assert "  ✗ waits\n    timed out after 20ms\n  ✓ next\n" in out
 
 
+@pytest.mark.slow
 def test_project_without_tests_or_an_entry_file_passes(tmp_path: Path) -> None:
     (tmp_path / "mesh.toml").write_text('[package]\nname = "lib"\nversion = "1.0.0"\n')
     result = meshc_test(tmp_path)
@@ -619,6 +645,7 @@ def test_project_without_tests_or_an_entry_file_passes(tmp_path: Path) -> None:
     assert meshc_test(tmp_path).returncode == 0
 
 
+@pytest.mark.slow
 def test_invalid_targets_and_options_are_errors(tmp_path: Path) -> None:
     (tmp_path / "x").mkdir()
     for arguments, message in [
@@ -632,6 +659,7 @@ def test_invalid_targets_and_options_are_errors(tmp_path: Path) -> None:
     assert meshc_test(tmp_path, "--html", "pages").returncode == 2
 
 
+@pytest.mark.slow
 def test_broken_pipe_is_not_an_error(project: Path) -> None:
     (project / "x.test.mpl").write_text(BOOKKEEPING)
     reading, writing = os.pipe()
@@ -649,6 +677,7 @@ def test_broken_pipe_is_not_an_error(project: Path) -> None:
     assert (done.stderr, done.returncode) == ("", 0)
 
 
+@pytest.mark.slow
 def test_piped_output_is_coloured_only_when_forced(project: Path) -> None:
     (project / "x.test.mpl").write_text(BOOKKEEPING)
     plain = meshc_test(project).stdout
@@ -668,6 +697,7 @@ def _order(out: str) -> str:
     return "".join(re.findall(r"✓ (\w)", out))
 
 
+@pytest.mark.slow
 def test_shuffle_seed_determines_the_order_of_tests(project: Path) -> None:
     plain = output_of(project, LETTERS)
     assert _order(plain) == "abcdefgh"
@@ -679,6 +709,7 @@ def test_shuffle_seed_determines_the_order_of_tests(project: Path) -> None:
     assert "8 passed in" in first and first.endswith("status 0\n")
 
 
+@pytest.mark.slow
 def test_shuffle_also_reorders_files(project: Path) -> None:
     for name in "abcdefgh":
         (project / f"{name}.test.mpl").write_text('test("t") do\nend\n')
@@ -705,6 +736,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_files_run_in_parallel_and_are_reported_in_order(project: Path) -> None:
     for ours, theirs in (("a", "b"), ("b", "a")):
         text = RENDEZVOUS.replace("OURS", f"{ours}.txt").replace("THEIRS", f"{theirs}.txt")
@@ -724,6 +756,7 @@ def test_files_run_in_parallel_and_are_reported_in_order(project: Path) -> None:
     assert result.returncode == 1
 
 
+@pytest.mark.slow
 def test_parallel_run_interleaves_stdout_and_stderr_like_a_serial_run(project: Path) -> None:
     """The order matters when both streams have the same destination, such as a terminal."""
     (project / "a.test.mpl").write_text("nonsense\n")
@@ -746,6 +779,7 @@ def test_parallel_run_interleaves_stdout_and_stderr_like_a_serial_run(project: P
     assert "from b\n  ✓ b\n" in rest
 
 
+@pytest.mark.slow
 def test_fail_fast_starts_no_more_files(project: Path) -> None:
     (project / "a.test.mpl").write_text('test("a") do\n  panic("no")\nend\n')
     for name in "bcdefgh":
@@ -757,6 +791,7 @@ def test_fail_fast_starts_no_more_files(project: Path) -> None:
     assert "h.test.mpl" not in out
 
 
+@pytest.mark.slow
 def test_junit_report_lists_passes_failures_and_errors(project: Path) -> None:
     (project / "a.test.mpl").write_text(
         'test("good") do\nend\n'
@@ -801,12 +836,14 @@ def test_junit_report_lists_passes_failures_and_errors(project: Path) -> None:
         )
 
 
+@pytest.mark.slow
 def test_junit_report_is_written_when_there_are_no_tests(project: Path) -> None:
     """CI services treat a missing report as a failure."""
     assert meshc_test(project, "--junit", "report.xml").returncode == 0
     assert ElementTree.parse(project / "report.xml").getroot().get("tests") == "0"
 
 
+@pytest.mark.slow
 def test_unwritable_junit_report_is_an_error(project: Path) -> None:
     (project / "a.test.mpl").write_text('test("good") do\nend\n')
     result = meshc_test(project, "--junit", "nowhere/report.xml")
@@ -823,6 +860,7 @@ def test_invalid_job_count_or_seed_is_a_usage_error(project: Path, arguments: li
     assert "usage: meshc test" in result.stderr
 
 
+@pytest.mark.slow
 def test_setup_and_test_bodies_may_contain_definitions(project: Path) -> None:
     text = """
 describe("all") do

@@ -6,6 +6,8 @@ import json
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests.unit.cli.commands import meshc_test
 
 PASSES = """
@@ -36,6 +38,7 @@ def events(directory: Path, *arguments: str, status: int = 0) -> list[dict[str, 
     return found
 
 
+@pytest.mark.slow
 def test_events_report_passes_failures_and_compile_errors_in_file_order(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     (tmp_path / "a.test.mpl").write_text(PASSES)
@@ -89,12 +92,14 @@ def test_a_timeout_is_reported_as_a_failure(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_output_outside_tests_is_part_of_the_file_event(tmp_path: Path) -> None:
     (tmp_path / "a.test.mpl").write_text('fn main() = println("alone")\n')
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     assert events(tmp_path)[1] == {"action": "pass", "file": "a.test.mpl", "output": "alone\n"}
 
 
+@pytest.mark.slow
 def test_list_option_emits_an_event_for_each_test(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = ()\n")
     assert events(tmp_path) == []
@@ -104,6 +109,7 @@ def test_list_option_emits_an_event_for_each_test(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_invalid_target_or_option_is_an_error_without_events(tmp_path: Path) -> None:
     done = meshc_test(tmp_path, "--json", "nowhere")
     assert (done.returncode, done.stdout) == (1, "")

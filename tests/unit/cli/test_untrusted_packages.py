@@ -98,6 +98,7 @@ def test_the_configuration_of_an_installed_repository_is_ignored(
     assert not (app / "trap-ran").exists()
 
 
+@pytest.mark.slow
 def test_git_is_not_found_through_a_relative_path_entry(
     app: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -108,6 +109,7 @@ def test_git_is_not_found_through_a_relative_path_entry(
     assert not (app / "trap-ran").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dependency", "message"),
     [
@@ -126,6 +128,7 @@ def test_a_git_dependency_cannot_name_a_command(
     assert not (app / "trap-ran").exists()
 
 
+@pytest.mark.slow
 def test_a_link_in_a_repository_cannot_leave_the_package(app: Path, origin: Path, run: Run) -> None:
     (origin / "leak.mpl").symlink_to("../../../main.mpl")
     commit(origin, AREA)
@@ -155,6 +158,7 @@ def test_a_fetched_package_cannot_name_other_directories(
         resolve(str(app), lambda wish: wish.local_directory() if wish.fetched else str(fetched))
 
 
+@pytest.mark.slow
 def test_a_commit_that_is_too_large_is_rejected(
     origin: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -165,6 +169,7 @@ def test_a_commit_that_is_too_large_is_rejected(
     assert not list(Path(".mesh").iterdir())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("revision", ['rev = "GOOD"', 'tag = "v1"', 'branch = "main"', ""])
 def test_the_lock_file_cannot_select_a_commit_that_the_manifest_excludes(
     revision: str, app: Path, origin: Path, run: Run
@@ -283,11 +288,13 @@ def run_with_fake_pip(app: Path, run: Run, script: str) -> str:
         return run("deps")
 
 
+@pytest.mark.slow
 def test_pip_does_not_start_in_the_project(app: Path, run: Run) -> None:
     output = run_with_fake_pip(app, run, 'echo "$* in $(pwd)"')
     assert " -- own @ https://example.com/own.zip in /\n" in output
 
 
+@pytest.mark.slow
 def test_output_of_pip_is_escaped_and_redacted(app: Path, run: Run) -> None:
     script = r"printf 'Processing /\033[2J\n'; printf 'https://a/b?token=secret' >&2"
     output = run_with_fake_pip(app, run, script)
@@ -301,6 +308,7 @@ def test_prompt_of_pip_is_shown_before_its_line_ends() -> None:
         assert next(_lines(output)) == b"User for example.org: "
 
 
+@pytest.mark.slow
 def test_every_line_of_a_git_error_is_shown(app: Path, run: Run) -> None:
     (app.parent / "shapes").mkdir()
     project(app, f'shapes = {{ git = "file://{app.parent}/shapes" }}')
@@ -385,6 +393,7 @@ def test_errors_hide_credentials(command: str, line: str, app: Path, run: Run) -
     assert "hunter2" not in run(*command.split(), status=1)
 
 
+@pytest.mark.slow
 def test_git_credentials_are_not_stored(
     app: Path, origin: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -26,12 +26,14 @@ def verify(project: Path, *arguments: str, **environment: str) -> tuple[int, str
     return done.returncode, re.sub(r"\d+\.\d\ds", "0.00s", done.stdout), done.stderr
 
 
+@pytest.mark.slow
 def test_valid_project_passes(project: Path) -> None:
     expected = "a.test.mpl\n  ✓ price\n\n1 passed in 0.00s\n\n1 passed in 0.00s (1 test)\n"
     assert verify(project) == (0, expected, "")
     assert verify(project, GITHUB_ACTIONS="true") == (0, expected, "")
 
 
+@pytest.mark.slow
 def test_failure_of_any_step_fails_the_command(project: Path) -> None:
     (project / "prices.mpl").write_text("pub fn price()=3\n")
     status, out, err = verify(project)
@@ -48,6 +50,7 @@ def test_failure_of_any_step_fails_the_command(project: Path) -> None:
     assert err.endswith("The tests have not been run.\n")
 
 
+@pytest.mark.slow
 def test_failures_are_annotated_in_github_actions(project: Path) -> None:
     """Paths are relative to the repository root, which is the project's parent here."""
     inside = {"GITHUB_ACTIONS": "true", "GITHUB_WORKSPACE": str(project.parent)}
@@ -70,12 +73,14 @@ def test_an_error_in_a_test_file_is_annotated(project: Path) -> None:
     assert err.count("::error file=") == 1
 
 
+@pytest.mark.slow
 def test_package_without_an_entry_file_passes(project: Path) -> None:
     (project / "main.mpl").unlink()
     (project / "mesh.toml").write_text('[package]\nname = "prices"\nversion = "1"\n')
     assert verify(project)[0] == 0
 
 
+@pytest.mark.slow
 def test_path_that_is_not_a_directory_is_an_error(project: Path) -> None:
     assert verify(project, "main.mpl") == (1, "", "error: 'main.mpl' is not a directory\n")
     assert verify(project, "nowhere") == (1, "", "error: 'nowhere' is not a directory\n")

@@ -15,6 +15,8 @@ from tests.support import forking
 from tests.support.free_ports import free_ports
 from tests.support.terminal import Terminal
 
+pytestmark = pytest.mark.slow
+
 SHARE = """\
 fn share(cents, people) do
   let whole = cents
@@ -123,7 +125,6 @@ def test_other_processes_run_while_one_is_stopped_in_pdb(program: Path) -> None:
             running.kill()
 
 
-@pytest.mark.slow
 def test_pdb_on_a_terminal_completes_names_while_other_processes_run(program: Path) -> None:
     program.write_text(TICKS_ON_REQUEST)
     command = [sys.executable, "-m", "meshc", "run", program.name]
@@ -142,7 +143,6 @@ def test_pdb_on_a_terminal_completes_names_while_other_processes_run(program: Pa
         terminal.close()
 
 
-@pytest.mark.slow
 def test_interrupt_at_the_prompt_exits_and_restores_the_terminal(program: Path) -> None:
     program.write_text(OTHERS)
     line = f"{sys.executable} -m meshc run {program.name}; stty -a | grep -o ' -\\?icanon'"
@@ -157,7 +157,6 @@ def test_interrupt_at_the_prompt_exits_and_restores_the_terminal(program: Path) 
         terminal.close()
 
 
-@pytest.mark.slow
 def test_two_actors_stop_one_after_the_other(program: Path) -> None:
     program.write_text(
         'actor one(n :: Int) do\n  Debug.break()\n  println("${n}")\nend\n\n'
@@ -177,7 +176,6 @@ def test_pdb_sets_breakpoints_by_mesh_file_and_line(program: Path) -> None:
 
 
 @pytest.mark.skipif(sys.version_info >= (3, 13), reason="pdb accepts only Python files")
-@pytest.mark.slow
 def test_standard_pdb_sets_breakpoints_in_a_built_program(tmp_path: Path) -> None:
     project = tmp_path / "app"
     project.mkdir()
@@ -255,7 +253,6 @@ class Client:
         return found
 
 
-@pytest.mark.slow
 def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]
@@ -290,7 +287,6 @@ def test_dap_client_stops_at_a_breakpoint_and_evaluates_variables(program: Path)
             running.kill()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("own_code", [True, False])
 def test_other_processes_run_while_one_is_stopped_by_a_dap_client(
     program: Path, own_code: bool

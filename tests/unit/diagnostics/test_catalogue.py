@@ -111,6 +111,7 @@ def meshc_explain(*arguments: str, **environment: str) -> subprocess.CompletedPr
     )
 
 
+@pytest.mark.slow
 def test_explain_prints_a_page() -> None:
     done = meshc_explain("e0013")
     assert (done.returncode, done.stderr) == (0, "")
@@ -129,6 +130,7 @@ def test_explain_without_arguments_lists_all_codes() -> None:
     assert len(done.stdout.splitlines()) == len(catalogue.codes())
 
 
+@pytest.mark.slow
 def test_explain_rejects_an_unknown_code() -> None:
     done = meshc_explain("E0099")
     assert (done.returncode, done.stdout) == (1, "")

@@ -73,6 +73,7 @@ def value(me: Process, sql: str, source: Any = DATABASE) -> Steps:
     return result._0 if isinstance(result, Err) else result._0[0].values()[0]
 
 
+@pytest.mark.slow
 @each_store
 def test_query_sees_each_returned_call_and_a_transaction_reads_one_snapshot(store: str) -> None:
     add = define_counter()
@@ -179,6 +180,7 @@ def test_kind_of_a_statement(sql: str, dialect: Any, kind: Kind) -> None:
     assert kind_of(sql, dialect) is kind
 
 
+@pytest.mark.slow
 @each_store
 def test_calls_commit_during_an_endless_query(store: str) -> None:
     add = define_counter()
@@ -241,6 +243,7 @@ def test_each_test_has_its_own_database(monkeypatch: pytest.MonkeyPatch) -> None
     assert result_of(main) == ("1", "0")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
 def test_program_without_types_neither_creates_nor_joins_a_store(store: str) -> None:
     error = result_of(lambda me: value(me, COUNT))
@@ -265,6 +268,7 @@ def writer() -> sqlite3.Connection:
     return connection
 
 
+@pytest.mark.slow
 def test_reader_that_has_lost_its_file_locks_sees_later_commits(store: str) -> None:
     def write() -> None:
         script = "PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS notes (line); "
@@ -368,6 +372,7 @@ def define_counter_with_view(digest: str, panics: bool = False) -> Any:
     return add, counter.call("report", report, "() -> String", suspends=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["sqlite", *EXTERNAL], indirect=True)
 def test_query_waits_for_a_new_or_changed_view(store: str, monkeypatch: pytest.MonkeyPatch) -> None:
     add = define_counter()
@@ -392,6 +397,7 @@ def test_query_waits_for_a_new_or_changed_view(store: str, monkeypatch: pytest.M
     assert result_of(main) == (True, None)
 
 
+@pytest.mark.slow
 def test_query_after_a_reload_does_not_see_the_rows_of_the_previous_view(store: str) -> None:
     add, _ = define_counter_with_view("first")
 
@@ -405,6 +411,7 @@ def test_query_after_a_reload_does_not_see_the_rows_of_the_previous_view(store: 
     assert result_of(main) == ("1", "1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
 def test_query_of_a_view_that_stays_incomplete_reports_the_progress(
     store: str, monkeypatch: pytest.MonkeyPatch
@@ -439,6 +446,7 @@ def test_query_of_a_view_that_stays_incomplete_reports_the_progress(
     assert "filled. No running program has this view. An entity has failed: no row for 1" in error
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["sqlite", EXTERNAL[0]], indirect=True)
 def test_first_query_of_a_removed_view_says_that_the_build_lacks_it(
     store: str, monkeypatch: pytest.MonkeyPatch

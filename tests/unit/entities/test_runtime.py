@@ -10,6 +10,8 @@ import pytest
 from tests.support import forking
 from tests.support.project_files import write_files
 
+pytestmark = pytest.mark.slow
+
 COUNTER = """
 fn nested_cast(key :: String) = Counter.add(key, 1)
 
@@ -234,7 +236,6 @@ end
     assert run(tmp_path, source) == (0, "counted 5\nservice cold\nactor colder\n", "")
 
 
-@pytest.mark.slow
 def test_entities_work_before_during_and_after_the_life_of_a_node(tmp_path: Path) -> None:
     source = """
 fn main() do
@@ -249,7 +250,6 @@ end
     assert run(tmp_path, source) == (0, "3\n", "")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("body", ["Timer.sleep(100000)", 'Node.start("a@127.0.0.1:0", "cookie")'])
 def test_program_that_calls_no_entity_fires_timers(tmp_path: Path, body: str) -> None:
     # The first program's handler panics, so the timer stays in the store even if it is due there.
@@ -258,7 +258,6 @@ def test_program_that_calls_no_entity_fires_timers(tmp_path: Path, body: str) ->
     assert output.startswith("timer fired\n")
 
 
-@pytest.mark.slow
 def test_functions_for_tests_and_invalid_settings_fail_clearly(tmp_path: Path) -> None:
     status, _, errors = run(tmp_path, "fn main() = Entity.advance(1)")
     assert (status, "`Entity.advance` can be used only in a test" in errors) == (1, True)
@@ -283,7 +282,6 @@ end
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("early", ["Timer.sleep(1400)", "(Alarm.set(), Timer.sleep(600))"])
 def test_due_timer_waits_for_the_top_level_lets(tmp_path: Path, early: str) -> None:
     # The first build's handler panics, so the timer stays in the store even if it is due there.

@@ -45,6 +45,7 @@ def check(source: Source, style: Style) -> bool:
     return True
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shard", sampled(range(SHARDS), SHARDS))
 def test_invariants_hold_for_repository_programs(shard: int) -> None:
     parsed = [
@@ -71,12 +72,14 @@ def test_result_does_not_depend_on_earlier_line_wrapping() -> None:
             assert format_source(Source(source.path, narrow)) == format_source(source)
 
 
+@pytest.mark.slow
 def test_invariants_hold_for_random_programs() -> None:
     for seed in range(examples(30)):
         text, _ = random_program(seed, waits=False)
         assert check(Source("random.mpl", text), STYLES[seed % len(STYLES)])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sampled(range(8), 8))
 def test_invariants_hold_with_comments_at_random_positions(seed: int) -> None:
     rng = random.Random(seed)

@@ -50,6 +50,7 @@ def test_applying_the_edits_produces_the_formatted_source(lines: list[str]) -> N
         assert applied(text, found) == format_source(Source("a.mpl", text))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", sampled(range(0, 60, 20), 3))
 def test_edits_for_repository_programs_are_correct_and_small(first: int) -> None:
     style = Style(60)

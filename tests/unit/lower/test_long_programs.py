@@ -24,6 +24,7 @@ def _main(body: str) -> str:
     return f'fn inc(n) = n + 1\nfn main() do\n  let x = 1\n  let s = "a"\n  {body}\nend\n'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     sampled(
@@ -69,6 +70,7 @@ def test_long_case_selects_the_matching_arm(tmp_path: Path) -> None:
     assert found == ["v0", "v149", "v150", "v151", "v699", "none"]
 
 
+@pytest.mark.slow
 def test_long_case_tries_the_guard_for_each_alternative(tmp_path: Path) -> None:
     arms = "".join(f"    (a, _) when a == {i} -> {i}\n" for i in range(200))
     arms += "    (a, b) | (b, a) when a > b -> a * 10 + b\n    (a, b) -> a - b\n"

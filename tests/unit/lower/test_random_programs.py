@@ -15,6 +15,8 @@ from tests.fuzz.generators.random_programs import random_program
 from tests.fuzz.programs import mixed_program
 from tests.support.tiers import sampled
 
+pytestmark = pytest.mark.slow
+
 SEEDS = range(100)
 
 
@@ -24,7 +26,6 @@ def test_random_programs_match_the_model(first: int) -> None:
         mixed_program(Random(seed))
 
 
-@pytest.mark.slow
 def test_each_seed_generates_a_different_program() -> None:
     texts = {random_program(seed, waits=False)[0] for seed in SEEDS}
     assert len(texts) == len(SEEDS)

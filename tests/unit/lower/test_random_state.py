@@ -15,6 +15,8 @@ from tests.fuzz.generators.state_model import LIBRARY, output
 from tests.fuzz.programs import check
 from tests.support.tiers import sampled
 
+pytestmark = pytest.mark.slow
+
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
 
 
@@ -23,7 +25,6 @@ def test_program_matches_the_copying_interpreter(seed: int) -> None:
     check(*random_state(seed))
 
 
-@pytest.mark.slow
 def test_only_programs_with_hazards_observe_in_place_updates(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -103,6 +103,7 @@ def calls_of(name: str) -> Iterator[str]:
             yield f"let result = {call}\n{overflowing(signature.result, 'result')}"
 
 
+@pytest.mark.slow
 def test_largest_int_in_any_argument_has_the_same_result_without_the_optimizer(
     capsys: pytest.CaptureFixture[str],
 ) -> None:

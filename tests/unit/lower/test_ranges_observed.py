@@ -32,6 +32,7 @@ class LimitedAssertions(assertions.Assertions):
         return super().check(value, number)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", sampled(range(0, 200, 20), 5))
 def test_values_are_within_the_intervals(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     raise_violations(monkeypatch)

@@ -89,6 +89,7 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
     return output.splitlines()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "program",
     [PROGRAMS / "modules", *slow(*sorted(PROGRAMS.glob("*.mpl")))],
@@ -109,6 +110,7 @@ def test_output_is_independent_of_core_count(program: Path) -> None:
     assert seen[0] == seen[1] == seen[2]
 
 
+@pytest.mark.slow
 def test_jobs_run_in_worker_processes(start: Start) -> None:
     source = """
 fn main() do
@@ -121,11 +123,13 @@ end
     assert printed(start(source)) == ["false", "2"]
 
 
+@pytest.mark.slow
 def test_single_core_starts_no_workers(start: Start) -> None:
     source = 'fn main() do println("${places(40) == [place()]}") end'
     assert printed(start(source, cores=1)) == ["true"]
 
 
+@pytest.mark.slow
 def test_jobs_with_side_effects_run_locally(start: Start) -> None:
     source = """
 fn main() do
@@ -189,6 +193,7 @@ end
     assert printed(start(source, constants=constants)) == ["true", "Ok(6964)"]
 
 
+@pytest.mark.slow
 def test_jobs_of_killed_workers_are_retried(start: Start) -> None:
     source = """
 fn main() do
@@ -203,6 +208,7 @@ end
     assert printed(start(source)) == ["[0, 1, 2, 3, 4, 5, 6, 7]", "[]"]
 
 
+@pytest.mark.slow
 def test_killing_a_job_stops_its_worker(start: Start) -> None:
     source = """
 fn main() do
@@ -221,6 +227,7 @@ end
     ]
 
 
+@pytest.mark.slow
 def test_jobs_exit_with_their_owner(start: Start) -> None:
     source = """
 actor owner(boss) do

@@ -82,6 +82,7 @@ def test_long_peer_list_is_truncated() -> None:
     assert len(found) == len(set(found)) == MAX_PEERS
 
 
+@pytest.mark.slow
 def test_dials_are_retried_with_backoff_until_a_deadline() -> None:
     lab = Lab()
     peer = lab.peer("p@h")
@@ -101,6 +102,7 @@ def test_dials_are_retried_with_backoff_until_a_deadline() -> None:
 # -------------------------------------------------------------------- reconnection
 
 
+@pytest.mark.slow
 def test_lost_and_stopped_nodes_are_redialled_but_disconnected_ones_are_not() -> None:
     lab = Lab()
     lab.lose(lab.peer("y1@h"))

@@ -141,6 +141,7 @@ def test_large_message_stays_in_order_among_small_ones(size: int) -> None:
     assert line.arrived() == values
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("process")
 def test_unsendable_value_panics_the_sender_immediately() -> None:
     line = Line()

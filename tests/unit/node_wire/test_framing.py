@@ -325,6 +325,7 @@ def id_of(message: Message) -> object:
     return message.message[1] if isinstance(message, Send) else message
 
 
+@pytest.mark.slow
 def test_reader_accepts_data_in_chunks_of_any_size() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)
@@ -365,6 +366,7 @@ def test_large_control_messages_are_not_overtaken() -> None:
     assert drain(writer, FrameReader(codec, never)) == sent
 
 
+@pytest.mark.slow
 def test_message_size_limit_is_exact() -> None:
     codec = make_codec()
     writer = FrameWriter(codec)

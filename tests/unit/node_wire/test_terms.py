@@ -258,6 +258,7 @@ def test_long_list_from_python_code_is_rejected() -> None:
         CODEC.pack(Some([0] * (MAX_ARRAY + 1)))
 
 
+@pytest.mark.slow
 def test_decoder_accepts_the_deepest_nesting_that_the_encoder_allows() -> None:
     def chain(depth: int) -> Any:
         value: Any = End()

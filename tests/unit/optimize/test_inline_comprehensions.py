@@ -16,6 +16,8 @@ from tests.support.emitted_code import emitted_module
 from tests.support.tiers import sampled
 from tests.unit.optimize.outcomes import SEEDS, outcome
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def on_any_version(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -28,7 +30,6 @@ def test_the_optimizer_does_not_change_chains_of_loops(seed: int) -> None:
     assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text
 
 
-@pytest.mark.slow
 def test_the_pass_changes_most_programs() -> None:
     def texts(*disabled: str) -> list[str]:
         return [ast.unparse(emitted_module(random_steps(seed), disabled)) for seed in range(12)]

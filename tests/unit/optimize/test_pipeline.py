@@ -66,11 +66,13 @@ def test_every_optimization_is_listed_once_in_order() -> None:
     assert tuple(each.name for each in PASSES) == get_args(Optimization)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted(ALL_PASSES))
 def test_disabling_any_pass_changes_the_code(name: str) -> None:
     assert code(name) != code()
 
 
+@pytest.mark.slow
 def test_without_passes_library_functions_are_called_and_tail_calls_are_loops() -> None:
     plain = code(*ALL_PASSES)
     for call in ("List_reduce(", "List_map(", "Map_put(", "Math_max(", "generic_add("):
@@ -96,6 +98,7 @@ def names_of_plain_attributes(source: str) -> set[str]:
     }
 
 
+@pytest.mark.slow
 def test_no_pass_matches_an_attribute_by_its_name_alone() -> None:
     assert names_of_plain_attributes('match x:\n case ast.Attribute(_, "put"): pass') == {"put"}
     for file in Path(optimize.__file__).parent.rglob("*.py"):

@@ -22,6 +22,7 @@ def test_unboxing_preserves_behavior(seed: int) -> None:
     assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text
 
 
+@pytest.mark.slow
 def test_unboxing_applies_to_most_programs() -> None:
     def boxes(*disabled: str) -> list[int]:
         modules = [emitted_module(random_collections(seed), disabled) for seed in range(20)]

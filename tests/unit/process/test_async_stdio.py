@@ -243,6 +243,7 @@ def running(directory: Path, kind: Any = _pipe, *flags: str, before: str = "") -
 COUNTED = "".join(f"line {n}\n" for n in range(1, 101))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_full_stdout_blocks_only_writers_and_loses_nothing(kind: Any, tmp_path: Path) -> None:
     with running(tmp_path, kind) as child:
@@ -261,6 +262,7 @@ def test_full_stdout_blocks_only_writers_and_loses_nothing(kind: Any, tmp_path: 
         assert child.process.wait() == 0
 
 
+@pytest.mark.slow
 def test_full_stdout_does_not_block_unbuffered_python(tmp_path: Path) -> None:
     with running(tmp_path, _pipe, "-u") as child:
         child.send("much")
@@ -270,6 +272,7 @@ def test_full_stdout_does_not_block_unbuffered_python(tmp_path: Path) -> None:
         assert child.rest() == "a" * (LARGE_SIZE - 1) + "\nend\n"
 
 
+@pytest.mark.slow
 def test_output_is_written_in_call_order(tmp_path: Path) -> None:
     with running(tmp_path) as child:
         child.send("much")
@@ -284,6 +287,7 @@ def test_output_is_written_in_call_order(tmp_path: Path) -> None:
         assert [line for line in text if "line" in line] == COUNTED.split("\n")[:-1]
 
 
+@pytest.mark.slow
 def test_blocked_writer_can_be_killed(tmp_path: Path) -> None:
     """The first write has started and is completed. The second write is dropped entirely."""
     with running(tmp_path) as child:
@@ -308,6 +312,7 @@ NO_PARKING = (
 )
 
 
+@pytest.mark.slow
 def test_output_is_queued_when_the_process_cannot_be_parked(tmp_path: Path) -> None:
     with running(tmp_path, before=NO_PARKING) as child:
         child.send("much")
@@ -318,6 +323,7 @@ def test_output_is_queued_when_the_process_cannot_be_parked(tmp_path: Path) -> N
         assert text.startswith("\nhash 7\n") and text.endswith("\nend\n")
 
 
+@pytest.mark.slow
 def test_blocked_print_in_a_handler_blocks_its_service(tmp_path: Path) -> None:
     with running(tmp_path) as child:
         child.send("much")
@@ -329,6 +335,7 @@ def test_blocked_print_in_a_handler_blocks_its_service(tmp_path: Path) -> None:
         assert sorted(child.read_stderr_line() for _ in range(3)) == ["desk 1", "noted", "printed"]
 
 
+@pytest.mark.slow
 def test_output_of_terminate_clause_is_written_after_pending_output(tmp_path: Path) -> None:
     with running(tmp_path) as child:
         child.send("tidy", "ping")
@@ -342,6 +349,7 @@ def test_output_of_terminate_clause_is_written_after_pending_output(tmp_path: Pa
         assert child.process.wait() == 0
 
 
+@pytest.mark.slow
 def test_sigterm_stops_a_program_blocked_on_stdout(tmp_path: Path) -> None:
     with running(tmp_path) as child:
         child.send("much")
@@ -386,6 +394,7 @@ def main(me):
 """
 
 
+@pytest.mark.slow
 def test_command_loses_no_log_line_to_a_slow_reader(in_own_process: Callable[..., Any]) -> None:
     with in_own_process("import trio\n" + LOGS) as child:
         assert child.stdout.readline() == "the pipe is full\n"
@@ -429,12 +438,14 @@ def exit_status(child: subprocess.Popen[str]) -> int:
             child.kill()
 
 
+@pytest.mark.slow
 def test_summary_of_suppressed_crashes_does_not_block_the_exit(
     in_own_process: Callable[..., Any],
 ) -> None:
     assert exit_status(in_own_process(FULL_STDERR + STORM)) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "write",
     [

@@ -122,6 +122,7 @@ def test_rate_limit_writes_ten_reports_and_a_count(
     assert recent_reports() == []
 
 
+@pytest.mark.slow
 def test_crash_counter_includes_suppressed_reports(program: Program) -> None:
     main = "def main(me):\n    yield from crash(me, 5000)\n    log.extend((yield from me.trio(f)))"
     ran = program(CRASHES + main, f=collect)

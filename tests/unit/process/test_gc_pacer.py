@@ -52,6 +52,7 @@ def check(in_own_process: Callable[..., subprocess.Popen[str]]) -> Check:
     return run
 
 
+@pytest.mark.slow
 def test_collections_scan_few_objects_while_states_are_replaced(check: Check) -> None:
     check("""
 def main(me):
@@ -64,6 +65,7 @@ def main(me):
 """)
 
 
+@pytest.mark.slow
 def test_collector_runs_while_only_trio_tasks_step_processes(check: Check) -> None:
     check("""
 async def serve():
@@ -90,6 +92,7 @@ for growth, steps in (0, 100), (9 * MB, 1), (0, 10):
 """)
 
 
+@pytest.mark.slow
 def test_full_collection_is_due_only_if_processes_do_not_explain_the_memory(check: Check) -> None:
     check("""
 heap = fake_heap()
@@ -104,6 +107,7 @@ assert heap.step(1_000_000)
 """)
 
 
+@pytest.mark.slow
 def test_limit_doubles_for_live_data_but_not_for_memory_that_the_allocator_keeps(
     check: Check,
 ) -> None:
@@ -125,6 +129,7 @@ assert not heap.step(0)
 """)
 
 
+@pytest.mark.slow
 def test_frozen_cycles_with_large_buffers_are_freed_after_an_announcement(check: Check) -> None:
     check("""
 def main(me):
@@ -139,6 +144,7 @@ def main(me):
 """)
 
 
+@pytest.mark.slow
 def test_old_cycles_of_a_thread_are_freed_while_the_dispatcher_sleeps(check: Check) -> None:
     check("""
 import threading
@@ -165,6 +171,7 @@ def main(me):
 """)
 
 
+@pytest.mark.slow
 def test_explicit_collection_frees_frozen_cycles_and_is_exported(check: Check) -> None:
     check("""
 from meshrt.observe.collection import collect
@@ -182,6 +189,7 @@ def main(me):
 """)
 
 
+@pytest.mark.slow
 def test_disabled_collector_stays_off_and_pacing_needs_no_timer(check: Check) -> None:
     check("""
 def main(me):
@@ -194,6 +202,7 @@ def main(me):
 """)
 
 
+@pytest.mark.slow
 def test_hosts_forked_children_and_finished_runs_are_not_paced(check: Check) -> None:
     check("""
 before = list(gc.callbacks)

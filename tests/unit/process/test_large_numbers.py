@@ -121,6 +121,7 @@ def main(me):
     assert ran.log == [(3, 0), 3]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("what", ["monitor(number, pid)", "add_link(pid)"])
 def test_notifying_many_links_or_monitors_does_not_block_other_processes(
     program: Program, what: str
@@ -154,6 +155,7 @@ def main(me):
     assert ran.log == [True, True]
 
 
+@pytest.mark.slow
 def test_shutdown_waits_for_all_monitors_to_be_notified(program: Program) -> None:
     ran = program("""
 class Slow(Pid):

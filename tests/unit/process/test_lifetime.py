@@ -568,6 +568,7 @@ def main(me):
             assert ran.wait(30) == 1
 
 
+@pytest.mark.slow
 def test_internal_scheduler_error_terminates_the_program(in_own_process: Start) -> None:
     with in_own_process(
         """

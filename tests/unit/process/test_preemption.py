@@ -111,6 +111,7 @@ LONG = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LONG)
 def test_long_standard_library_call_is_preempted(
     program: Program, preemptions: list[Process], fast_ticks: None, name: str
@@ -221,6 +222,7 @@ def test_slow_switch_delays_the_next_tick_only_if_it_used_cpu_time(
     assert [int(seconds) for seconds in timers if seconds > 1] == delays
 
 
+@pytest.mark.slow
 def test_process_preempted_in_a_short_turn_is_not_penalized(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -258,6 +260,7 @@ def main(me):
     assert waits[len(waits) * 9 // 10] < 80
 
 
+@pytest.mark.slow
 def test_long_run_queue_does_not_delay_timers(program: Program) -> None:
     ran = program("""
 from meshrt.process.core.scheduler import scheduler
@@ -295,6 +298,7 @@ def main(me):
     assert sorted(ran.log)[len(ran.log) * 3 // 4] < 300
 
 
+@pytest.mark.slow
 def test_process_that_yields_voluntarily_is_not_forcibly_preempted(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -419,6 +423,7 @@ def main(me):
     assert preemptions
 
 
+@pytest.mark.slow
 def test_frequent_preemption_does_not_lose_or_reorder_messages(
     program: Program, preemptions: list[Process], fast_ticks: None
 ) -> None:

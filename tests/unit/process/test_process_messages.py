@@ -478,6 +478,7 @@ def main(me):
     assert max(ran.log) < 50
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [10_000, pytest.param(100_000, marks=pytest.mark.slow)])
 def test_runs_many_actors(program: Program, count: int) -> None:
     ran = program(

@@ -83,6 +83,7 @@ def finish(process: subprocess.Popen[str]) -> tuple[int, str, str]:
     return process.returncode, out, err
 
 
+@pytest.mark.slow
 def test_non_suspending_recursion_reaches_depth_100000(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
@@ -101,6 +102,7 @@ def main(me):
     assert finish(ran) == (0, "100000\n" * 3, "")
 
 
+@pytest.mark.slow
 def test_suspending_recursion_reaches_depth_15000(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
@@ -121,6 +123,7 @@ def main(me):
     assert finish(ran) == (0, "15000\n" * 5, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(OVERFLOWS, 7))
 def test_infinite_recursion_panics_with_stack_overflow(in_own_process: Start, name: str) -> None:
     # Plain calls use no C stack, so their result does not depend on the size of the limit.
@@ -170,6 +173,7 @@ def main(me):
     assert finish(ran) == (0, "46368\n" * 3, "")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.version_info < (3, 13), reason="C recursion has no separate limit")
 def test_suspending_near_the_stack_limit_panics(in_own_process: Start) -> None:
     """Near the limit CPython defers deallocations, and a greenlet switch would double-free them."""
@@ -200,6 +204,7 @@ def main(me):
     assert (status, out) == (0, "stack overflow\n" * 5), err
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs Linux stack limits")
 @pytest.mark.parametrize("megabytes", [1, *slow(8)])
 @pytest.mark.parametrize("name", ["suspending", "through C code"])
@@ -227,6 +232,7 @@ def main(me):
     assert err.endswith(": stack overflow\n") and err.count("\n") == 1
 
 
+@pytest.mark.slow
 def test_overflow_panics_outside_the_main_thread(in_own_process: Start) -> None:
     ran = in_own_process(
         PROGRAMS
@@ -250,6 +256,7 @@ def in_thread():
     assert err.endswith(": stack overflow\n") and err.count("\n") == 1
 
 
+@pytest.mark.slow
 def test_recursion_limit_is_restored(in_own_process: Start) -> None:
     ran = in_own_process(
         """

@@ -51,6 +51,7 @@ def main(me):
 """
 
 
+@pytest.mark.slow
 def test_server_drops_unread_output_and_reports_it(in_own_process: Callable[..., Any]) -> None:
     last = "stdio.write_error(f'counted {stdio.DROPPED_BYTES[0][0]}\\n')"
     source = SERVER.replace("LAST", last)
@@ -65,6 +66,7 @@ def test_server_drops_unread_output_and_reports_it(in_own_process: Callable[...,
         assert child.wait() == 0
 
 
+@pytest.mark.slow
 def test_server_exits_normally_with_closed_stdout_and_unread_stderr(
     in_own_process: Callable[..., Any],
 ) -> None:
@@ -118,6 +120,7 @@ def test_command_of_a_server_program_still_fails_on_a_closed_output(
         assert (child.stderr.read(), child.wait()) == ("continued\n", 1)
 
 
+@pytest.mark.slow
 def test_first_lines_do_not_wait_for_a_full_pipe_and_are_not_lost(
     in_own_process: Callable[..., Any],
 ) -> None:

@@ -79,6 +79,7 @@ def test_declarations_are_checked_against_python_signatures(project: Path) -> No
     ]
 
 
+@pytest.mark.slow
 def test_results_are_cached_until_the_package_changes(
     project: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -94,18 +95,21 @@ def test_results_are_cached_until_the_package_changes(
     assert findings(project, declared) == []
 
 
+@pytest.mark.slow
 def test_system_exit_during_import_is_reported(project: Path) -> None:
     (project / "shop.py").write_text("import sys; sys.exit(3)")
     declared = '@python("shop.pay") fn pay()'
     assert findings(project, declared) == ["1: cannot import `shop`: SystemExit: 3"]
 
 
+@pytest.mark.slow
 def test_os_exit_during_import_fails_the_inspection(project: Path) -> None:
     (project / "shop.py").write_text("import os; os._exit(3)")
     with pytest.raises(InspectionFailed, match="Python exited with status 3 while it imported"):
         findings(project, '@python("shop.pay") fn pay()')
 
 
+@pytest.mark.slow
 def test_endless_import_times_out(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("meshc.tools.python_signatures.inspector_client.TIMEOUT_SECONDS", 0.01)
     (project / "shop.py").write_text("import signal; signal.pause()")
@@ -113,6 +117,7 @@ def test_endless_import_times_out(project: Path, monkeypatch: pytest.MonkeyPatch
         propose("shop.pay", str(project))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "expected"),
     [
@@ -150,6 +155,7 @@ def test_declarations_are_generated_from_python_signatures(
     assert findings(project, *expected.splitlines()) == []
 
 
+@pytest.mark.slow
 def test_generating_a_declaration_for_an_unknown_name_fails(project: Path) -> None:
     with pytest.raises(Unknown, match="`shop` has no `nothing`"):
         propose("shop.nothing", str(project))

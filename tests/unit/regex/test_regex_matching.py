@@ -203,6 +203,7 @@ def test_regex_equality_hash_and_display() -> None:
     assert Regex(r"\d/x", "im").mesh_display() == r"~r/\d/x/im"
 
 
+@pytest.mark.slow
 def test_groups_capture_correctly_in_expanded_repetitions() -> None:
     """RE2 limits repetition counts to 1000, so larger ones are split into several."""
     for letter in "aé":

@@ -24,6 +24,7 @@ def repl(text: str, directory: Path, *arguments: str) -> subprocess.CompletedPro
     )
 
 
+@pytest.mark.slow
 def test_values_are_printed_with_their_types(tmp_path: Path) -> None:
     inputs = {
         "6 * 7": "42 :: Int",
@@ -73,6 +74,7 @@ def test_session_continues_after_errors_and_panics(tmp_path: Path) -> None:
     assert "Traceback" not in done.stderr
 
 
+@pytest.mark.slow
 def test_actors_and_messages_persist_between_inputs(tmp_path: Path) -> None:
     text = """\
 type Question do
@@ -129,6 +131,7 @@ apply(fn x -> receive do y -> x + y after 1 -> 0 end end, 1)
     ]
 
 
+@pytest.mark.slow
 def test_crash_of_a_linked_actor_aborts_only_the_current_input(tmp_path: Path) -> None:
     text = """\
 let bad = spawn_link(fn () do receive do n -> println("${1 / n}") end end)
@@ -143,6 +146,7 @@ end
     assert "division by zero" in done.stderr and "Error: the linked process <0." in done.stderr
 
 
+@pytest.mark.slow
 def test_project_modules_and_loaded_files_are_available(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "pricing").mkdir()
@@ -170,6 +174,7 @@ def test_project_modules_and_loaded_files_are_available(tmp_path: Path) -> None:
     assert repl("twice(2)\n", tmp_path, "more.txt").stdout == "Loaded 'more.txt'\n4 :: Int\n"
 
 
+@pytest.mark.slow
 def test_continuation_lines_join_the_previous_input(tmp_path: Path) -> None:
     text = """\
 let total = [1, 2]
@@ -195,6 +200,7 @@ a line of the program
     ]
 
 
+@pytest.mark.slow
 def test_redefining_a_function_prints_a_note(tmp_path: Path) -> None:
     text = "fn f(0) = 1\n1\nfn f(n) = n\nfn g(0) = 1; fn g(n) = n\n"
     assert repl(text, tmp_path).stdout.splitlines() == [
@@ -207,6 +213,7 @@ def test_redefining_a_function_prints_a_note(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_doc_command_shows_doc_comments(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "tax.mpl").write_text(
@@ -235,6 +242,7 @@ def test_doc_command_shows_doc_comments(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_command_without_its_argument_prints_usage(tmp_path: Path) -> None:
     names = ("type", "time", "doc", "load", "save", "links", "kill", "trace")
     done = repl("".join(f":{name}\n" for name in names), tmp_path)
@@ -243,6 +251,7 @@ def test_command_without_its_argument_prints_usage(tmp_path: Path) -> None:
     assert usages == [f"Error: usage: :{name}" for name in names]
 
 
+@pytest.mark.slow
 def test_trace_command_toggles_tracing_of_messages_and_exits(tmp_path: Path) -> None:
     text = """\
 let pid = spawn(fn () do receive do n -> receive do m -> println("${n + m}") end end end)
@@ -275,17 +284,20 @@ send(pid, 2)
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", ["", "\n\n", "# nothing\n"])
 def test_empty_input_is_not_an_error(text: str, tmp_path: Path) -> None:
     done = repl(text, tmp_path)
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 0)
 
 
+@pytest.mark.slow
 def test_missing_path_is_an_error(tmp_path: Path) -> None:
     done = repl("", tmp_path, "nowhere")
     assert (done.stderr, done.returncode) == ("error: 'nowhere' does not exist\n", 1)
 
 
+@pytest.mark.slow
 def test_module_errors_are_reported_only_on_use_or_reload(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "good.mpl").write_text("pub fn one() = 1\n")
@@ -297,6 +309,7 @@ def test_module_errors_are_reported_only_on_use_or_reload(tmp_path: Path) -> Non
     assert "nope" in repl(":reload\n", tmp_path).stderr
 
 
+@pytest.mark.slow
 def test_saved_session_can_be_replayed(tmp_path: Path) -> None:
     text = "fn f(0) = 1\n\nfn f(n) = n + 1\nlet n = 2\nlet n = f(n)\nn + 1\n"
     first = repl(f"{text}:save all.txt\n", tmp_path).stdout.splitlines()
@@ -305,6 +318,7 @@ def test_saved_session_can_be_replayed(tmp_path: Path) -> None:
     assert again.stdout.splitlines() == first[:-1]
 
 
+@pytest.mark.slow
 def test_the_project_is_not_run_until_an_input_needs_it(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("")
     (tmp_path / "loud.mpl").write_text(
@@ -316,6 +330,7 @@ def test_the_project_is_not_run_until_an_input_needs_it(tmp_path: Path) -> None:
     assert done.stdout == "Defined: n :: Int\n2 :: Int\nproject ran\n4 :: Int\n2 :: Int\n"
 
 
+@pytest.mark.slow
 def test_reload_uses_new_code_and_counts_processes_on_old_code(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     module = tmp_path / "tax.mpl"
@@ -348,6 +363,7 @@ def test_reload_uses_new_code_and_counts_processes_on_old_code(tmp_path: Path) -
         assert session.wait(30) == 0
 
 
+@pytest.mark.slow
 def test_earlier_functions_find_keys_after_eq_and_hash_are_implemented(tmp_path: Path) -> None:
     inputs = [
         "struct P do x :: Int end deriving(Debug)",
@@ -365,6 +381,7 @@ def test_earlier_functions_find_keys_after_eq_and_hash_are_implemented(tmp_path:
     assert done.stdout.endswith("(true, true, true) :: (Bool, Bool, Bool)\n")
 
 
+@pytest.mark.slow
 def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) -> None:
     entity = "@entity service Total do\n  call Next() :: Int do |n| (n + 1, n + 1) end\nend\n"
     (tmp_path / "main.mpl").write_text('fn main() = println("")\n')
@@ -374,6 +391,7 @@ def test_entities_of_the_project_work_but_new_ones_are_rejected(tmp_path: Path) 
     assert "an entity cannot be defined in the REPL" in done.stderr
 
 
+@pytest.mark.slow
 def test_input_whose_type_is_undetermined_asks_for_an_annotation(tmp_path: Path) -> None:
     done = repl('Group.of("a")\nJson.decode("1")\n', tmp_path)
     assert done.stdout == ""
@@ -402,6 +420,7 @@ end
     assert (done.stdout.splitlines()[-1], done.stderr) == ("11 :: Int", "")
 
 
+@pytest.mark.slow
 def test_imports_decide_between_modules_with_the_same_last_name(tmp_path: Path) -> None:
     files = {f"{name}/user.mpl": f'pub fn name() = "{name}"' for name in ("api", "db")}
     write_files(tmp_path, {"main.mpl": "", **files})

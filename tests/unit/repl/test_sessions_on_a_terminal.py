@@ -11,6 +11,8 @@ import pytest
 from tests.support.terminal import Terminal
 from tests.support.tiers import slow
 
+pytestmark = pytest.mark.slow
+
 ALSO_ON_A_DUMB_TERMINAL = pytest.mark.parametrize(
     "terminal", ["xterm", *slow("dumb")], indirect=True
 )
@@ -48,7 +50,6 @@ def test_session_evaluates_inputs_and_saves_its_history(terminal: Terminal, tmp_
 
 
 @pytest.mark.parametrize("terminal", ["dumb"], indirect=True)
-@pytest.mark.slow
 def test_ctrl_c_discards_the_input_on_a_dumb_terminal(terminal: Terminal) -> None:
     terminal.type("\x03")
     terminal.wait_for("(use :quit or Ctrl-D to exit)")
@@ -84,7 +85,6 @@ def test_ctrl_c_discards_the_input_or_stops_the_evaluation(terminal: Terminal) -
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-@pytest.mark.slow
 def test_interrupted_read_does_not_consume_the_next_input(terminal: Terminal) -> None:
     # The actor runs only once the evaluation blocks in `IO.read_line`.
     terminal.ask('actor waiting() do receive do _ -> println("it waits") end end', "Defined: w")
@@ -104,7 +104,6 @@ def test_interrupted_read_does_not_consume_the_next_input(terminal: Terminal) ->
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-@pytest.mark.slow
 def test_lines_typed_ahead_are_evaluated(terminal: Terminal) -> None:
     terminal.ask("let a = [1, 2]\r  |> List.sum()\r", "Defined: a :: Int\n")
     terminal.wait_for("mesh>")
@@ -113,7 +112,6 @@ def test_lines_typed_ahead_are_evaluated(terminal: Terminal) -> None:
 
 
 @ALSO_ON_A_DUMB_TERMINAL
-@pytest.mark.slow
 def test_actor_output_does_not_disturb_the_line_being_edited(terminal: Terminal) -> None:
     terminal.ask(
         'let p = spawn(fn () do receive do n -> println("got ${n}") end end)', "Defined: p"

@@ -425,6 +425,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_mesh_program_uses_a_pool(url: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]
@@ -470,6 +471,7 @@ end
 """
 
 
+@pytest.mark.slow
 def test_failed_transactions_leave_no_changes(url: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(ALL_OR_NOTHING)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]

@@ -5,10 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests.support.postgres.databases import run
 from tests.unit.sql.database_programs import PROGRAMS, printed
 
 
+@pytest.mark.slow
 def test_garden_program_runs_on_sqlite(tmp_path: Path) -> None:
     expected = (PROGRAMS / "garden.out").read_text()
     assert printed("garden", f"sqlite:{tmp_path / 'garden.db'}") == expected
@@ -18,6 +21,7 @@ def test_garden_program_runs_on_postgresql(postgres: str) -> None:
     assert printed("garden", postgres) == (PROGRAMS / "garden.out").read_text()
 
 
+@pytest.mark.slow
 def test_values_round_trip_in_sqlite() -> None:
     assert printed("round_trips", "sqlite::memory:") == (PROGRAMS / "round_trips.out").read_text()
 

@@ -231,6 +231,7 @@ end
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("status", [130, 143])
 def test_signal_stops_a_program_during_a_statement(tmp_path: Path, status: int) -> None:
     (tmp_path / "p.mpl").write_text(INTERRUPTED)

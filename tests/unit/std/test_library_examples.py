@@ -111,6 +111,7 @@ def test_examples_evaluate_to_true_in_a_program_with_processes(tmp_path: Path) -
     assert lines == [f"{entry.name} Ok(true)" for entry in checked]
 
 
+@pytest.mark.slow
 def test_examples_for_handlers_and_tests_evaluate_to_true(tmp_path: Path) -> None:
     examples = {entry.name: entry.example for entry in library()}
     in_handler = " and ".join(examples[name] for name in IN_HANDLER)

@@ -43,6 +43,7 @@ def test_invalid_format_stops_the_program_before_it_is_imported() -> None:
     assert done.stderr == "MESH_LOG_FORMAT must be `text` or `json`, not `xml`\n"
 
 
+@pytest.mark.slow
 def test_levels_apply_by_logger_and_do_not_hide_crashes() -> None:
     code = """
 from meshrt import log
@@ -56,6 +57,7 @@ log.report("error", "mesh.app", "enabled again")
     assert done.stderr.splitlines() == ["http info", "http error", "crash error", "enabled again"]
 
 
+@pytest.mark.slow
 def test_uncaught_python_exceptions_and_fatal_errors_are_json() -> None:
     code = """
 import sys, threading
@@ -79,6 +81,7 @@ exit_on_write_error(OSError(28, "disk full"))
     ]
 
 
+@pytest.mark.slow
 def test_python_host_keeps_its_configuration_and_gets_each_record_once() -> None:
     code = """
 import logging, sys
@@ -103,6 +106,7 @@ log.write("error", "", '{"price":1.5}')
     assert done.stderr == "before the host has a handler\n"
 
 
+@pytest.mark.slow
 def test_json_lines_escape_a_newline_once_and_hide_passwords() -> None:
     code = r"""
 import logging
@@ -120,6 +124,7 @@ logging.warning(text)
     assert texts == ["one\ntwo\x9b postgres://***@db"] * 4
 
 
+@pytest.mark.slow
 def test_early_warning_of_a_library_does_not_change_the_format_of_a_program() -> None:
     code = """
 import logging

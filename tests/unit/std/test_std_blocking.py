@@ -14,6 +14,8 @@ import pytest
 
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 # Seconds after which the program is considered hung and is killed.
 HANG_TIMEOUT = 60
 

@@ -12,6 +12,8 @@ from meshrt.std import command
 from meshrt.values import Err, List, Ok
 from tests.support import forking
 
+pytestmark = pytest.mark.slow
+
 CALLS = """
 fn main() do
   println("${Command.run("sh", ["-c", "cat; echo 'a b' \\"$1\\" >&2; exit 3", "sh", "$HOME é"])}")

@@ -144,6 +144,7 @@ end
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("processes", ["", 'println("${Process.alive(self())}")'])
 def test_stdin_functions_share_one_read_position(processes: str, tmp_path: Path) -> None:
     """Each function continues where the previous one stopped, with or without the scheduler."""

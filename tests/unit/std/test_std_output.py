@@ -85,6 +85,7 @@ def test_program_exits_quietly_when_the_reader_closes_the_pipe(text: str, tmp_pa
         assert process.stderr.read() == ""
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(
     not hasattr(os, "RWF_NOWAIT"), reason="socket writes are chunked without RWF_NOWAIT"
 )

@@ -55,6 +55,7 @@ def test_words_splits_on_whitespace(text: str) -> None:
     assert string.words(text) == mesh([word for word in WHITE_SPACE.split(text) if word])
 
 
+@pytest.mark.slow
 def test_whitespace_follows_the_unicode_property() -> None:
     for number in range(sys.maxunicode + 1):
         if 0xD800 <= number <= 0xDFFF:

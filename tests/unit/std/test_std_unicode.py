@@ -75,6 +75,7 @@ def test_json_escapes_cannot_create_lone_surrogates() -> None:
     assert json.parse(r'"\ud83d\udc4d"') == Ok('"👍"')
 
 
+@pytest.mark.slow
 def test_arguments_and_environment_variables_may_be_invalid_utf8(tmp_path: Path) -> None:
     path = tmp_path / "environment.mpl"
     path.write_text(
@@ -116,6 +117,7 @@ def test_trim_and_regex_agree_on_whitespace() -> None:
         assert string.trim_end(f"{space}a{space}") == f"{space}a"
 
 
+@pytest.mark.slow
 def test_number_parsing_accepts_only_ascii_digits() -> None:
     for scalar in SCALARS:
         if unicodedata.category(scalar) in ("Nd", "No", "Nl") and not scalar.isascii():

@@ -9,6 +9,8 @@ import os
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.support import forking
 
 VECTORS = r"""
@@ -26,6 +28,7 @@ String?          | Json.find("{\"a/b\":\"x\"}", "/a~1b")            | Some(x)
 """
 
 
+@pytest.mark.slow
 def test_expressions_print_the_expected_output(tmp_path: Path) -> None:
     rows = [row.rsplit(" | ", 1) for row in VECTORS.strip().splitlines()]
     lines = [f'println("${{{expression.strip()}}}")' for expression, _ in rows]

@@ -66,6 +66,7 @@ def test_templates_are_valid_with_an_ordinary_name(template: str) -> None:
     assert errors(template.replace("@", "name")) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", sampled(KEYWORDS, 7))
 def test_reserved_word_as_a_name_is_one_error(word: str) -> None:
     wrong = {}

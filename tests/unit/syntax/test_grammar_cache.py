@@ -45,6 +45,7 @@ def files(directory: Path) -> list[str]:
     return sorted(path.name.split("-")[1] for path in directory.iterdir())
 
 
+@pytest.mark.slow
 def test_first_use_writes_and_second_use_reads(
     directories: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -71,6 +72,7 @@ def test_user_directory_is_used_if_the_package_directory_is_unwritable(
     assert matches(grammar.lean_rules())
 
 
+@pytest.mark.slow
 def test_grammar_loads_without_a_writable_directory(directories: tuple[Path, Path]) -> None:
     for directory in directories:
         directory.write_text("a file where the directory should be")
@@ -78,6 +80,7 @@ def test_grammar_loads_without_a_writable_directory(directories: tuple[Path, Pat
     assert "chunk" in grammar.detailed_rules()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "damage", sampled([b"", b"\x80\x05", b"garbage", b"\x80\x05]\x94.", b"cos\nnope\n."], 3)
 )
@@ -109,6 +112,7 @@ def test_cache_key_depends_on_the_grammar(monkeypatch: pytest.MonkeyPatch) -> No
     assert grammar._key() != before
 
 
+@pytest.mark.slow
 def test_concurrent_first_uses_are_safe(tmp_path: Path) -> None:
     program = (
         "import sys; from meshc.syntax import grammar, parse; from meshc.source import Source;"

@@ -49,6 +49,7 @@ def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = 
     return tokens, found, [(each.message, each.span) for each in problems.reported]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sampled(range(10), 10))
 def test_cached_layout_equals_a_full_pass_after_random_edits(seed: int) -> None:
     rng = random.Random(seed)

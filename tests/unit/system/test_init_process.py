@@ -105,6 +105,7 @@ def test_orphans_are_reaped_and_subprocesses_keep_their_status(tmp_path: Path) -
         assert process.wait(TIMEOUT) == 7
 
 
+@pytest.mark.slow
 def test_sigterm_stops_a_built_program_during_its_imports(tmp_path: Path) -> None:
     assert_stops_on_sigterm(built(tmp_path, SLOW_IMPORT))
 
@@ -115,6 +116,7 @@ def test_sigterm_stops_meshc_run_during_a_top_level_let(tmp_path: Path) -> None:
     assert_stops_on_sigterm(sys.executable, "-m", "meshc", "run", str(tmp_path))
 
 
+@pytest.mark.slow
 def test_sigterm_aborts_a_here_call_that_blocks_the_scheduler(tmp_path: Path) -> None:
     main = LOADING.format("fn main() = HTTP.serve(HTTP.router(), 0)")
     write_files(tmp_path, {"main.mpl": main, **SLOW_LOAD})
@@ -125,6 +127,7 @@ def test_sigterm_aborts_a_here_call_that_blocks_the_scheduler(tmp_path: Path) ->
     assert program.output == ["waiting", "cleaned up"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sender", ["terminal", "killpg"])
 def test_signal_to_the_process_group_arrives_once(sender: str, tmp_path: Path) -> None:
     keyboard, terminal = pty.openpty()

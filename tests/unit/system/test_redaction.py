@@ -74,6 +74,7 @@ def test_text_without_credentials_is_unchanged(text: str) -> None:
     assert redact_url(text) == text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("unit", ["a", "/", "//a:", "//a:b ", "a.", "?token", "&", "@", "//a"])
 def test_long_hostile_text_does_not_cause_backtracking(unit: str) -> None:
     # A quadratic search would not finish within the timeout of the test.

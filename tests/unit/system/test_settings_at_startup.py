@@ -52,6 +52,7 @@ def test_program_does_not_start() -> None:
     assert (done.returncode, done.stdout, done.stderr) == (1, "", f"{ERROR}\n")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("invalid")
 def test_built_program_reports_the_error_in_the_log_format() -> None:
     assert meshc_process("build", "main.mpl", "-o", "app", MESH_NET_TICKTIME_MS="").returncode == 0
@@ -123,6 +124,7 @@ def test_python_host_is_warned_once(
     assert capfd.readouterr().err == f"Mesh warning: {WARNING}\n"
 
 
+@pytest.mark.slow
 def test_launcher_warns_once_for_all_nodes() -> None:
     variables = {"MESH_CLUSTER_PORT": str(consecutive_ports(2)[0]), "MESH_LOG_FORMAT": "json"}
     done = meshc_process("run", "--nodes", "2", "main.mpl", MESH_CORS="2", **variables)
@@ -131,6 +133,7 @@ def test_launcher_warns_once_for_all_nodes() -> None:
     assert [record["message"] for record in records if record["level"] == "warning"] == [WARNING]
 
 
+@pytest.mark.slow
 def test_meshc_test_warns_once_for_all_files() -> None:
     for name in "a", "b":
         Path(f"{name}.test.mpl").write_text('test("passes") do\n  assert(true)\nend\n')

@@ -38,6 +38,7 @@ def test_shrinking_finds_the_minimal_counterexample(
     assert numbers(Choices(found)) == expected
 
 
+@pytest.mark.slow
 def test_shrinking_stops_after_2000_attempts() -> None:
     tries = 0
 

@@ -153,6 +153,7 @@ def test_long_diff_is_truncated() -> None:
     assert lines[-1] == "  … and more"
 
 
+@pytest.mark.slow
 def test_deeply_nested_values_can_be_diffed() -> None:
     left, right = Some(1), Some(2)
     for _ in range(20_000):

@@ -338,6 +338,7 @@ EDITS = [
 ]
 
 
+@pytest.mark.slow
 def test_edit_in_another_module_is_noticed_by_the_build_cache_and_the_workspace(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -158,6 +158,7 @@ def test_heavily_overlapping_rows_are_checked(check: Callable[[str], Any]) -> No
     assert check(_wide_case(rows, width)).diagnostics == []
 
 
+@pytest.mark.slow
 def test_match_that_is_too_complex_to_check_gets_a_warning(check: Callable[[str], Any]) -> None:
     rng = Random(4)
     width = 24

@@ -62,6 +62,7 @@ def test_documentation_shows_stored_names() -> None:
     assert item.header == '@stored("Old.S") service S\n  @stored("A") cast B()'
 
 
+@pytest.mark.slow
 def test_new_stored_name_recompiles_the_modules_that_mention_the_type() -> None:
     main = "import Cards\n@step fn pay(_card :: Card) = 1\nfn main() = ()\n"
     for decorator in ("", '@stored("Old.Card") ', '@stored("Older.Card") '):

@@ -139,6 +139,7 @@ def mutated_programs(draw: st.DrawFn) -> str:
     return "".join(tokens)
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(300), suppress_health_check=list(HealthCheck))
 @given(mutated_programs())
 @example('fn main() do\n  let a = ~r/a/fn\n  println("${a}")\nend\n')

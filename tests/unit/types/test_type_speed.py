@@ -12,6 +12,8 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 
+pytestmark = pytest.mark.slow
+
 # About 100 lines of typical code. `@` is replaced by a number.
 TEMPLATE = """
 struct Item@ do
@@ -129,7 +131,6 @@ def test_inference_takes_fewer_than_300_calls_per_line() -> None:
     assert calls(scope) < 300 * scope.source.text.count("\n")
 
 
-@pytest.mark.slow
 def test_inference_cost_is_linear_in_program_size() -> None:
     small, large = scope_of(1000), scope_of(5000)
     infer(small, {})

@@ -157,6 +157,7 @@ fn main() = ()
     assert digest({"main": source}) != digest({"main": replaced})
 
 
+@pytest.mark.slow
 def test_incremental_build_has_the_current_digest(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

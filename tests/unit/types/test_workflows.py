@@ -132,6 +132,7 @@ EDITS = [
 ]
 
 
+@pytest.mark.slow
 def test_build_cache_and_workspace_notice_a_changed_decorator(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

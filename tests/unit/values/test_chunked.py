@@ -19,6 +19,7 @@ from tests.support.tiers import slow
 LENGTHS = (0, 1, 2 * CHUNK_SIZE, 2 * CHUNK_SIZE + 1, 7 * CHUNK_SIZE + 123)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("length", LENGTHS)
 @pytest.mark.parametrize("different", [3, 10**9, *slow(1, 1000)])
 def test_chunked_sort_is_correct_and_stable(length: int, different: int) -> None:

@@ -103,6 +103,7 @@ start("mesh.main", uses_processes=True)
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("optimizer", ["on", *slow("off")])
 def test_list_set_is_not_quadratic_in_any_context(tmp_path: Path, optimizer: str) -> None:
     write_files(tmp_path, {"main.mpl": MAIN, "cells.mpl": BUMP, "probe.py": PROBE})

@@ -181,6 +181,7 @@ ANY_VALUE = st.recursive(
 )
 
 
+@pytest.mark.slow
 def test_values_with_the_same_snapshot_are_equal() -> None:
     by_snapshot: dict[object, Any] = {}
 

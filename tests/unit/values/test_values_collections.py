@@ -147,6 +147,7 @@ SHARED_UPDATES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SHARED_UPDATES)
 def test_updates_of_a_shared_list_do_not_copy_it(name: str) -> None:
     # If each step copied the list, the ratio would be 16.
@@ -479,6 +480,7 @@ def test_map_supports_keys_of_mixed_types(own_equality: None) -> None:
     assert entries == grown
 
 
+@pytest.mark.slow
 def test_random_updates_with_user_defined_equality_match_the_model(own_equality: None) -> None:
     choose = random.Random(1)
     versions: list[tuple[Map, dict[int, int]]] = [(Map(), {})]

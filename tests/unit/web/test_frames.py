@@ -133,6 +133,7 @@ def test_a_ping_does_not_count_towards_the_message_size(monkeypatch: pytest.Monk
     assert read([data]) == (["tea"], frame(10, b"?"))
 
 
+@pytest.mark.slow
 def test_small_chunks_neither_copy_the_message_nor_add_overhead() -> None:
     decoder = Decoder()
     # The mask is zero. The second fragment makes the buffer reserve room to grow.
@@ -175,6 +176,7 @@ def read_with_websockets(data: bytes) -> tuple[list[object], bytes, int | None]:
     return messages, pongs, close and (1000 if close.code == 1005 else close.code)
 
 
+@pytest.mark.slow
 def test_the_decoder_agrees_with_websockets() -> None:
     random = Random(6455)
     payloads = [b"", b"a", b"\xc3", b"\xbc", b"\xff", "grün".encode(), b"a" * 125, b"a" * 126]

@@ -24,6 +24,8 @@ from tests.support.scripted_server import (
     silence,
 )
 
+pytestmark = pytest.mark.slow
+
 Run = Callable[..., str]
 
 

@@ -94,6 +94,7 @@ def test_client_exchanges_messages_until_the_server_closes(run: Run) -> None:
     assert errors == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("word", "code", "reason"),
     [("close", 1000, ""), ("fail", 1011, "internal error"), ("exit", 1001, "")],
@@ -119,6 +120,7 @@ def test_close_panic_and_exit_send_their_close_codes(
     assert ("panicked" in errors) is (word == "fail")
 
 
+@pytest.mark.slow
 def test_send_applies_backpressure_without_losing_messages(run: Run) -> None:
     sizes: list[int] = []
 
@@ -132,6 +134,7 @@ def test_send_applies_backpressure_without_losing_messages(run: Run) -> None:
     assert sizes == [100_000] * 400
 
 
+@pytest.mark.slow
 def test_lost_connection_closes_with_1006(run: Run) -> None:
     def vanish(connection: ServerConnection) -> None:
         connection.recv()
@@ -141,6 +144,7 @@ def test_lost_connection_closes_with_1006(run: Run) -> None:
         assert run(f"ws://localhost:{port}/") == (["closed 1006  -1"], "")
 
 
+@pytest.mark.slow
 def test_binary_messages_and_subprotocols(run: Run) -> None:
     program = """
 fn main() do
@@ -161,6 +165,7 @@ end
         assert run(f"ws://localhost:{port}/", program) == (["Some(v1)", "89ff", "1000"], "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("frames", "closing"),
     [
@@ -181,6 +186,7 @@ def test_a_message_that_is_not_text_closes_the_connection(
         assert run(f"ws://localhost:{port}/") == ([f"closed {closing} -1"], "")
 
 
+@pytest.mark.slow
 def test_a_connection_closes_although_the_server_sent_more(run: Run) -> None:
     def flood(connection: ServerConnection) -> None:
         connection.recv()
@@ -226,6 +232,7 @@ def test_errors_hide_the_password(url: str, monkeypatch: pytest.MonkeyPatch) -> 
         client._check_url("ws://localhost/")
 
 
+@pytest.mark.slow
 def test_failed_handshake_is_an_error(run: Run) -> None:
     with Server(lambda _request: answer(403)) as server:
         url = server.url.replace("http", "ws")
@@ -236,6 +243,7 @@ def test_failed_handshake_is_an_error(run: Run) -> None:
     assert errors == ""
 
 
+@pytest.mark.slow
 def test_certificates_are_checked(run: Run, tmp_path: Path) -> None:
     import ssl
 
