@@ -47,6 +47,7 @@ class _OneNodeAtATime(trio.abc.Instrument):
 
     def __init__(self) -> None:
         self._directory = os.open(".", os.O_RDONLY)
+        fcntl.flock(self._directory, fcntl.LOCK_EX)
 
     def before_io_wait(self, timeout: float) -> None:
         if timeout > 0:
