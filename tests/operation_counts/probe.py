@@ -74,7 +74,8 @@ def isolate() -> None:
 def _stop_clock(name: str) -> None:
     """Make a function of `time` constant, also in the modules that have imported it by name."""
     clock = getattr(time, name)
-    now = clock()
+    # A busy poll that has begun must see its deadline pass, or it would never end.
+    now = clock() + busy_polling.LONGEST
 
     def read_clock() -> float:
         return now
