@@ -47,7 +47,7 @@ collect_ignore_glob = ["*.test.mpl"]
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--all", action="store_true", help="also run slow and external tests")
+    parser.addoption("--all", action="store_true", help="also run slow, external and release tests")
     parser.addoption("--costs", action="store_true", help="report the CPU time of each area")
     parser.addoption("--strict-skips", action="store_true", help="fail for an unexpected skip")
 

@@ -64,7 +64,7 @@ CREATE INDEX _mesh_store_casts ON _mesh_store_messages (type, shard, key, id) WH
 CREATE INDEX _mesh_store_due ON _mesh_store_messages (type, due, id) WHERE due > 0;
 CREATE INDEX _mesh_store_due_by_key ON _mesh_store_messages (type, key, due, id) WHERE due > 0"""
 
-# Only PostgreSQL needs rows in `_mesh_store_trims`. See `postgres._journal_changes`.
+# Only PostgreSQL needs rows in `_mesh_store_trims`. See `postgres.store._journal_changes`.
 _WORKFLOW_TABLES: Final = """\
 CREATE TABLE _mesh_store_journal (
     type text NOT NULL, key {bytes} NOT NULL, stream text NOT NULL, position bigint NOT NULL,

@@ -56,7 +56,8 @@ def _passes(citation: Citation) -> bool:
 def main(options: list[str]) -> int:
     """Run the cited tests, and return the exit status. `options` go to pytest."""
     if {"-h", "--help"} & {*options}:
-        print("usage: ./scripts/check guarantees [PYTEST OPTIONS]")
+        print("usage: ./scripts/check guarantees [PYTEST OPTIONS]\n")
+        print("Run the tests that docs/guarantees.md cites.")
         return 0
     passes = [_passes(each) for each in CITATIONS if each.file.suffix == ".mpl"]
     print(f"{sum(passes)} of {len(passes)} Mesh tests passed", flush=True)

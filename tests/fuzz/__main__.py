@@ -171,7 +171,7 @@ def guided(inputs: int, seed: int) -> int:
     try:
         import atheris  # noqa: F401
     except ImportError:
-        print("atheris is not installed: pip install atheris", file=sys.stderr)
+        print("atheris is not installed: .venv/bin/python -m pip install atheris", file=sys.stderr)
         return 2
     # Use a new interpreter, because atheris cannot instrument modules that are already imported.
     begin = f"from tests.fuzz import guided; guided.main({inputs}, {seed})"
@@ -223,6 +223,8 @@ def main(arguments: list[str]) -> int:
         "--save", type=Path, metavar="DIR", help="save each finding in DIR (soundness only)"
     )
     options = parser.parse_args(arguments)
+    if options.what != "cluster" and (options.target or options.guided):
+        parser.error("--target and --guided apply only to `cluster`")
     if options.inputs is None:
         options.inputs = 20_000 if options.what == "soundness" else 1_000_000
     if options.seed is None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -68,7 +69,7 @@ class Sandbox:
             result = self._run(mutation.test, timeout)
         finally:
             _replace_source(path, original)
-        if result.status == "error":
+        if result.status == "error" or _uses_missing_attribute(mutation, result.reason):
             return Verdict("error", f"with the edit: {result.reason}")
         if result.status == "passed":
             return Verdict("survived", "the test passes with the edit")
@@ -83,6 +84,12 @@ class Sandbox:
     def _run(self, test: str, timeout: float) -> Result:
         print(json.dumps({"test": test, "timeout": timeout}), file=self._server.stdin, flush=True)
         return Result(*json.loads(self._server.stdout.readline()))
+
+
+def _uses_missing_attribute(mutation: Mutation, failure: str) -> bool:
+    """Return whether the test failed only because the edit names an attribute that is gone."""
+    missing = re.search(r"has no attribute '(\w+)'", failure)
+    return bool(missing and f".{missing[1]}" in mutation.new and missing[1] not in mutation.old)
 
 
 def _replace_source(path: Path, text: str) -> None:

@@ -22,11 +22,16 @@ def test_every_mutation_applies() -> None:
         pytest.fail("\n".join(["Update these entries in tests/mutations/areas:", *problems]))
 
 
-def is_defined(node_id: str) -> bool:
+def is_default_test(node_id: str) -> bool:
     file, *names = node_id.partition("[")[0].split("::")
-    path = ROOT / file
-    return bool(names and path.is_file() and re.search(rf"{names[-1]}\b", path.read_text()))
+    if not names or not (ROOT / file).is_file():
+        return False
+    before, *after = re.split(rf"\b{names[-1]}\b", (ROOT / file).read_text())
+    decorators = before.rpartition("\n\n\n")[2]
+    mark = r"pytest\.mark\.(slow|external|release)"
+    is_marked = re.search(f"@{mark}", decorators) or re.search(f"pytestmark = {mark}", before)
+    return bool(after) and not is_marked
 
 
-def test_every_mutation_names_an_existing_test() -> None:
-    assert [str(mutation) for mutation in load(ROOT) if not is_defined(mutation.test)] == []
+def test_every_mutation_names_a_test_of_the_default_tier() -> None:
+    assert [mutation.test for mutation in load(ROOT) if not is_default_test(mutation.test)] == []

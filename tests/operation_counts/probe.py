@@ -4,6 +4,10 @@ A *call* is a call of a Python or C function, or the resumption of a generator, 
 own code. Calls within libraries do not count, and neither do comprehensions, because both differ
 between versions of Python.
 
+A *statement* is one that the node sends to the database, and a *commit* is a request that writes.
+The statements with which SQLite's child process begins and ends a transaction do not count. On
+PostgreSQL a commit is one statement, and its *writes* are the parts that change a table.
+
 `isolate` removes the causes by which the load of the machine could change a count. It cannot be
 undone, so only the measured programs import this module.
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 import shutil
 import subprocess
 import sys
@@ -86,3 +87,13 @@ def test_every_contract_rejects_a_planted_import(tmp_path: Path) -> None:
     done = lint_imports(tmp_path)
     assert done.returncode == 1
     assert "Contracts: 0 kept" in done.stdout, done.stdout
+
+
+@pytest.mark.parametrize("package", ["entities", "workflows"])
+def test_rules_import_no_clock_and_no_input_or_output(package: str) -> None:
+    """The contracts see only the modules of Mesh."""
+    imports = r"(?m)^ *(?:import|from) (os|psycopg|socket|sqlite3|subprocess|threading|time|trio)\b"
+    paths = sorted((ROOT / "meshrt" / package / "rules").glob("*.py"))
+    assert paths
+    for path in paths:
+        assert not re.findall(imports, path.read_text()), f"pass the time or the result to {path}"

@@ -6,6 +6,7 @@ An event has a default, so mypy would accept a listener whose method is never ca
 from __future__ import annotations
 
 import ast
+import re
 from pathlib import Path
 
 import pytest
@@ -36,6 +37,21 @@ def test_declared_emitted_and_handled_events_are_the_same(package: str, base: ty
         if isinstance(node, ast.ClassDef) and base.__name__ in map(ast.unparse, node.bases)
         for name in public_members(node)
     }
-    assert handled == {name for name in vars(base) if not name.startswith("_")}
+    declared = {name for name in vars(base) if not name.startswith("_")}
+    assert handled == declared, "declare each handled event, and handle each declared one"
     text = "".join(sources)
-    assert {name for name in handled if f"instrument.{name}" not in text} == set()
+    unused = {name for name in handled if f"instrument.{name}" not in text}
+    assert not unused, "emit these events, or remove them"
+
+
+def test_simulator_imports_each_module_that_registers_a_patch_or_a_listener() -> None:
+    sources = {
+        ".".join(path.relative_to(RUNTIME / "sim").with_suffix("").parts): path.read_text()
+        for path in (RUNTIME / "sim").rglob("*.py")
+    }
+    text = "".join(sources.values())
+    for name, source in sources.items():
+        if "@patches." in source and f'"{name}"' not in sources["run"]:
+            package, _, module = f"meshrt.sim.{name}".rpartition(".")
+            imports = rf"from {package}(\.{module} import| import .*\b{module}\b)"
+            assert re.search(imports, text), f"add `{name}` to `_SUBJECTS` in meshrt/sim/run.py"

@@ -93,7 +93,8 @@ def test_product_does_not_replace_its_own_functions() -> None:
         code = [*replacements(source, functions, names if path.startswith("meshrt/") else set())]
         if code and not path.startswith("meshrt/sim/world/"):
             violations[path] = code
-    assert {path: code for path, code in violations.items() if path not in ALLOWED} == {}
+    forbidden = {path: code for path, code in violations.items() if path not in ALLOWED}
+    assert not forbidden, "use an instrument or a parameter instead of replacing a function"
     assert violations.keys() == ALLOWED.keys()
 
 

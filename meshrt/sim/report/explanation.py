@@ -27,7 +27,7 @@ def explain(
     width: int,
     ascii_only: bool,
 ) -> list[list[str]]:
-    """Return paragraphs as lists of lines, which may be empty. See `report.describe`."""
+    """Return paragraphs as lists of lines, which may be empty. See `rendering.describe`."""
     rows = diagram.rows_of(trace, failure)
     facts = [
         line

@@ -166,8 +166,12 @@ def later(value: Any) -> Any:
 
 @pytest.mark.parametrize("name", VALUES)
 def test_value_keeps_its_bytes(name: str) -> None:
+    assert encode_term(stored(VALUES[name])) == GOLDEN[name]
+
+
+@pytest.mark.parametrize("name", VALUES)
+def test_stored_bytes_stay_readable(name: str) -> None:
     value = VALUES[name]
-    assert encode_term(stored(value)) == GOLDEN[name]
     assert value.from_term(decode_term(GOLDEN[name])) == value
 
 
