@@ -1,5 +1,6 @@
 # Service calls and HTTP requests. The node `caller` sends them, and `server` answers them.
 
+@python("tests.operation_counts.probe.fix_creation", :here) fn fix_creation()
 @python("tests.operation_counts.probe.isolate", :here) fn isolate()
 @python("tests.operation_counts.probe.start", :here) fn start()
 @python("tests.operation_counts.probe.stop", :here) fn stop(name :: String, operations :: Int)
@@ -52,6 +53,7 @@ fn main() do
   let server = "server@127.0.0.1:${Env.get("NODE_PORT", "")}"
   let port = Env.get("HTTP_PORT", "").to_int().unwrap()
   let cookie = "a cookie that only this test knows"
+  fix_creation()
   if Env.args() == ["server"] do
     Node.start(server, cookie)
     println("ready")

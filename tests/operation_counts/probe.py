@@ -19,6 +19,7 @@ import gc
 import json
 import os
 import re
+import secrets
 import signal
 import sys
 import time
@@ -59,6 +60,11 @@ class _OneNodeAtATime(trio.abc.Instrument):
 
     def after_io_wait(self, timeout: float) -> None:
         fcntl.flock(self._directory, fcntl.LOCK_EX)
+
+
+def fix_creation() -> None:
+    """Give the next node a fixed creation number. The decoder is slower if it has the byte 0xCF."""
+    secrets.randbits = lambda _bits: 0x12345678
 
 
 def isolate() -> None:
