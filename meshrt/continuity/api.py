@@ -214,7 +214,7 @@ def _request(send: Callable[[Records], Later]) -> Later:
         reply = yield from send(node.records)
     except EntityCallFailed as failure:
         return Err(_text(failure))
-    return reply if reply[2] else _NO_NODE
+    return reply if reply.node else _NO_NODE
 
 
 def _text(failure: EntityCallFailed) -> str:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Generator
 from functools import partial
 from math import inf
 from time import monotonic, time
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt import log
 from meshrt.continuity import record as rules
@@ -31,7 +31,7 @@ from meshrt.system.settings import CLUSTER_RETENTION_MS
 from meshrt.terms.stored import encode_term
 from meshrt.values import entity_error
 from meshrt.workflows import client
-from meshrt.workflows.rules.positional import Term
+from meshrt.workflows.rules.positional import Term, decode_part, encode_part
 from meshrt.workflows.rules.record import TYPE_PREFIX, Address, Parent
 from meshrt.workflows.rules.requests import ForgetCrashes, Request, StartRun
 
@@ -57,10 +57,13 @@ _TRANSITIONS: Final = ("submitted", "started", "lost", "rejected", "completed")
 # For each recent member, the monotonic time at which this node saw that it is gone, or `inf`.
 _gone_at: Final[dict[int, float]] = per_run({})
 
-State = tuple[Any, ...]
 
-Reply = tuple[str, Record | None, str]
-"""The outcome of the request or "", the record or None, and the node that owns the record."""
+class Reply(NamedTuple):
+    """The outcome of the request or "", the record or None, and the node that owns the record."""
+
+    outcome: str
+    record: Record | None
+    node: str
 
 
 class Settle(Request[None], tag="settle"):
@@ -107,13 +110,14 @@ class Records:
             timeout = None if seconds == inf else (deadline - monotonic()) * 1000
             try:
                 reply = yield from self._clients[handler](me, key, *arguments, timeout=timeout)
-                return reply[0], _record(reply[1]), reply[2]
+                outcome, state, node, *_ = reply
+                return Reply(outcome, _record(state), node)
             except EntityCallFailed as failure:
                 is_final = isinstance(failure.error, entity_error.Panicked | entity_error.Refused)
                 if (is_final and seconds < inf) or monotonic() + _PAUSE / 1000 >= deadline:
                     raise
             yield from me.sleep(_PAUSE)
-        return "", None, ""
+        return Reply("", None, "")
 
     def submit(
         self, me: Process, seconds: float, key: str, new: Record, is_startup: bool
@@ -121,8 +125,8 @@ class Records:
         """Submit the record `new` with `call`. Work that this node has is never "undefined"."""
         deadline, type_ = monotonic() + seconds, TYPE_PREFIX + workflow_name(new.work, is_startup)
         while True:
-            reply = yield from self.call(me, seconds, "submit", key, tuple(new), is_startup)
-            if reply[0] != "undefined" or not is_registered(type_):
+            reply = yield from self.call(me, seconds, "submit", key, encode_part(new), is_startup)
+            if reply.outcome != "undefined" or not is_registered(type_):
                 return reply
             # The owner's view is older than this node's admission.
             if (seconds := deadline - monotonic() - _PAUSE / 1000) <= 0:
@@ -135,8 +139,8 @@ def workflow_name(work: str, is_startup: bool) -> str:
     return f"{'@startup' if is_startup else _RECORDS} {work}"
 
 
-def _record(state: State) -> Record | None:
-    return Record(*state) if state else None
+def _record(state: Term) -> Record | None:
+    return decode_part(Record, state) if state else None
 
 
 def _run_address(key: str, record: Record) -> Address:
@@ -152,8 +156,8 @@ def _is_hosted(record: Record) -> bool:
 # Handlers.
 
 
-def _submit(_me: object, state: State, fields: State, is_startup: bool) -> tuple[State, State]:
-    new = Record(*fields)
+def _submit(_me: object, state: Term, fields: Term, is_startup: bool) -> tuple[Term, Term]:
+    new = decode_part(Record, fields)
     life = is_startup * current_driver().life
     new = new._replace(life=life, since=_now(), runs=1 if new.work else 0)
     record, outcome = rules.submit(_record(state), new)
@@ -165,22 +169,22 @@ def _submit(_me: object, state: State, fields: State, is_startup: bool) -> tuple
     return _reply(_store(state, record), outcome)
 
 
-def _status(_me: object, state: State) -> tuple[State, State]:
+def _status(_me: object, state: Term) -> tuple[Term, Term]:
     return _reply(state)
 
 
 def _begin(
-    _me: object, state: State, run: str, member: int, node: str, limit: int
-) -> tuple[State, State]:
+    _me: object, state: Term, run: str, member: int, node: str, limit: int
+) -> tuple[Term, Term]:
     begun = _apply(state, rules.begin, run, member, node, limit, current_driver().life)
     return _reply(state) if begun is state else _reply(begun, "accepted", with_payload=True)
 
 
-def _finish(_me: object, state: State, attempt: str, error: str) -> tuple[State, State]:
+def _finish(_me: object, state: Term, attempt: str, error: str) -> tuple[Term, Term]:
     return _reply(_apply(state, rules.finish, attempt, error))
 
 
-_HANDLERS: Final[dict[str, Callable[..., tuple[State, State]]]] = {
+_HANDLERS: Final[dict[str, Callable[..., tuple[Term, Term]]]] = {
     "submit": _submit,
     "status": _status,
     "begin": _begin,
@@ -188,12 +192,12 @@ _HANDLERS: Final[dict[str, Callable[..., tuple[State, State]]]] = {
 }
 
 
-def _settle(_me: object, state: State, term: Term) -> State:
+def _settle(_me: object, state: Term, term: Term) -> Term:
     request = Settle.from_term(term)
     return _apply(state, rules.settle, request.run_uid, request.error)
 
 
-def _check(_me: object, state: State) -> State:
+def _check(_me: object, state: Term) -> Term:
     """Handle the record's timer."""
     record = _record(state)
     if record is None or record.is_finished:
@@ -208,16 +212,17 @@ def _check(_me: object, state: State) -> State:
     return _store(state, checked)
 
 
-def _apply(state: State, rule: Callable[..., Record], *arguments: Any) -> State:
-    return _store(state, rule(Record(*state), *arguments)) if state else state
+def _apply(state: Term, rule: Callable[..., Record], *arguments: Any) -> Term:
+    return _store(state, rule(decode_part(Record, state), *arguments)) if state else state
 
 
-def _reply(state: State, outcome: str = "", *, with_payload: bool = False) -> tuple[State, State]:
-    reply_state = state if with_payload or not state else tuple(Record(*state)._replace(payload=""))
+def _reply(state: Term, outcome: str = "", *, with_payload: bool = False) -> tuple[Term, Term]:
+    record = None if with_payload else _record(state)
+    reply_state = encode_part(record._replace(payload="")) if record else state
     return state, (outcome, reply_state, current_driver().membership.me.node)
 
 
-def _store(state: State, record: Record) -> State:
+def _store(state: Term, record: Record) -> Term:
     """Return the state for `record`. Start its run if that is new, and log its transition."""
     before = _record(state)
     if record == before:
@@ -234,7 +239,7 @@ def _store(state: State, record: Record) -> State:
         defer_effect(partial(_log, key, before._replace(phase=LOST)))
     if before is None or (before.attempt_id, before.phase) != (record.attempt_id, record.phase):
         defer_effect(partial(_log, key, record))
-    return tuple(record)
+    return encode_part(record)
 
 
 def _log(key: str, record: Record) -> None:

@@ -20,7 +20,7 @@ NO_CONNECTION: Final = "noconnection"
 
 
 class Record(NamedTuple):
-    """The state of one unit of work. The store holds it as a tuple, so do not reorder the fields.
+    """The state of one unit of work. It is stored as a part (`workflows.rules.positional`).
 
     Attributes:
         digest: A hash of the submission, which detects conflicting uses of a key.

@@ -24,6 +24,7 @@ from meshrt.process.core.spawning import FUNCTIONS
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.program.startup import run
 from meshrt.store.tables import SqlStore
+from meshrt.terms.stored import decode_term
 from meshrt.workflows import client
 from meshrt.workflows.admin.replay import Checker, Verdict
 from meshrt.workflows.registry import WORKFLOWS
@@ -343,5 +344,20 @@ def test_records_of_schema_2_are_neither_lost_nor_repeated() -> None:
         yield from node.submit(WORK._replace(origin="second"), "completed")
         assert (yield from node.phase_after(0, "completed")) == COMPLETED
         assert ((yield from node.record("running")).attempt, len(started)) == (2, 2)
+
+    check(main)
+
+
+def test_record_keeps_the_fields_of_a_later_release() -> None:
+    declare(lambda _me: None)
+
+    def main(me: Process) -> Steps:
+        node = Node(me)
+        yield from node.records.call(me, 60, "submit", "photo", (*WORK, "later"), False)
+        yield from node.await_phase(COMPLETED)
+        [(state,)] = yield from node.select(
+            "SELECT state FROM _mesh_store_states WHERE type = '@cluster'"
+        )
+        assert decode_term(state)[len(WORK) :] == ("later",)
 
     check(main)
