@@ -230,9 +230,9 @@ class Dispatcher:
         driver, lease = self.driver, self.driver.settings.lease
         self._survey_at, self._offers_at = monotonic() + _SURVEY_LEASES * lease, 0.0
         self._has_active_runs = None
-        for type_, state in (yield from client.query(me, driver, queries.waiting_lanes)):
-            if type_ in WORKFLOWS:
-                self._backlog(Lane(type_, state)).rewind((-1, b""))
+        for lane in (yield from client.query(me, driver, queries.waiting_lanes)):
+            if lane.type in WORKFLOWS:
+                self._backlog(lane).rewind((-1, b""))
         runs = yield from client.query(me, driver, queries.lost_runs)
         # An eviction follows the last commit by at least `disconnected_lease`.
         now, grace = monotonic(), lease - driver.settings.disconnected_lease

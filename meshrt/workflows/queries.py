@@ -5,7 +5,7 @@ A query about runs only selects candidates. The turn of a run's record makes eac
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Final, cast
 
 from meshrt.store.checksums import MISMATCH, is_intact
 from meshrt.store.interface import JournalRow
@@ -13,14 +13,24 @@ from meshrt.store.queries import run_index
 from meshrt.store.tables import SqlStore
 from meshrt.terms.stored import UnreadableState
 from meshrt.workflows.rules.journal import Entry
-from meshrt.workflows.rules.record import LANES, OFFERED, QUEUED, RETRYING, RUNNING, Record
+from meshrt.workflows.rules.record import (
+    LANES,
+    OFFERED,
+    QUEUED,
+    RETRYING,
+    RUNNING,
+    LaneState,
+    Record,
+)
+from meshrt.workflows.rules.slots import Lane
 
 JOURNAL_PAGE_SIZE: Final = 2000
 
 
-async def waiting_lanes(store: SqlStore) -> list[run_index.Lane]:
+async def waiting_lanes(store: SqlStore) -> list[Lane]:
     """Return the lanes that have a run, on any member."""
-    return await run_index.lanes(store, LANES)
+    rows = await run_index.lanes(store, LANES)
+    return [Lane(row.type, cast(LaneState, row.state)) for row in rows]
 
 
 async def offered_runs(store: SqlStore) -> list[run_index.IndexedRun]:

@@ -52,7 +52,7 @@ async def _typed_value(
 ) -> tuple[str, bytes]:
     """Return the printed type of the signal, and the serialized value."""
     pending = record.operation if record else None
-    if pending is not None and pending[:2] == (journal.RECEIVE, options.name):
+    if pending is not None and pending.kind == journal.RECEIVE and pending.name == options.name:
         if options.type not in (None, pending.types):
             raise Rejected(f"the run waits for `{options.name}` with the type {pending.types}")
         try:

@@ -373,8 +373,9 @@ class Verifier:
         self._check_rows(MESSAGES, self._message_problem)
 
     def _message_problem(self, row: Row) -> str:
+        id_, *fields, _error = row
         # A message that is set aside is checked as it would be after `meshc entities retry`.
-        message = Message._make((*row[1:-1], row[0]))._replace(crashes=0)
+        message = Message._make((*fields, id_))._replace(crashes=0)
         # An operator's requests have no checksum, and no handler.
         is_request = message.handler in (REWRITE, DELETE)
         if not (is_request or is_intact(message)):

@@ -66,7 +66,7 @@ class TermReader:
                 fact = STRUCT, name, tuple([key for key, _ in fields])
                 if (declared := self._declared_keys.get(name)) is not None:
                     # The build keeps any other field without looking into it.
-                    fields = [field for field in fields if field[0] in declared]
+                    fields = [(key, value) for key, value in fields if key in declared]
             case [(terms.VARIANT, name), (0, variant), *fields]:
                 fact = VARIANT, name, variant
             case fields:

@@ -58,7 +58,7 @@ def _announce_entity_replies(_module: object) -> None:
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:
             yield from steps
             if call.status == OK:
-                label = handler_label(call.address[0], call.fields.handler)
+                label = handler_label(call.fields.type, call.fields.handler)
                 yield from reach_in_process(me, f"after reply {label}")
 
     INSTRUMENTS.append(Announcer())

@@ -198,7 +198,7 @@ def _observe_entities(_module: object) -> None:
     from meshrt.entities.rules.protocol import OK, REDIRECTED, UNKNOWN, Item, Reply, Request
 
     def reply_text(call: Call, outcome: Call | Reply) -> str:
-        return _reply_text(call.address[0], call.fields.handler, outcome)
+        return _reply_text(call.fields.type, call.fields.handler, outcome)
 
     class Recorder(EntityInstrument):
         def call_started(self, me: object, call: Call, steps: Steps) -> Steps:

@@ -34,7 +34,7 @@ class Lane(NamedTuple):
     """The runs with one entity type that wait for a slot in one state."""
 
     type: str
-    state: str
+    state: LaneState
 
 
 def lane_of(crashes: int) -> LaneState:
