@@ -326,8 +326,9 @@ class Attempt:
         if step.failover is not None:
             yield from await_quiescence(me, process)
         if outcome.__class__ is Ok:
-            for instrument in INSTRUMENTS if outcome._0.__class__ is Ok else ():
-                if not instrument.keeps_result(step, context, arguments):
+            has_result = outcome._0.__class__ is Ok
+            for instrument in INSTRUMENTS:
+                if has_result and not instrument.keeps_result(step, context, arguments):
                     yield from self.release(me)
             return outcome._0
         reason = process.exit_reason

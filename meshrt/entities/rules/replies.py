@@ -80,9 +80,7 @@ class Replies:
     def find(self, request: Request) -> bytes | None:
         """Return the reply or `DROPPED` if an earlier attempt of `request` has taken effect."""
         caller = self.callers.get(-request.client or request.member)
-        return (
-            None if caller is None else caller.replies.get(request.client_number or request.number)
-        )
+        return caller.replies.get(request.client_number or request.number) if caller else None
 
     def is_full(self, request: Request) -> bool:
         """Return whether the caller must receive some replies before more are kept for it."""

@@ -566,10 +566,7 @@ class Turn:
 
     def has_cast(self, address: Address, handler: str) -> bool:
         """Return whether `casts` has a message for this handler."""
-        return any(
-            (message.type, message.key) == address and message.handler == handler
-            for message, _ in self.casts
-        )
+        return any(sent.address == address and sent.handler == handler for sent, _ in self.casts)
 
     def _set_timer(self, name: bytes, cast: Cast | None) -> None:
         if self.timers is None:

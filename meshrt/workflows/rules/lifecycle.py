@@ -292,11 +292,16 @@ class Lifecycle:
             case commands.Retry():
                 return self._retry(command.error, command.ms)
             case commands.Release():
-                return self._release()
+                self._renew_permit()
+                self._enter(lane_of(self._record.crashes))
+                return STOPPED
             case commands.Note():
-                return self._note(command.error)
+                self._record.error = command.error or self._record.error
+                return PROCEED
             case commands.CancelChildren():
-                return self._cancel_children(command.children)
+                for child in command.children:
+                    self._context.cast(child, requests.CancelRun(parent_uid=self._record.uid))
+                return PROCEED
             case commands.Fail():
                 return self._fail(command.error)
             case commands.Refuse():
@@ -378,20 +383,6 @@ class Lifecycle:
         self._enter(RETRYING)
         self._context.set_timer(ms)
         return SUSPENDED
-
-    def _release(self) -> Verdict:
-        self._renew_permit()
-        self._enter(lane_of(self._record.crashes))
-        return STOPPED
-
-    def _note(self, error: str) -> Verdict:
-        self._record.error = error or self._record.error
-        return PROCEED
-
-    def _cancel_children(self, children: tuple[Address, ...]) -> Verdict:
-        for child in children:
-            self._context.cast(child, requests.CancelRun(parent_uid=self._record.uid))
-        return PROCEED
 
     def _fail(self, error: str) -> Verdict:
         record = self._record

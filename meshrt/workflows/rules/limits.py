@@ -136,7 +136,7 @@ class Limiter:
         if len(state.back) >= PAGE_SIZE:
             self._effects.write_page(state.next_page, state.back)
             state.back = ()
-            state.next_page = state.next_page + 1
+            state.next_page += 1
 
     def renew(self, ticket: str, waiter: Waiter) -> None:
         """Take back the permit of an attempt that its node has lost, and queue its run first."""
@@ -163,7 +163,7 @@ class Limiter:
         """Take the page that was requested."""
         state = self._state
         state.front += waiters
-        state.first_page = state.first_page + 1
+        state.first_page += 1
         state.is_refilling = False
 
     def tick(self) -> None:
