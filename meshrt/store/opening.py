@@ -48,7 +48,8 @@ def configured_store(peer_hosts: Iterable[str] = ()) -> SqlStore:
 
     store.package = package_name()
     store.on_migration = note(f"migrating {store.name} to schema {SCHEMA_VERSION}")
-    if setting is not None and not RUN_MODE.expects_new_store:
+    # Each simulated run starts without a store.
+    if setting is not None and not RUN_MODE.is_simulated:
         store.on_created = note(f"created {store.name}. If it should have data, check {STORE}")
     return store
 

@@ -20,7 +20,6 @@ class RunMode:
             signal.
         hosts_on_demand: Whether the entity runtime waits for a call or a node before it starts.
         runs_schedules: Whether the program starts the runs of its cron schedules.
-        expects_new_store: Whether the creation of the store is no reason for a warning.
         forbid_restart: A function that tells the launcher, if there is one, that a restart of this
             node would fail in the same way.
         report_can_serve: A function that tells the launcher, if there is one, about `can_serve`.
@@ -36,7 +35,6 @@ class RunMode:
         "can_serve",
         "can_start_client",
         "disable_watchdog",
-        "expects_new_store",
         "forbid_restart",
         "hosts_on_demand",
         "is_hosted",
@@ -57,7 +55,6 @@ class RunMode:
         self.is_supervised = False
         self.hosts_on_demand = False
         self.runs_schedules = True
-        self.expects_new_store = False
         self.forbid_restart = self.report_can_serve = self.report_serving = _do_nothing
         self.start_heartbeats = self.disable_watchdog = _do_nothing
 

@@ -121,13 +121,6 @@ def _patch_store(module: Any) -> None:
     patches.replace(module.SqliteProcessStore, "_exchange", exchange)
 
 
-@patches.on_start
-def _expect_new_store(_incarnation: object) -> None:
-    from meshrt.system.run_mode import RUN_MODE
-
-    RUN_MODE.expects_new_store = True
-
-
 @patches.each_copy("meshrt.store.sqlite.store")
 def _shorten_polls(module: Any) -> None:
     from meshrt.store.sqlite.inspection import is_poll
