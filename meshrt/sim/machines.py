@@ -216,9 +216,10 @@ def _main(me: Process) -> Generator[Any, Any, None]:
         EVALUATING_LETS.append(None)
         for name in IMPORTER.active.build.modules:
             names = vars(sys.modules[name])
-            # `__mesh_main__` would evaluate the `let`s again.
-            initialize, names["__mesh_init__"] = names.get("__mesh_init__", int), int
-            initialize()
+            if initialize := names.get("__mesh_init__"):
+                initialize()
+                # `__mesh_main__` would evaluate the `let`s again.
+                names["__mesh_init__"] = lambda: None
         EVALUATING_LETS.pop()
         for action in _starting.pop(incarnation):
             _post_when_started(incarnation, action)

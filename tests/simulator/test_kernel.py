@@ -72,3 +72,8 @@ def test_seeded_scheduling_finds_both_races_and_accepts_their_repairs() -> None:
         "repaired: check, then act": False,
     }
     assert [each.failure for name, each in results.items() if "repaired" in name] == ["", ""]
+
+
+def test_machine_reports_a_let_that_it_reads_too_early() -> None:
+    failure = outcomes("kernel/early_let.test.mpl", "-j", "1")["early read"].failure
+    assert "`late` is not initialized yet" in failure, failure
