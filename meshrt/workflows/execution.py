@@ -164,7 +164,9 @@ class Execution:
                     return None
                 if not (yield from self._live.restart(me, self._arguments)):
                     return None
-                self._base, self._compensations, self._patches = self._live.record.base, [], {}
+                self._base = self._live.record.base
+                self._compensations = []
+                self._patches = {}
         except _Cancelled:
             return None
         except Exception as failure:
