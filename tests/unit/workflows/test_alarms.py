@@ -94,3 +94,13 @@ def test_schedule_of_an_untested_module_does_not_run(
     schedule(program)
     program.advance(HOUR)
     assert program.requests == []
+
+
+def test_node_that_has_started_with_a_fast_clock_runs_the_slots_after_its_correction(
+    program: Program,
+) -> None:
+    schedule(program)
+    wall_clock._last_reading -= WEEK
+    program.advance(0)
+    program.advance(HOUR)
+    assert program.effects == ["report"]

@@ -5,8 +5,10 @@ from __future__ import annotations
 from functools import partial
 
 import pytest
+import trio
 
 from meshrt.entities import runtime
+from meshrt.entities.rules.inbox import Inbox
 from meshrt.process.core.quiescence import begin_work
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
@@ -118,6 +120,7 @@ def test_termination_records_the_end_of_the_running_step(
     program: Program, ms: int, journal: list[str]
 ) -> None:
     run = program.run(program.step("pay", partial(pause, ms)), program.step("ship"))
+    program.after("release", lambda _call: pause(100))
     program.terminate()
     assert (run.state, run.journal, program.effects) == ("ready", journal, ["pay"])
 
@@ -275,8 +278,10 @@ def test_program_waits_for_a_retry(program: Program, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(dispatcher, "_JOIN_LEASES", 0)
     run = program.run(program.step("pay", failures=1))
     program.advance_later(1000)
+    next_survey = program.seconds + 29
     program.return_from_main()
     assert run.state == "completed"
+    assert program.seconds < next_survey
 
 
 def test_mesh_test_does_not_wait_for_a_retry(program: Program) -> None:
@@ -310,3 +315,28 @@ def test_advance_of_a_test_waits_for_the_backlog_but_not_for_clustered_work(
     runs = [program.start(flow, id_) for id_ in "abc"]
     program.call(Suspending(entity.advance), 0)
     assert [run.state for run in runs] == ["completed"] * 3
+
+
+def test_program_exits_if_it_cannot_join_the_store(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    program.workflow(int)
+    program.call(runtime.current_driver)
+    monkeypatch.setattr(program.store, "join", lambda _member: trio.sleep(60))
+    answer = program.seconds + 60
+    # The scheduler checks the lifetime only when an event wakes it.
+    program.advance_later(11_000)
+    program.return_from_main()
+    assert program.seconds < answer
+
+
+def test_program_waits_for_a_due_timer_that_it_has_not_read_yet(program: Program) -> None:
+    run = program.run(partial(sleep, 1))
+    program.restart()
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Inbox, "can_fetch", False)
+        program.advance(1)
+        assert run.state == "waiting"
+        scheduler.timers.start(program.seconds + 1, lambda _timer: patch.undo())
+        program.return_from_main()
+    assert run.state == "completed"

@@ -423,3 +423,9 @@ def test_only_a_culprit_continues_in_isolation(crashes: int, left: int) -> None:
         owner.advance(FAIL)
         unblock(owner.rules)
         assert (owner.record.state, owner.record.crashes) == ("running", left)
+
+
+@pytest.mark.parametrize("state", PATHS)
+def test_only_a_waiting_or_retrying_run_needs_a_timer(state: str) -> None:
+    record = replace(after(*PATHS[state]).record, due=5)
+    assert record.needs_timer == (state in ("waiting", "retrying"))

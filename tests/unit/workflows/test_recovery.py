@@ -32,10 +32,11 @@ def test_failed_advance_repeats_no_step(program: Program, is_applied: bool) -> N
 
 
 def test_advance_is_repeated_with_a_backoff(program: Program) -> None:
-    for _ in range(5):
+    for _ in range(10):
         program.fail("begin", protocol.REFUSED)
     run = program.run(program.step("pay"))
-    program.wait(200)
+    # The pauses are 10, 20, ... 1280, 2000 and 2000 ms.
+    program.wait(6400)
     assert program.effects == []
     program.wait(200)
     assert run.result == Ok(None)
@@ -157,3 +158,10 @@ def test_attempt_that_waits_behind_a_killed_executor_still_runs(program: Program
     run.signal()
     program.do(body.interrupt, KILLED)
     assert run.result == Ok(Some(0))
+
+
+def test_index_names_the_member_that_has_taken_over_a_run(program: Program) -> None:
+    (run,) = runs_of_a_peer(program, "a", program.step("pay", is_slow=True))
+    run.request("lose", 7, False)
+    assert program.sql("SELECT member FROM _mesh_store_runs") == [program.member]
+    assert run.record.attempts == 2

@@ -7,17 +7,22 @@ from functools import partial
 
 import pytest
 
+from meshrt.entities.definition import EntityType
 from meshrt.entities.rules import protocol
 from meshrt.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.suspending import Suspending
+from meshrt.std.prelude import println
+from meshrt.terms.stored import decode_term, encode_term
 from meshrt.values import Err, Ok, Some
 from meshrt.values.structs.workflows import Run, Signal
 from meshrt.workflows import api, executor, queries
 from meshrt.workflows.admin.replay import Checker
-from meshrt.workflows.definition import define_workflow
+from meshrt.workflows.definition import define_step, define_workflow
 from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules import commands
+from tests.unit.entities.two_builds import INNER_FIELD, OLD, Build
+from tests.unit.entities.two_builds import build as build
 from tests.unit.workflows.program import (
     GO,
     HOUR,
@@ -39,6 +44,9 @@ from tests.unit.workflows.program import (
 @pytest.mark.parametrize(
     "change",
     [
+        "step type",
+        "handler",
+        "handler type",
         "key",
         "argument",
         "child id",
@@ -57,7 +65,15 @@ from tests.unit.workflows.program import (
 def test_replay_rejects_the_outcome_of_another_operation(program: Program, change: str) -> None:
     add = program.counter()
     child = program.workflow(lambda *_: None, name="child")
+    boxes = EntityType("Main.Box", lambda _me, _key: 0, key_type="Int", state_type="Int")
+
+    def call(handler: str, types: str) -> None:
+        Suspending(boxes.call(handler, lambda _me, state: (state, None), types))(0)
+
     operation = {
+        "step type": lambda n: Suspending(define_step("Main.pay", bool, "()", str(n)))(),
+        "handler": lambda n: call(str(n), ""),
+        "handler type": lambda n: call("get", str(n)),
         "key": lambda n: add(n),
         "argument": lambda n: add(0, n),
         "child id": lambda n: start(str(n), child),
@@ -275,3 +291,28 @@ def test_check_of_a_build_replays_without_effects(program: Program) -> None:
     (problem,) = program.call(Suspending(Process.trio), check)
     assert "has `step ship` there" in problem
     assert program.effects == ["pay", "undo"]
+
+
+def test_replay_ignores_a_field_that_this_build_does_not_declare(
+    program: Program, build: Build
+) -> None:
+    carts = [encode_term(build(INNER_FIELD.replace("= 1", f"= {count}"))) for count in (1, 2)]
+    build(OLD)
+    pay = program.step("pay")
+    run = program.run(lambda: pay(decode_term(carts.pop())), receive)
+    run.signal()
+    assert (run.result, carts) == (Ok(Some(0)), [])
+
+
+def test_step_prints_after_a_replay(program: Program, capfd: pytest.CaptureFixture[str]) -> None:
+    program.run(receive, program.step("greet", lambda: println("hello"))).signal()
+    program.join()
+    assert capfd.readouterr().out == "hello\n"
+
+
+def test_waiting_executor_that_is_killed_passes_on_its_next_attempt(program: Program) -> None:
+    run = program.run(long_history(program), receive)
+    (body,) = program.processes
+    program.after("claim", lambda _call: body.interrupt(KILLED))
+    run.signal()
+    assert run.result == Ok(Some(0))

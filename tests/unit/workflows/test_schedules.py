@@ -176,3 +176,8 @@ def test_changed_time_zone_runs_no_past_slot() -> None:
     state = decide(None, AT_9, "UTC", MIDNIGHT, MIDNIGHT + 9 * HOUR).state
     evening = MIDNIGHT + 20 * HOUR
     assert decide(state, AT_9, "America/New_York", evening, evening).slot is None
+
+
+def test_long_gap_outlasts_many_short_ones() -> None:
+    outages = [(AT_9, 0, 9 + 48 * number) for number in range(20)]
+    assert hours_of_runs(*outages, (AT_9, 0, 5000), (AT_9, 0, 969))[-1] == 969

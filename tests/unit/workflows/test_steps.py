@@ -135,7 +135,7 @@ def test_oversized_result_of_a_step_blocks_without_a_retry(program: Program) -> 
 
 @pytest.mark.parametrize("is_tail_call", [False, True])
 def test_large_result_follows_a_large_entry(program: Program, is_tail_call: bool) -> None:
-    text = "x" * (MAX_VALUE - 100)
+    text = "x" * (MAX_VALUE * 2 // 3)
     read = program.step("read", lambda: text)
     run = program.run(lambda done="": done or (TailCall((read(),)) if is_tail_call else read()))
     assert (run.result == Ok(text), program.effects) == (True, ["read"])
@@ -222,3 +222,14 @@ def test_permit_of_a_deleted_holder_is_granted_again_after_a_minute(program: Pro
     assert not pay.running
     program.advance(60_000)
     assert pay.running
+
+
+def test_thread_that_never_returns_does_not_keep_the_permit(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.workflows.attempt._THREAD_GRACE", 0.5)
+    pay = program.step("pay", is_slow=True, timeout=100, retries=0, concurrency=1)
+    run = program.run(pay)
+    program.call(begin_work, pay.processes[0])
+    program.wait(700)
+    assert run.state == "blocked"
