@@ -80,7 +80,8 @@ class Admission:
 
     def repeat(self) -> None:
         """Admit the member again. It keeps its shards, but commits no turn until then."""
-        self._admitted_id, self._running = -1, (-1, -1)
+        self._admitted_id = -1
+        self._running = (-1, -1)
 
     def is_complete(self) -> bool:
         """Return whether the member is admitted with all definitions that are loaded now."""
@@ -96,10 +97,13 @@ class Admission:
 
         Raises `BuildRefused` and `StoreError`.
         """
-        host, me = self._host, self._host.membership.me
+        host = self._host
+        me = self._host.membership.me
         if self._running != (current := (me.id, self._revision())):
-            self._running, self._types = current, dict(host.types)
-            self._remaining, self._round = list(self._steps), None
+            self._running = current
+            self._types = dict(host.types)
+            self._remaining = list(self._steps)
+            self._round = None
         if self._remaining:
             if self._round is None:
                 self._round = self._remaining[0](Candidate(me.id, me.node, self._types, host.log))
@@ -110,7 +114,8 @@ class Admission:
                     self._restarted_at = now()
                     host.caller.restart_default_timeouts(now())
                 return
-            self._remaining, self._round = self._remaining[1:], None
+            self._remaining = self._remaining[1:]
+            self._round = None
         self._round_at = -inf
         if not self._remaining:
             self._admitted_id, self._admitted_revision = self._running

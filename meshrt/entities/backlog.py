@@ -54,7 +54,8 @@ class Census:
     def refresh(self) -> None:
         """Start a count, unless the last one is recent."""
         if not self.is_running and self._clock.now() >= self._rests_until:
-            self.is_running, self._seconds = True, 0.0
+            self.is_running = True
+            self._seconds = 0.0
             self._writer.queries[self._continue] = None
 
     async def _continue(self, store: Store) -> bool:
@@ -63,7 +64,8 @@ class Census:
         is_complete = await self._tally.count_page(store, self._should_count)
         self._seconds += clock.now() - started_at
         if is_complete:
-            self.is_running, self._counted_at = False, clock.wall()
+            self.is_running = False
+            self._counted_at = clock.wall()
             self._rests_until = clock.now() + max(_MIN_REST, _REST_FACTOR * self._seconds)
         return is_complete
 
@@ -110,10 +112,13 @@ class MessageTally:
                 totals.set_aside += count.set_aside
                 if count.oldest is not None:
                     totals.oldest = min(totals.oldest, count.oldest)
-        start, self._last_id = self._last_id, max((count.last_id for count in counts), default=0)
+        start = self._last_id
+        self._last_id = max((count.last_id for count in counts), default=0)
         if self._last_id - start >= _FULL_PAGE:
             return False
-        self._totals, self._partial, self._last_id = self._partial, {}, 0
+        self._totals = self._partial
+        self._partial = {}
+        self._last_id = 0
         return True
 
     def samples(self, age: Callable[[float], float]) -> Iterator[metrics.Sample]:

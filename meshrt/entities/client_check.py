@@ -47,7 +47,8 @@ class _Build:
         if text not in self._conflicts:
             self._size += len(text)
             if self._size > _MAX_CACHED:
-                self._conflicts, self._size = {}, len(text)
+                self._conflicts = {}
+                self._size = len(text)
             call = CallSchema.from_json(text)
             self._conflicts[text] = None if self.schema is None else conflict(call, self.schema)
         return self._conflicts[text]
@@ -108,7 +109,8 @@ def check_call(
     """
     if not request.schema:
         return
-    builds, membership = _BUILDS.get(driver), driver.host.membership
+    builds = _BUILDS.get(driver)
+    membership = driver.host.membership
     if builds is None:
         builds = _BUILDS[driver] = _Builds()
     try:

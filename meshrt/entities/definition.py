@@ -275,7 +275,8 @@ class EntityType(Behaviour):
         # Keys of the other type, which an earlier build may have stored, sort before or after.
         prefix = encode_key("" if self.key_type == "String" else 0)[:1]
         start = encode_key(after._0) if isinstance(after, Some) else bytes([prefix[0] - 1])
-        arguments, seconds = (self.name, start, limit), timeout / 1000
+        arguments = (self.name, start, limit)
+        seconds = timeout / 1000
         try:
             if (cluster := current_client()) is None:
                 keys = yield from stored_keys(me, current_driver(), *arguments, seconds)

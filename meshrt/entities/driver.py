@@ -203,7 +203,9 @@ class Driver:
     # The writer's task.
 
     async def _run(self) -> None:
-        host, writer, task = self.host, self.writer, trio.lowlevel.current_task()
+        host = self.host
+        writer = self.writer
+        task = trio.lowlevel.current_task()
         try:
             with self._scope:
                 while not (writer.has_left or (host.is_closed and not host.membership.me.id)):
@@ -350,7 +352,8 @@ class Driver:
         if not self.is_stopped:
             due = time.monotonic() + timeout
             timer = scheduler.timers.start(due, lambda _: me.resume(token, None), awaited=True)
-            self.writer.queries[attempt], self._open_queries[token] = None, me
+            self.writer.queries[attempt] = None
+            self._open_queries[token] = me
             me.awaiting = token
             try:
                 self.wake()
@@ -374,7 +377,8 @@ class Driver:
         self._expiry = None if due == inf else scheduler.timers.start(due, self._expire)
 
     def _expire(self, _timer: Timer) -> None:
-        client, now = self.host.caller, time.monotonic()
+        client = self.host.caller
+        now = time.monotonic()
         is_candidate = self.host.membership.me.id and not self.admission.is_complete()
         for call in client.expire(now, self.writer.error or (_CANDIDATE if is_candidate else "")):
             if not call.is_long_poll:
@@ -395,7 +399,9 @@ class Driver:
 
     def synchronize(self) -> None:
         """Take over the node's name and its connections, and dial the members."""
-        host, membership, now = self.host, self.host.membership, time.monotonic()
+        host = self.host
+        membership = self.host.membership
+        now = time.monotonic()
         # A `let` may have started the runtime. The store of a test has no earlier messages.
         host.inbox.is_paused = bool(EVALUATING_LETS) and not TEST_MODE.is_active
         node = CURRENT_NODE.value
@@ -412,7 +418,8 @@ class Driver:
             host.wants_snapshot = True
         if node is not None and name:
             sessions = {session.name: session for session in node.cluster.sessions.all()}
-            old_sessions, self._sessions = self._sessions, sessions
+            old_sessions = self._sessions
+            self._sessions = sessions
             connections = {
                 peer: membership.connections[peer] if old_sessions.get(peer) is session else now
                 for peer, session in sessions.items()
@@ -459,7 +466,8 @@ class Driver:
                 self._budget -= _SPAWN_SURCHARGE
                 self._spawn(turn)
         if host.caller.done:
-            done, host.caller.done = host.caller.done, []
+            done = host.caller.done
+            host.caller.done = []
             for call in done:
                 call.waiter.resume(call, None)
         if not self._is_posted and (host.outbox or (owner.ready and owner.has_room())):
@@ -471,13 +479,16 @@ class Driver:
             self.wake()
 
     def _continue(self) -> None:
-        self._is_posted, self._budget = False, _TURNS
+        self._is_posted = False
+        self._budget = _TURNS
         self._flush()
         self._drive()
 
     def _flush(self) -> None:
-        host, node = self.host, CURRENT_NODE.value
-        outbox, host.outbox = host.outbox, {}
+        host = self.host
+        node = CURRENT_NODE.value
+        outbox = host.outbox
+        host.outbox = {}
         if node is None or not host.store_id:
             return
         for name, items in outbox.items():
@@ -499,7 +510,8 @@ class Driver:
         process.at_exit(partial(self._on_exit, turn, timer))
 
     def _time_out(self, turn: Turn, _timer: Timer) -> None:
-        request, limit = turn.request, round(self.host.settings.turn_timeout * 1000)
+        request = turn.request
+        limit = round(self.host.settings.turn_timeout * 1000)
         text = f"the turn did not finish within {limit} ms (MESH_TURN_TIMEOUT_MS)"
         ENTITY_TURN_TIMEOUTS.add((request.type,))
         if turn.message is None:
@@ -538,7 +550,8 @@ class Driver:
 
     async def drain(self) -> None:
         """Hand over the shards that other members can take. Calls continue to work."""
-        host, membership = self.host, self.host.membership
+        host = self.host
+        membership = self.host.membership
         if not self.is_draining:
             self.is_draining = True
             with trio.move_on_after(_HOOKS_TIMEOUT):
@@ -563,7 +576,8 @@ class Driver:
 
     async def leave(self) -> None:
         """Drain, let the open calls finish, commit all turns, delete the member's row and stop."""
-        host, writer = self.host, self.writer
+        host = self.host
+        writer = self.writer
         with trio.move_on_after(_EXIT_TIMEOUT if scheduler.exiting else inf):
             await self.drain()
             for hook in self.before_leave:
@@ -600,7 +614,8 @@ def _run_inline(turn: Turn) -> None:
     for instrument in INSTRUMENTS:
         run = instrument.inline_turn_started(turn, run)
     # Without a running process, nothing that the handler calls can park the stack or preempt it.
-    running, scheduler.running = scheduler.running, None
+    running = scheduler.running
+    scheduler.running = None
     RUNNING[None] = turn
     try:
         run()

@@ -44,7 +44,8 @@ class EntityCallFailed(CallPanic):
     def __init__(self, target: str, status: int, text: str) -> None:
         # A later version of Mesh may have further statuses.
         status = status if status in _SUMMARIES else protocol.UNKNOWN
-        self.status, self.text = status, str(text)
+        self.status = status
+        self.text = str(text)
         variant = _WITH_TEXT.get(status)
         self.error = _WITHOUT_TEXT[status] if variant is None else variant(str(text))
         self.crash_site = getattr(text, "crash_site", "")

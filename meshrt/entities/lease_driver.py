@@ -247,7 +247,8 @@ def _samples() -> Iterator[Sample]:
 
 def _list_leases(limit: int) -> dict[str, Any]:
     """Return the `total` number of this node's leases, and up to `limit` of them as `entries`."""
-    statuses, now = _statuses(), time.monotonic()
+    statuses = _statuses()
+    now = time.monotonic()
 
     def rank(status: LeaseStatus[_Contender]) -> tuple[bool, float]:
         # A lease without a local holder may have none at all, so it must not be left out.

@@ -311,7 +311,8 @@ def _samples() -> Iterator[Sample | None]:
 
 async def _count_rows() -> None:
     if driver := running_driver():
-        censuses, writer = driver.censuses, driver.writer
+        censuses = driver.censuses
+        writer = driver.writer
         for census in censuses:
             census.refresh()
 

@@ -40,7 +40,8 @@ def advance(me: Process, ms: int) -> Generator[Any, Any, None]:
         is_complete = yield from me.trio(_run_until, runtime.current_driver(), store, target, stops)
     else:
         wall_clock.advance_to(target)
-    errors, store.errors = store.errors, []
+    errors = store.errors
+    store.errors = []
     if errors:
         raise Panic(f"a stored cast or timer failed: {'; '.join(dict.fromkeys(errors))}")
     if not is_complete:

@@ -70,7 +70,9 @@ class ViewWaits:
         This starts the entity runtime only if necessary, so a short program that imports an entity
         type can read the store of a running one.
         """
-        types, hosted, due = dict(runtime.TYPES), _hosted_versions(), monotonic() + self._timeout
+        types = dict(runtime.TYPES)
+        hosted = _hosted_versions()
+        due = monotonic() + self._timeout
         versions = yield from read_views(me, self._catalogue)
         complete = {
             version
@@ -79,7 +81,8 @@ class ViewWaits:
         }
         if versions is None or complete != set(hosted):
             driver = runtime.current_driver()
-            admission, writer = driver.admission, driver.writer
+            admission = driver.admission
+            writer = driver.writer
 
             def is_decided() -> bool:
                 return admission.is_complete() or driver.host.caller.is_paused
@@ -136,7 +139,8 @@ class ViewWaits:
         with trio.move_on_after(_STATUS_TIMEOUT):
             async with self._counting:
                 if monotonic() - self._counted_at >= _STATUS_LIFETIME:
-                    self._counted_at, self._statuses = monotonic(), []
+                    self._counted_at = monotonic()
+                    self._statuses = []
                     try:
                         async with self._opened_store() as store:
                             self._statuses = await view_status(store, limit=1)

@@ -199,7 +199,8 @@ class Writer:
 
     async def step(self) -> None:
         """Perform the next operation that is due. The kinds of operation take turns."""
-        operations, now = self._operations(), self._clock.now()
+        operations = self._operations()
+        now = self._clock.now()
         for index, operation in enumerate(operations):
             if operation.retry_at <= now and operation.due() <= now:
                 operations.append(operations.pop(index))
@@ -220,7 +221,8 @@ class Writer:
                 self._host.log("the store is available again")
 
     def _on_failure(self, operation: _Operation, error: StoreError, started_at: float) -> None:
-        host, now = self._host, self._clock.now()
+        host = self._host
+        now = self._clock.now()
         STORE_ERRORS.add((operation.name,))
         operation.failing_since = min(operation.failing_since, started_at)
         duration = now - operation.failing_since
@@ -254,7 +256,8 @@ class Writer:
 
         The rows of a crashed cluster thus neither prolong its life nor count as another program.
         """
-        host, membership = self._host, self._host.membership
+        host = self._host
+        membership = self._host.membership
         if host.awaits_node:
             self._viewed_at = self._clock.now()
             if self._is_refused_for_long():
@@ -275,9 +278,12 @@ class Writer:
             if self._is_refused_for_long():
                 self._report_conflict(row.node)
             return None
-        self.life, self._row, self._refused_since = life, row, inf
+        self.life = life
+        self._row = row
+        self._refused_since = inf
         membership.me = membership.me._replace(id=row.id)
-        self.confirmed_at, self._viewed_at = started_at, -inf
+        self.confirmed_at = started_at
+        self._viewed_at = -inf
         host.announce_claims()
         return None
 
@@ -296,7 +302,8 @@ class Writer:
 
     def _is_refused_for_long(self) -> bool:
         """Record that the member cannot join, and return whether that should be reported."""
-        host, now = self._host, self._clock.now()
+        host = self._host
+        now = self._clock.now()
         self._refused_since = min(self._refused_since, now)
         is_needed = host.membership.me.node or host.caller.calls or host.on_failure
         return bool(is_needed) and now - self._refused_since >= host.settings.settling_time
@@ -308,7 +315,8 @@ class Writer:
 
     def restart_join(self) -> None:
         """Try to join at once, because the member's name has changed."""
-        self._viewed_at, self._refused_since = -inf, inf
+        self._viewed_at = -inf
+        self._refused_since = inf
 
     async def _admit(self) -> None:
         await self.admission.advance(self._clock.now)
@@ -320,7 +328,8 @@ class Writer:
             with suppress(StoreError, BuildRefused):
                 await self._store.evict(me.id, me.seq)
             self._host.announce_claims()
-        self.refusal, self.has_left = reason, True
+        self.refusal = reason
+        self.has_left = True
 
     def _view_due(self) -> float:
         host = self._host
@@ -328,13 +337,18 @@ class Writer:
         return self._viewed_at + (_VIEW_INTERVAL if is_urgent else host.settings.heartbeat)
 
     async def _view(self) -> None:
-        host, membership, clock = self._host, self._host.membership, self._clock
-        host.wants_snapshot, wall_before = False, clock.wall()
+        host = self._host
+        membership = self._host.membership
+        clock = self._clock
+        host.wants_snapshot = False
+        wall_before = clock.wall()
         # The end of a pin lets this member load an entity, so a failover must not undo it.
         snapshot = await self._store.view(
             membership.version, membership.me.id, bool(membership.pins)
         )
-        self._viewed_at, wall, self._has_unseen_claims = clock.now(), clock.wall(), False
+        self._viewed_at = clock.now()
+        wall = clock.wall()
+        self._has_unseen_claims = False
         self.clock_offset = (min(max(snapshot.time, wall_before), wall) - snapshot.time) / 1000
         if abs(self.clock_offset) >= _MAX_CLOCK_OFFSET:
             host.log(_clock_warning(self.clock_offset))
@@ -354,8 +368,11 @@ class Writer:
 
     def discard(self, text: str) -> None:
         """Give up the member's id and everything that depends on it. The next step joins again."""
-        self._id, self._pending, self._viewed_at = self._new_id(), None, -inf
-        self.life, self.confirmed_at = 0, -inf
+        self._id = self._new_id()
+        self._pending = None
+        self._viewed_at = -inf
+        self.life = 0
+        self.confirmed_at = -inf
         self._host.on_membership_lost(text)
 
     # Commits.
@@ -375,7 +392,9 @@ class Writer:
         return not (host.owner.departing or host.owner.quarantine.interrupted)
 
     async def _commit(self) -> None:
-        host, membership, clock = self._host, self._host.membership, self._clock
+        host = self._host
+        membership = self._host.membership
+        clock = self._clock
         now = clock.now()
         if self.admission.is_complete():
             batch = host.collect(now, clock.wall())
@@ -390,10 +409,12 @@ class Writer:
         is_renewal_due = now >= self.confirmed_at + host.settings.heartbeat
         try:
             if is_renewal_due or me != self._row or batch.purge is not None or any(commit[1:]):
-                receipt, row = await self._store.commit(commit), commit.member
+                receipt = await self._store.commit(commit)
+                row = commit.member
             else:
                 is_member = await self._store.is_current(me.id, me.seq)
-                receipt, row = Receipt() if is_member else None, me
+                receipt = Receipt() if is_member else None
+                row = me
         except StoreError as error:
             pending.error = error
             raise
@@ -404,7 +425,8 @@ class Writer:
             self._viewed_at = -inf
 
     async def _resolve(self) -> None:
-        host, pending = self._host, self._pending
+        host = self._host
+        pending = self._pending
         assert pending is not None
         for instrument in INSTRUMENTS:
             instrument.commit_failed()
@@ -418,7 +440,8 @@ class Writer:
                 # Without an answer, the commit counts as rejected for an unknown reason.
                 with suppress(StoreError):
                     missing = await self._store.missing_messages(pending.batch.consumed)
-            self._pending, self._row = None, self._row._replace(seq=seq)
+            self._pending = None
+            self._row = self._row._replace(seq=seq)
             host.membership.me = host.membership.me._replace(seq=seq)
             host.on_aborted(pending.batch, set(missing), pending.error, self._clock.now())
         else:
@@ -427,8 +450,12 @@ class Writer:
             self.discard("this node was evicted from the store")
 
     async def _on_committed(self, pending: _Pending, row: Member, ids: Sequence[int]) -> None:
-        host, membership, batch = self._host, self._host.membership, pending.batch
-        before, self._row, self._pending = self._row, row, None
+        host = self._host
+        membership = self._host.membership
+        batch = pending.batch
+        before = self._row
+        self._row = row
+        self._pending = None
         membership.me = membership.me._replace(seq=row.seq, age=row.age)
         if row.seq != before.seq:
             self.confirmed_at = self.committed_at = pending.started_at
@@ -452,7 +479,8 @@ class Writer:
         # A purge deletes a limited number of rows, so a busy member must purge more often.
         if now - self._purged_at < _PURGE_INTERVAL and self._unpurged < PURGE_LIMIT // 2:
             return None
-        self._purged_at, self._unpurged = now, 0
+        self._purged_at = now
+        self._unpurged = 0
         # A member that stalls before a commit records an age that is up to one lease too low.
         return int((host.membership.age - REPLY_LIFETIME - host.settings.lease) * 1000)
 
@@ -476,7 +504,8 @@ class Writer:
         return 0.0 if inbox.can_fetch and inbox.is_open else inf
 
     async def _fetch(self) -> None:
-        inbox, clock = self._host.inbox, self._clock
+        inbox = self._host.inbox
+        clock = self._clock
         fetch = inbox.begin_fetch()
         try:
             messages = await self._store.fetch(
@@ -494,8 +523,11 @@ class Writer:
         return 0.0 if inbox.scanner.next_page(inbox.can_scan) else inbox.scanner.poll_at
 
     async def _scan(self) -> None:
-        host, clock = self._host, self._clock
-        inbox, now, wall = host.inbox, clock.now(), clock.wall()
+        host = self._host
+        clock = self._clock
+        inbox = host.inbox
+        now = clock.now()
+        wall = clock.wall()
         scanner = inbox.scanner
         page = scanner.next_page(inbox.can_scan)
         if page is None or (now >= scanner.poll_at and not self._has_polled):

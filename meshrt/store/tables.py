@@ -401,7 +401,9 @@ class SqlStore(Store, ABC):
         if self.version < SCHEMA_VERSION and self.may_migrate:
             await self._migrate()
         await self._check_package()
-        self._identifier, self._verified, self.may_create = identifier, True, False
+        self._identifier = identifier
+        self._verified = True
+        self.may_create = False
         return identifier
 
     async def _header(self) -> _Header:
@@ -432,7 +434,8 @@ class SqlStore(Store, ABC):
             members = await self._query("SELECT id, seq FROM _mesh_store_members ORDER BY id")
             now = time.monotonic()
             if members != self._old_members:
-                self._old_members, self._silent_since = members, now
+                self._old_members = members
+                self._silent_since = now
             is_in_use = members and now - self._silent_since < _MIGRATION_SILENCE
             if is_in_use and self._checked_members is not None:
                 raise StoreUnavailable(
@@ -446,7 +449,8 @@ class SqlStore(Store, ABC):
             try:
                 await self.check_migration()
             finally:
-                self.may_migrate, self._verified = True, False
+                self.may_migrate = True
+                self._verified = False
             if self.version == SCHEMA_VERSION:
                 # Another node has migrated it during the check.
                 return
@@ -529,7 +533,8 @@ class SqlStore(Store, ABC):
         if not rows or rows[0][0] is None:
             raise self.corrupt("the table _mesh_store must have one row")
         # The claims may be newer than `current`, which only makes the caller read them again.
-        current, claims = rows[0][0], None
+        current = rows[0][0]
+        claims = None
         if current != version:
             rows = await self.select("SELECT * FROM _mesh_store_claims ORDER BY name")
             claims = [Claim(*row[:3], bool(row.released)) for row in self.records(_ClaimRow, rows)]
@@ -540,7 +545,8 @@ class SqlStore(Store, ABC):
         )
 
     def _member(self, row: _MemberRow) -> Member:
-        types, unreachable = _decode_list(row.types, str), _decode_list(row.unreachable, int)
+        types = _decode_list(row.types, str)
+        unreachable = _decode_list(row.unreachable, int)
         pins = _decode_list(row.pins, int)
         if types is None or unreachable is None or pins is None:
             raise self.corrupt("a member has an invalid list")
@@ -647,7 +653,8 @@ class SqlStore(Store, ABC):
 
 def member_parameters(member: Member) -> Row:
     """Return the eight parameters of `JOIN` and `FENCE`."""
-    types, unreachable = _encode_list(member.types), _encode_list(member.unreachable)
+    types = _encode_list(member.types)
+    unreachable = _encode_list(member.unreachable)
     pins = _encode_list(member.pins)
     return member.id, member.node, types, int(member.leaving), *member[4:6], unreachable, pins
 

@@ -127,7 +127,8 @@ def import_rows(
 
 
 def _require_empty(transaction: Transaction, package: str) -> None:
-    name, recorded = transaction.store.name, _package(transaction)
+    name = transaction.store.name
+    recorded = _package(transaction)
     for table in _DATA:
         if transaction.query(f"SELECT 1 FROM {table.sql_name} LIMIT 1"):
             raise StoreFailure(
@@ -170,23 +171,27 @@ def _batches(lines: Iterable[Line]) -> Iterator[list[Line]]:
     for line in lines:
         if batch and (line.table is not batch[0].table or line.is_damaged):
             yield batch
-            batch, size = [], 0
+            batch = []
+            size = 0
         batch.append(line)
         size += line.size
         if size >= _BATCH_BYTES or line.is_damaged:
             yield batch
-            batch, size = [], 0
+            batch = []
+            size = 0
             del line
     if batch:
         yield batch
 
 
 def _insert(transaction: Transaction, batch: list[Line]) -> None:
-    first, last = batch[0], batch[-1]
+    first = batch[0]
+    last = batch[-1]
     table: Table = first.table
     rows = [line.row for line in batch]
     if table is STATES:
-        table, rows = contents.STORED_STATES, list(map(contents.with_derived_columns, rows))
+        table = contents.STORED_STATES
+        rows = list(map(contents.with_derived_columns, rows))
     try:
         if not first.is_damaged:
             transaction.insert(table, rows)

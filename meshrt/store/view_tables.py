@@ -88,7 +88,8 @@ def split_changes(view: ViewChanges, conversions: Conversions) -> tuple[list[Row
         for position, column in enumerate(definition.columns, 2)
         if column.type in conversions
     ]
-    rows, deleted = [], []
+    rows = []
+    deleted = []
     for address, values in view.rows:
         key = row_key(address, definition.key_type)
         if values is not None:
@@ -145,7 +146,8 @@ class Dialect(ABC):
 
         Its column `address` has the key as `_mesh_store_states` does.
         """
-        table, names = table_name(id), quoted_columns(definition)
+        table = table_name(id)
+        names = quoted_columns(definition)
         columns = [
             f"key {self.TYPES[definition.key_type or 'Int']} NOT NULL PRIMARY KEY",
             f"address {self.TYPES['Bytes']} NOT NULL",

@@ -51,7 +51,8 @@ def start(
 ) -> Later:
     """Implement `Workflow.start`."""
     run = handle(id, workflow)
-    address, data = _address(run), serialize(arguments, "the arguments", MAX_VALUE)
+    address = _address(run)
+    data = serialize(arguments, "the arguments", MAX_VALUE)
     if (execution := EXECUTIONS.get(me)) is not None:
         yield from execution.start(me, workflow, id, data)
     else:
@@ -70,7 +71,8 @@ def signal(
 ) -> Later:
     """Implement `Workflow.signal`."""
     _check_name(signal.text, "name of the signal")
-    name, data = signal_name(signal.text, signal.type), serialize(value, "the signal", MAX_VALUE)
+    name = signal_name(signal.text, signal.type)
+    data = serialize(value, "the signal", MAX_VALUE)
     request_id = None if id is None else encode_name(id, "id")
     if (execution := EXECUTIONS.get(me)) is not None:
         return execution.signal(me, _address(run), name, data, request_id)

@@ -135,7 +135,8 @@ class Attempt:
         self._adopt(assignment)
 
     def _adopt(self, assignment: Assignment) -> None:
-        self.record, self._slot = assignment.record, assignment.slot
+        self.record = assignment.record
+        self._slot = assignment.slot
         self._position = self.record.position
         self.is_over = self._has_begun = self._is_spinning = False
         for instrument in INSTRUMENTS:
@@ -150,7 +151,8 @@ class Attempt:
 
     def _advance(self, me: Process, command: Command) -> Generator[Any, Any, Verdict]:
         """Commit the progress, and return the verdict on `command`."""
-        record, entries = self.record, tuple(self._entries)
+        record = self.record
+        entries = tuple(self._entries)
         progress = Progress(
             record.member,
             record.attempt,
@@ -229,7 +231,8 @@ class Attempt:
     ) -> Entry:
         """Collect the outcome of the pending operation."""
         retries = self._failures + self._crashes
-        error, reached = self._error if retries else "", self._reached or self.now
+        error = self._error if retries else ""
+        reached = self._reached or self.now
         return self._append(Entry(operation, outcome, data, reached, self.now, retries + 1, error))
 
     def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
@@ -259,7 +262,8 @@ class Attempt:
         while verdict == SUSPENDED:
             command.must_yield = self._must_yield
             verdict = yield from self._advance(me, command)
-        self._has_begun, self._is_spinning = True, False
+        self._has_begun = True
+        self._is_spinning = False
         if verdict == PROCEED and self.record.member != self._driver.membership.me.id:
             # The member was evicted, so another attempt may begin at any time.
             yield from self.release(me)
@@ -305,7 +309,8 @@ class Attempt:
         )
         for instrument in INSTRUMENTS:
             launch = partial(instrument.step_started, me, step, number, launch)
-        started_at, process = monotonic(), launch()
+        started_at = monotonic()
+        process = launch()
         if process is None:
             yield from self.release(me)
         assert process is not None
@@ -434,7 +439,8 @@ class Attempt:
         value: Any = NONE
         if verdict == PROCEED:
             name = signal_name(operation.name, operation.types)
-            type_, key = self._address.type, encode_key(self._address.id)
+            type_ = self._address.type
+            key = encode_key(self._address.id)
             stream = self.record.signal_stream(name)
 
             async def read(store: SqlStore) -> Any:
@@ -452,7 +458,9 @@ class Attempt:
 
     def await_run(self, me: Process, operation: Operation, run: Run, ms: int) -> Operating:
         """Wait for the result of another run for at most `ms` milliseconds."""
-        address, result, is_final = client.address_of(run), outcomes.TIMED_OUT, False
+        address = client.address_of(run)
+        result = outcomes.TIMED_OUT
+        is_final = False
         wait = partial(self._decide, me, commands.Wait(operation, ms, address))
         verdict: Verdict = PROCEED
         # A timeout also reads the run, because a crash may have lost the news that it is settled.
@@ -484,13 +492,15 @@ class Attempt:
         if (yield from self._advance(me, commands.Restart(arguments))) == CANCEL:
             self._conclude(Operation(journal.TAIL_CALL), journal.CANCELLED)
             return False
-        self.record.base, self.has_compensations = self._position, False
+        self.record.base = self._position
+        self.has_compensations = False
         self._position += 1
         return True
 
     def begin_compensations(self) -> None:
         """Record that the body is over. A resumption must not take it to another result."""
-        self.is_compensating, self._has_failure = True, False
+        self.is_compensating = True
+        self._has_failure = False
 
     def fail(self, me: Process, error: str) -> Generator[Any, Any, None]:
         """Block the run. This returns only if a cancellation takes the place of a panic."""
@@ -515,7 +525,8 @@ class Attempt:
 
     def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
         """Cancel the unfinished runs that this one has started."""
-        find, after = partial(run_index.children, uid=self.record.uid), ("", b"")
+        find = partial(run_index.children, uid=self.record.uid)
+        after = ("", b"")
         while page := (yield from client.query(me, self._driver, partial(find, after=after))):
             children = tuple(Address(run.type, str(decode_key(run.key))) for run in page)
             yield from self._advance(me, commands.CancelChildren(children))

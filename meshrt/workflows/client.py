@@ -175,7 +175,9 @@ def to_existing(
     An entity's handler can return a run whose start is still a stored cast. Raises
     `EntityCallFailed`, and waits for such a start for at most `seconds`.
     """
-    deadline, pause, may_exist = monotonic() + seconds, _FIRST_PAUSE, True
+    deadline = monotonic() + seconds
+    pause = _FIRST_PAUSE
+    may_exist = True
     while True:
         try:
             return (yield from send())
@@ -196,7 +198,8 @@ def to_existing(
 
 
 async def _has_start(address: Address, store: SqlStore) -> bool:
-    type_, key = address.type, encode_key(address.id)
+    type_ = address.type
+    key = encode_key(address.id)
     casts, _ = await store.fetch(type_, [(shard_of(type_, key), key)], 0, _CASTS)
     return any(message.handler == StartRun.TAG for message in casts.messages)
 

@@ -168,9 +168,12 @@ class Dispatcher:
         membership = self.driver.membership
         members = [(member.id, member.leaving) for member in membership.members.values()]
         if members != self._members:
-            self._members, self._offers, self._survey_at = members, set(), 0.0
+            self._members = members
+            self._offers = set()
+            self._survey_at = 0.0
         if membership.version != self._version:
-            shards, self._shards = self._shards, dict(self.driver.epochs)
+            shards = self._shards
+            self._shards = dict(self.driver.epochs)
             self._version = membership.version
             if self._shards.items() - shards.items():
                 self._survey_at = 0.0
@@ -217,7 +220,8 @@ class Dispatcher:
             del backlog.ids[id_ := next(iter(backlog.ids))]
             self.claim(Address(lane.type, id_), self._slots.take(lane))
         elif (after := backlog.cursor) is not None:
-            backlog.cursor, member = None, self.driver.membership.me.id
+            backlog.cursor = None
+            member = self.driver.membership.me.id
             find = partial(run_index.waiting_runs, member=member, lane=lane, after=after)
             runs = yield from client.query(me, self.driver, find)
             backlog.ids.update(dict.fromkeys(map(_id_of, runs)))
@@ -227,15 +231,18 @@ class Dispatcher:
             del self._backlogs[lane]
 
     def _survey(self, me: Process) -> Generator[Any, Any, None]:
-        driver, lease = self.driver, self.driver.settings.lease
-        self._survey_at, self._offers_at = monotonic() + _SURVEY_LEASES * lease, 0.0
+        driver = self.driver
+        lease = self.driver.settings.lease
+        self._survey_at = monotonic() + _SURVEY_LEASES * lease
+        self._offers_at = 0.0
         self._has_active_runs = None
         for lane in (yield from client.query(me, driver, queries.waiting_lanes)):
             if lane.type in WORKFLOWS:
                 self._backlog(lane).rewind((-1, b""))
         runs = yield from client.query(me, driver, queries.lost_runs)
         # An eviction follows the last commit by at least `disconnected_lease`.
-        now, grace = monotonic(), lease - driver.settings.disconnected_lease
+        now = monotonic()
+        grace = lease - driver.settings.disconnected_lease
         self._evicted = {
             member: self._evicted.get(member, (now, count))
             for member, count in Counter(run.member for run in runs).items()
@@ -257,7 +264,8 @@ class Dispatcher:
 
     def _find_offers(self, me: Process) -> Generator[Any, Any, None]:
         runs = yield from client.query(me, self.driver, queries.offered_runs)
-        tried, self._offers = self._offers, set(runs)
+        tried = self._offers
+        self._offers = set(runs)
         for run in runs:
             if run not in tried and run.type in WORKFLOWS:
                 self._backlog(Lane(run.type, READY)).ids[_id_of(run)] = None

@@ -121,7 +121,8 @@ class Execution:
         is_muted = self.is_replaying
         if is_muted:
             MUTED.append(_is_replaying)
-        EXECUTIONS[me], RECORDED_CALLERS[me] = self, self.call_entity
+        EXECUTIONS[me] = self
+        RECORDED_CALLERS[me] = self.call_entity
         try:
             self._check_types()
             try:
@@ -141,7 +142,8 @@ class Execution:
                 MUTED.remove(_is_replaying)
 
     def _check_types(self) -> None:
-        workflow, record = self._workflow, self._record
+        workflow = self._workflow
+        record = self._record
         if (record.parameters, record.result_type) != (workflow.parameters, workflow.result_type):
             raise Mismatch(
                 f"the run has the type {record.parameters} -> {record.result_type}, but this build "

@@ -115,13 +115,15 @@ class Executor:
     def _execute(
         self, me: Process, attempt: Attempt, input: Entry | None
     ) -> Generator[Any, Any, None]:
-        (type_, id_), record = self._address, attempt.record
+        (type_, id_) = self._address
+        record = attempt.record
         for instrument in INSTRUMENTS:
             instrument.trace_received(me, record.trace)
         if record.cancellation == FORCED:
             yield from attempt.cancel_children(me)
             yield from attempt.finish(me, None)
-        workflow, entries = WORKFLOWS[type_], [] if input is None else [input]
+        workflow = WORKFLOWS[type_]
+        entries = [] if input is None else [input]
         if error := "" if entries else (yield from self._read_journal(me, attempt, entries)):
             yield from attempt.refuse(me, f"the journal cannot be read: {error}")
         # A patch that this build lacks may have been removed, or may be from a newer build.
@@ -140,7 +142,8 @@ class Executor:
         self, me: Process, attempt: Attempt, entries: list[Entry]
     ) -> Generator[Any, Any, str]:
         """Fill `entries`, and return the reason why that is impossible, or ""."""
-        type_, key = self._address.type, encode_key(self._address.id)
+        type_ = self._address.type
+        key = encode_key(self._address.id)
         extend = partial(queries.extend_journal, type=type_, key=key, record=attempt.record)
         try:
             if attempt.record.input:
@@ -161,7 +164,8 @@ class Executor:
                 oldest.dismiss()
             due = monotonic() + length * _LINGER_PER_ENTRY
             timer = scheduler.timers.start(due, lambda _timer: self.dismiss())
-            _lingering[self], me.awaiting = None, self
+            _lingering[self] = None
+            me.awaiting = self
             try:
                 yield
             finally:

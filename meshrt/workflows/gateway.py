@@ -47,7 +47,8 @@ def change_run(
 ) -> Generator[Any, Any, None]:
     """Start, signal or cancel a run through a node. Raises `EntityCallFailed`."""
     fields = (*address, change.TAG, encode_term(change.to_term()), id)
-    name, schema = address.type.removeprefix(TYPE_PREFIX), ""
+    name = address.type.removeprefix(TYPE_PREFIX)
+    schema = ""
     if isinstance(change, StartRun):
         schema = call_schema_text("workflow", name)
     elif isinstance(change, SignalRun):
@@ -108,7 +109,8 @@ def _change(me: Process, _connection: Connection, request: ClientRequest) -> Ste
         case _:
             raise malformed(request)
     driver = yield from checked_driver(me, request, type_, deadline)
-    seconds, origin = deadline - time.monotonic(), origin_of(request, driver.membership.members)
+    seconds = deadline - time.monotonic()
+    origin = origin_of(request, driver.membership.members)
     send = partial(client.send, me, driver, address, change, seconds, id_, origin)
     try:
         yield from client.to_existing(me, driver, address, send, seconds)

@@ -47,7 +47,9 @@ def write_failure(level: str, kind: str, address: Address, text: str) -> None:
     write = partial(log.write, level, logger="mesh.workflows")
     if kind not in _failure_logs:
         _failure_logs[kind] = failure_log.FailureLog(write, kind, "meshc workflows list")
-    failures, name, now = _failure_logs[kind], source_name(address.type), monotonic()
+    failures = _failure_logs[kind]
+    name = source_name(address.type)
+    now = monotonic()
     if (count := failures.count(name, now)) == 1:
         due = now + failure_log.INTERVAL
         scheduler.timers.start(due, lambda _timer: failures.flush(due))

@@ -43,7 +43,8 @@ class RunTally:
 
     async def count_page(self, store: Store, should_count: Callable[[str], bool]) -> bool:
         assert isinstance(store, SqlStore)
-        status, oldest = PUBLIC_STATES[self._states[-1]], self._partial_oldest
+        status = PUBLIC_STATES[self._states[-1]]
+        oldest = self._partial_oldest
         counts, self._after = await run_index.count_page(store, self._states[-1], self._after)
         for type_, shard, runs, since in counts:
             if should_count(shard):
@@ -54,7 +55,8 @@ class RunTally:
             self._states.pop()
         if self._states:
             return False
-        self._runs, self._oldest = self._partial_runs, oldest
+        self._runs = self._partial_runs
+        self._oldest = oldest
         self._rewind()
         return True
 

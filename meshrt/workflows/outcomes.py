@@ -45,5 +45,6 @@ def status_of(record: Record | None) -> Any:
     """Return the status of a run."""
     if record is None:
         return _NOT_FOUND
-    state, operation = _STATES[PUBLIC_STATES[record.state]], str(record.operation or "")
+    state = _STATES[PUBLIC_STATES[record.state]]
+    operation = str(record.operation or "")
     return Ok(RunStatus(state, operation, record.error, record.attempts))

@@ -76,7 +76,9 @@ class _Turn:
         self.now = driver.clock.wall()
         self.member = driver.membership.me.id
         self.node = driver.membership.me.node
-        self.append, self.trim, self.delete = turn.append, turn.trim, turn.delete
+        self.append = turn.append
+        self.trim = turn.trim
+        self.delete = turn.delete
         self.release_request = turn.release_request
 
     @property
@@ -147,7 +149,8 @@ class _Turn:
 
     def execute_new_run(self, arguments: bytes) -> None:
         """Start the executor of a new run now, so that its first advance shares this commit."""
-        slot, self._slot = self._slot, None
+        slot = self._slot
+        self._slot = None
         if slot is not None:
             record = self.existing
             entry = lifecycle.input_entry(record, arguments, self.now)
@@ -171,7 +174,8 @@ class _Turn:
 
     def _on_committed(self, record: Record) -> None:
         self._dispatcher.on_indexed(self.address.type, record.state, record.since)
-        name, address = short_name(self.address.type), self.address
+        name = short_name(self.address.type)
+        address = self.address
         if not self._state:
             WORKFLOW_RUNS.add((name, "started"))
         if record.state in SETTLED:

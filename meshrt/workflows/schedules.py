@@ -57,7 +57,8 @@ _MAX_PAUSE: Final = 5000
 def _fire(_me: Process, state: Term, term: Term) -> tuple[Term, int]:
     request = Fire.from_term(term)
     stored = Schedule.from_term(state) if state else None
-    turn, now = current_turn("Workflow"), current_driver().clock.wall()
+    turn = current_turn("Workflow")
+    now = current_driver().clock.wall()
     try:
         decision = schedule.decide(stored, request.cron, request.zone, now - request.age, now)
         upcoming = next_slot(request.cron, request.zone, now)
@@ -114,15 +115,19 @@ class _Alarm:
         now = self._driver.clock.wall()
         if now < self._sent_at and self.due < inf:
             # The clock was set back, so `due` may be far ahead.
-            self._since, self.due = min(self._since, now), now
+            self._since = min(self._since, now)
+            self.due = now
         if now >= self.due and self._is_enabled:
             self.due = inf
             spawn(self._request)
 
     def _request(self, me: Process) -> Generator[Any, Any, None]:
-        driver, workflow = self._driver, self._workflow
-        sent_at, delay = driver.clock.wall(), self._pause
-        self._sent_at, self._pause = sent_at, min(2 * self._pause, _MAX_PAUSE)
+        driver = self._driver
+        workflow = self._workflow
+        sent_at = driver.clock.wall()
+        delay = self._pause
+        self._sent_at = sent_at
+        self._pause = min(2 * self._pause, _MAX_PAUSE)
         age = max(sent_at - self._since, 0)
         request = Fire(workflow.parameters, workflow.result_type, workflow.cron, workflow.zone, age)
         try:

@@ -93,7 +93,8 @@ class _Tracer(WorkflowInstrument):
         # Otherwise the step's job would get a span of its own.
         if (parent := CURRENT.pop(me, None)) is None:
             return launch()
-        process, CURRENT[me] = launch(), parent
+        process = launch()
+        CURRENT[me] = parent
         if process is not None:
             span = _steps[me] = CURRENT[process] = Span(parent, f"step {source_name(step.name)}")
             span.set("mesh.workflow.attempt", attempt)
@@ -143,7 +144,8 @@ def _from_trace(trace: str) -> Span | None:
             span = Span(identity, "workflow", CONSUMER)
             # The clock of the node that has started the run may be ahead.
             span.start = min(int(start), time_ns())
-            span.id, span.parent_id = identity.id, int(parent_id)
+            span.id = identity.id
+            span.parent_id = int(parent_id)
             return span
     return None
 

@@ -70,7 +70,8 @@ def _invoke(me: Process, step: Step, context: StepContext, arguments: Arguments)
 
 @preemptible_in_callback
 def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) -> StepCall:
-    outer, _contexts[me] = _contexts.get(me), context
+    outer = _contexts.get(me)
+    _contexts[me] = context
     try:
         fake = _shared_fakes.find(step) if _shared_fakes else TEST_MODE.stubs.get(step.name)
         if fake is not None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 from pathlib import Path
 
 import pytest
@@ -15,3 +16,14 @@ def test_package_has_no_untyped_tuples(package: str) -> None:
     paths = sorted((RUNTIME / package).rglob("*.py"))
     assert paths
     assert [path for path in paths if "tuple[Any, ...]" in path.read_text()] == []
+
+
+@pytest.mark.parametrize("package", ["entities", "store", "workflows"])
+def test_package_has_one_assignment_per_line(package: str) -> None:
+    places = [
+        f"{path}:{node.lineno}"
+        for path in (RUNTIME / package).rglob("*.py")
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.Assign) and type(node.targets[0]) is type(node.value) is ast.Tuple
+    ]
+    assert not places, "write `a, b = x, y` as two statements"

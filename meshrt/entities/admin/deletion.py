@@ -73,7 +73,8 @@ class Selection:
 
 async def select(store: SqlStore, criteria: Filter, limit: int, progress: Progress) -> Selection:
     """Find the matching entities, and keep the details of the first `limit`."""
-    selection, start = Selection(criteria), criteria.prefix
+    selection = Selection(criteria)
+    start = criteria.prefix
     while True:
         page = await state_table.list_entities(
             store, criteria.type, start, PAGE, criteria.keys, criteria.prefix

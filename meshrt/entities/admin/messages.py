@@ -79,7 +79,8 @@ async def _change(
 ) -> set[int]:
     changed: set[int] = set()
     for start in range(0, len(ids), BATCH):
-        left, due = ids[start : start + BATCH], trio.current_time() + _LOCK_TIMEOUT
+        left = ids[start : start + BATCH]
+        due = trio.current_time() + _LOCK_TIMEOUT
         while left:
             changed.update(await change(store, criteria._replace(ids=left)))
             progress(len(changed))

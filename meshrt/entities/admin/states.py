@@ -37,7 +37,8 @@ async def upgrade_states(
     Returns the number of upgraded entities and the failed requests. Raises `StoreUnavailable` if
     the owners handle no request for `timeout` seconds.
     """
-    upgraded, failures = 0, []
+    upgraded = 0
+    failures = []
     after: bytes | None = None
     limit = 1
     while batch := await list_states(store, type, after, limit, state_type):
@@ -49,13 +50,15 @@ async def upgrade_states(
         failures += failed
         if unchanged.difference(request.key for request in failed):
             break
-        after, limit = keys[-1], _BATCH
+        after = keys[-1]
+        limit = _BATCH
     return upgraded, failures
 
 
 async def rewrite_states(store: SqlStore, type: str, timeout: float) -> tuple[int, list[Pending]]:
     """Make the owners rewrite every entity of `type`. The rest is as in `upgrade_states`."""
-    rewritten, failures = 0, []
+    rewritten = 0
+    failures = []
     after: bytes | None = None
     while keys := await store.keys(type, after, _BATCH):
         failed = await _rewrite(store, type, "", keys, timeout)
@@ -72,10 +75,12 @@ async def _rewrite(
     key_range = type, keys[0], keys[-1]
     try:
         await message_table.insert_rewrites(store, *key_range, state_type, NO_ARGUMENTS)
-        waiting, due = -1, 0.0
+        waiting = -1
+        due = 0.0
         while True:
             pending = await message_table.read_rewrites(store, *key_range)
-            before, waiting = waiting, sum(request.attempts == 0 for request in pending)
+            before = waiting
+            waiting = sum(request.attempts == 0 for request in pending)
             if not waiting:
                 return sorted(pending, key=lambda request: request.key)
             if waiting != before:

@@ -251,7 +251,8 @@ class Verifier:
         type_, _ = address
         view = self._views.get(type_)
         if view is not None and state is not None:
-            name, reason = _view_name(view), difference(view, row, state.view_row)
+            name = _view_name(view)
+            reason = difference(view, row, state.view_row)
             if reason and self._unreadable.isdisjoint((name, STATES.name)):
                 self._report(Finding(name, address, "", reason))
 
@@ -270,7 +271,10 @@ class Verifier:
             self._check_entity(address, rows)
 
     def _check_entity(self, address: Address, rows: Iterator[Row]) -> None:
-        data, view_row, run, is_readable = None, None, None, True
+        data = None
+        view_row = None
+        run = None
+        is_readable = True
         state: State | None = ABSENT
         journal: Iterator[JournalRow] = iter(())
         for ranked in rows:
@@ -384,7 +388,8 @@ class Verifier:
             return reason
         if (behaviour := self._behaviour(message.type)) is None:
             return ""
-        activation, turn = Activation(behaviour, message.key), _turn(behaviour, message)
+        activation = Activation(behaviour, message.key)
+        turn = _turn(behaviour, message)
         activation.load(None)
         if not activation.prepare(turn):
             return turn.data.decode()

@@ -103,7 +103,8 @@ class Activation:
         self.state = ABSENT
         if row is None:
             return
-        behaviour, state = self.behaviour, State(None, True)
+        behaviour = self.behaviour
+        state = State(None, True)
         if row.state_type != self.stored_type:
             self.stored_type = row.state_type
         try:
@@ -123,7 +124,8 @@ class Activation:
     @property
     def stays_active(self) -> bool:
         """Whether the entity remains in the cache while it has no turns."""
-        predicate, state = self.behaviour.stays_active, self.state
+        predicate = self.behaviour.stays_active
+        state = self.state
         if predicate is None:
             return True
         return state is not None and state.is_usable and predicate(state.existing_value)
@@ -131,7 +133,8 @@ class Activation:
     def prepare(self, turn: Turn) -> bool:
         """Return True if `turn` must run. Otherwise set its outcome."""
         assert self.state is not None
-        request, message = turn.request, turn.message
+        request = turn.request
+        message = turn.message
         turn.before = turn.after = self.state
         if message is None:
             has_history = self.replies.callers or request.id is not None
@@ -150,7 +153,8 @@ class Activation:
             if request.data not in (encode_term(()), encode_term((self.stored_type,))):
                 turn.fail("its state type has changed since it was selected", REFUSED)
                 return False
-            turn.handler, turn.deletes = _DELETION, True
+            turn.handler = _DELETION
+            turn.deletes = True
             return True
         if not self.has_valid_key:
             turn.fail_as_incompatible(
@@ -172,7 +176,8 @@ class Activation:
             turn.fail_as_incompatible(str(error))
             return False
         if request.delay is not None:
-            name, signature = request.handler, request.signature
+            name = request.handler
+            signature = request.signature
             message = Message(*self.address, self.shard, 0, None, name, signature, request.data)
             turn.cast(message, request.delay)
         return True
@@ -204,7 +209,8 @@ class Activation:
 
     def _resolve(self, turn: Turn) -> Handler:
         """Return the handler to run. Raises `UnreadableState` if this build has none."""
-        request, behaviour = turn.request, self.behaviour
+        request = turn.request
+        behaviour = self.behaviour
         if request.handler == REWRITE and not request.signature:
             turn.arguments = ()
             return _IDENTITY
@@ -256,7 +262,8 @@ class Activation:
 
     def roll_back(self, index: int) -> list[Turn]:
         """Undo the finished turns from `index` on. Remove and return them."""
-        turns, self.finished = self.finished[index:], self.finished[:index]
+        turns = self.finished[index:]
+        self.finished = self.finished[:index]
         for turn in turns:
             if turn.keeps_reply and turn.request.id is None:
                 self.replies.remove(turn.request)

@@ -76,7 +76,8 @@ class Batch:
         if suspect is not None:
             self.attempts.append((entity, suspect))
             self.crashes.append((suspect.id, max(suspect.crashes, 0) + 1))
-        turns, entity.finished = entity.finished, []
+        turns = entity.finished
+        entity.finished = []
         self.turns.append((entity, turns))
         if row is not None:
             self.states.append(row)
@@ -89,7 +90,8 @@ class Batch:
             if turn.casts:
                 self.messages += map(self._scheduled_message, turn.casts)
             if turn.deletes:
-                timers, deletes = {}, True
+                timers = {}
+                deletes = True
             elif turn.timers:
                 timers.update(turn.timers)
             if turn.rows is not None:

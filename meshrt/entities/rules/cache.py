@@ -98,7 +98,8 @@ class Cache:
 
     def unpin(self) -> None:
         """Queue the loads of the entities that no other member pins any more."""
-        loads, self._pinned_loads = self._pinned_loads, {}
+        loads = self._pinned_loads
+        self._pinned_loads = {}
         for load in loads:
             self.request(load)
 

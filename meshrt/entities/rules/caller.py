@@ -118,7 +118,8 @@ class Call:
     def set_origin(self, origin: ClientOrigin) -> None:
         """Make this a call for a client, before it is started."""
         self.origin = origin
-        self.doubt_since, self.silent_owners = origin.doubt_since, origin.silent_members
+        self.doubt_since = origin.doubt_since
+        self.silent_owners = origin.silent_members
 
 
 class Caller:
@@ -200,7 +201,8 @@ class Caller:
             client = 0, 0, False
         else:
             # The kept reply of another attempt must not expire while this one is in a queue.
-            floor, timeout = origin.floor, min(timeout, RETRY_WINDOW)
+            floor = origin.floor
+            timeout = min(timeout, RETRY_WINDOW)
             client = origin.client, origin.number, origin.doubt_since is not None
         attempt = (
             self._membership.me.id,
@@ -230,7 +232,8 @@ class Caller:
                 if call.is_long_poll:
                     self._attempt(call, now)
                     continue
-                call.route, self._resending_since = None, None
+                call.route = None
+                self._resending_since = None
                 self._resent.discard(call.number)
                 if owner not in call.silent_owners:
                     call.silent_owners += (owner,)
@@ -276,7 +279,8 @@ class Caller:
         if call is None or call.attempt != attempt or call.route is None:
             return
         if status == OK:
-            call.data, call.value = data, value
+            call.data = data
+            call.value = value
             self._complete(call, OK)
         elif status == REDIRECTED or (status == OVERLOADED and self._wait_for_room(call, data)):
             call.route = None

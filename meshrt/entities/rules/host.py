@@ -133,7 +133,8 @@ class Host:
             self._post(node, request)
 
     def _deliver_reply(self, turn: Turn) -> None:
-        request, data = turn.request, turn.data
+        request = turn.request
+        data = turn.data
         if turn.crash_site and turn.status == protocol.PANICKED:
             data += protocol.SITE_SEPARATOR + turn.crash_site.encode(errors="replace")
         if turn.message is not None:
@@ -158,7 +159,8 @@ class Host:
 
     def set_connections(self, connections: Mapping[str, float], now: float) -> None:
         """Take over the connected nodes, each with the time at which its connection was opened."""
-        before, self.membership.connections = self.membership.connections, connections
+        before = self.membership.connections
+        self.membership.connections = connections
         for node, opened in before.items():
             if connections.get(node) != opened:
                 self._peer_stores.pop(node, None)
@@ -209,7 +211,8 @@ class Host:
             elif isinstance(item, Acknowledgement):
                 self.membership.client_floors.raise_to(*item, now)
             elif item == protocol.CLAIMS_CHANGED:
-                self.wants_snapshot, self._announced_at = True, now
+                self.wants_snapshot = True
+                self._announced_at = now
             elif item == protocol.MESSAGES_STORED:
                 self.inbox.scanner.poll_at = 0.0
             elif item == protocol.PAUSING:
@@ -265,8 +268,10 @@ class Host:
 
     def apply_snapshot(self, snapshot: MembershipSnapshot, now: float, wall: int) -> None:
         """Take over a snapshot: open the shards that this member has won, and rebalance."""
-        membership, owner = self.membership, self.owner
-        claims_before, pins_before = membership.claims, membership.pins
+        membership = self.membership
+        owner = self.owner
+        claims_before = membership.claims
+        pins_before = membership.pins
         membership.update(snapshot, now)
         if not membership.me.id:
             return
@@ -318,7 +323,8 @@ class Host:
 
     def rebalance(self, now: float) -> None:
         """Claim the shards that belong on this member, and close those that belong elsewhere."""
-        membership, owner = self.membership, self.owner
+        membership = self.membership
+        owner = self.owner
         if self.is_closed:
             owner.close(list(owner.epochs))
             return
@@ -359,9 +365,12 @@ class Host:
 
         Work from a failed commit gets commits of its own, which alternate with the normal ones.
         """
-        owner, membership, batch = self.owner, self.membership, Batch(wall)
+        owner = self.owner
+        membership = self.membership
+        batch = Batch(wall)
         has_claims = bool(self.to_claim or self.to_release or owner.closing)
-        may_separate, self._was_separate = not self._was_separate, True
+        may_separate = not self._was_separate
+        self._was_separate = True
         if may_separate and has_claims and self._claims_failed_at < inf and now >= self._claims_at:
             self._collect_claims(batch)
         elif may_separate and now >= owner.bisection.due_at:
@@ -435,12 +444,15 @@ class Host:
                 self._claim_groups.pop(name, None)
             # A name that is not tried again for so long is no longer wanted.
             if not self._claim_groups or now - self._claims_at >= self.settings.lease:
-                self._claims_failed_at, self._claims_at, self._claim_groups = inf, 0.0, {}
+                self._claims_failed_at = inf
+                self._claims_at = 0.0
+                self._claim_groups = {}
 
     def _notify(
         self, messages: Sequence[Message], ids: Sequence[int], now: float, wall: int
     ) -> None:
-        membership, inbox = self.membership, self.inbox
+        membership = self.membership
+        inbox = self.inbox
         casts: list[Message] = []
         timers: list[Message] = []
         notices: dict[str, dict[Notice, None]] = {}

@@ -133,7 +133,8 @@ class Inbox:
     def begin_fetch(self) -> Fetch:
         """Return the next fetch. `can_fetch` must be true."""
         name = next(filter(self._has_room, self._waiting))
-        waiting, busy = self._waiting.pop(name), self._busy_entities[name]
+        waiting = self._waiting.pop(name)
+        busy = self._busy_entities[name]
         keys = list(islice(waiting, min(self._fetch_limit, MAX_BUSY - busy)))
         self._fetching = {key: waiting.pop(key) for key in keys}
         if waiting:
@@ -143,7 +144,8 @@ class Inbox:
 
     def fetch_failed(self, fetch: Fetch, is_permanent: bool) -> None:
         """Try the entities of a fetch again, and isolate one whose messages cannot be read."""
-        fetching, self._fetching = self._fetching, {}
+        fetching = self._fetching
+        self._fetching = {}
         if is_permanent:
             self._fetch_limit = len(fetching) // 2 or FETCH_LIMIT
             if len(fetching) == 1:
@@ -154,14 +156,18 @@ class Inbox:
 
     def on_fetched(self, fetch: Fetch, casts: Fetched, timers: Fetched, now: float) -> None:
         """Queue the result of a fetch."""
-        self._fetching, self._fetch_limit = {}, min(2 * self._fetch_limit, FETCH_LIMIT)
-        casts_by_key, timers_by_key = _by_key(casts.messages), _by_key(timers.messages)
-        skipped_casts, skipped_timers = set(casts.skipped), set(timers.skipped)
+        self._fetching = {}
+        self._fetch_limit = min(2 * self._fetch_limit, FETCH_LIMIT)
+        casts_by_key = _by_key(casts.messages)
+        timers_by_key = _by_key(timers.messages)
+        skipped_casts = set(casts.skipped)
+        skipped_timers = set(timers.skipped)
         for _, key in fetch.entities:
             address = fetch.type, key
             if not self._owner.serves(address):
                 continue
-            messages, due = casts_by_key.get(key, []), timers_by_key.get(key, [])
+            messages = casts_by_key.get(key, [])
+            due = timers_by_key.get(key, [])
             has_more_casts = len(messages) >= fetch.limit or key in skipped_casts
             has_more_timers = len(due) >= fetch.limit or key in skipped_timers
             if has_more_casts:
@@ -175,7 +181,8 @@ class Inbox:
                     if not any(t.cancels(due_timer.timer) for t in uncommitted)
                 ]
                 # Until the cancellation is committed, each fetch would return the same timers.
-                has_more_timers, due = has_more_timers and bool(live_timers), live_timers
+                has_more_timers = has_more_timers and bool(live_timers)
+                due = live_timers
             for message in messages + due:
                 self._owner.quarantine.inspect(message, now)
                 self._deliver(message, now)
@@ -189,7 +196,8 @@ class Inbox:
         """
         receivers: set[Address] = set()
         for message in casts:
-            name, _ = address = message.type, message.key
+            name = message.type
+            address = message.type, message.key
             if address in receivers or (
                 message.id
                 and self.is_open
@@ -204,7 +212,9 @@ class Inbox:
                 self.expect(address, True)
 
     def _deliver(self, message: Message, now: float) -> None:
-        name, key = address = message.type, message.key
+        name = message.type
+        key = message.key
+        address = name, key
         if address not in self.busy:
             self.busy[address] = 0
             self._busy_entities[name] += 1
@@ -221,7 +231,8 @@ class Inbox:
 
     def on_message_done(self, message: Message, status: int) -> None:
         """Record that a message has been consumed, postponed or dropped."""
-        name, _ = address = message.type, message.key
+        name = message.type
+        address = message.type, message.key
         if status == REDIRECTED:
             self.expect(address, message.due <= 0)
         self._casts -= message.due <= 0

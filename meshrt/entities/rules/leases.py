@@ -83,7 +83,8 @@ class Leases(Generic[Contender]):
 
     def statuses(self) -> list[LeaseStatus[Contender]]:
         """Return the leases that have a local holder or local waiters."""
-        membership, statuses = self._host.membership, []
+        membership = self._host.membership
+        statuses = []
         for name, lease in self._leases.items():
             if lease.holder is None and not lease.waiters:
                 continue
@@ -123,7 +124,8 @@ class Leases(Generic[Contender]):
         The snapshot must be fresh, and show the result of every earlier claim and release.
         `may_grant` is false while holders would have to stop.
         """
-        host, granted = self._host, []
+        host = self._host
+        granted = []
         for name, lease in list(self._leases.items()):
             claim = host.membership.claims.get(name)
             is_wanted = may_grant and bool(lease.waiters)
@@ -140,12 +142,15 @@ class Leases(Generic[Contender]):
                 continue
             if claim.epoch != lease.epoch:
                 wait = 0.0 if claim.epoch == lease.safe_epoch else host.settings.lease
-                lease.epoch, lease.usable_at, lease.is_spent = claim.epoch, now + wait, False
+                lease.epoch = claim.epoch
+                lease.usable_at = now + wait
+                lease.is_spent = False
             # An earlier release would tell the next member that it need not wait.
             if is_held or now < lease.usable_at:
                 continue
             if is_wanted and not lease.is_spent:
-                lease.holder, lease.token = lease.waiters.popleft(), lease.epoch
+                lease.holder = lease.waiters.popleft()
+                lease.token = lease.epoch
                 granted.append((lease.holder, lease.token))
             else:
                 host.to_release[name] = None

@@ -91,7 +91,9 @@ class Membership:
                     self._seen_alive.add(member.id)
         # A program that is refused has no connections, so their absence does not indicate a crash.
         self._seen_alive = set() if self.me.id else self._seen_alive & silence.keys()
-        self._silence, self._viewed_at, self.version = silence, now, snapshot.version
+        self._silence = silence
+        self._viewed_at = now
+        self.version = snapshot.version
         self._excused = {id_: until for id_, until in self._excused.items() if until > now}
         self.members = {member.id: member for member in snapshot.members}
         if snapshot.claims is not None:

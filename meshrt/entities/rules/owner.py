@@ -250,7 +250,8 @@ class Owner:
         """Deliver the outcome of a turn, and release its resources."""
         self._forget(entity, turn)
         # An effect may refer to its turn, and the collector of cycles runs only rarely.
-        effects, turn.effects = turn.effects, None
+        effects = turn.effects
+        turn.effects = None
         for effect in effects or ():
             effect()
         self._on_reply(turn)
@@ -267,7 +268,8 @@ class Owner:
 
     def _drop(self, entity: Activation, condition: Callable[[Turn], bool]) -> None:
         """Redirect the entity's queued turns that meet `condition`."""
-        queued, entity.queue = entity.queue, deque()
+        queued = entity.queue
+        entity.queue = deque()
         for turn in queued or ():
             if condition(turn):
                 self._redirect(entity, turn)
@@ -303,7 +305,8 @@ class Owner:
 
     def _abandon(self, entity: Activation) -> list[Turn]:
         """Stop the entity's running turn, and return it if there is one."""
-        turn, entity.running = entity.running, None
+        turn = entity.running
+        entity.running = None
         if turn is None:
             return []
         del self.running[turn]
@@ -332,7 +335,8 @@ class Owner:
         """Handle a load that the store cannot perform. Refuse the turns that need its only row."""
         if self.cache.load_failed(loads):
             ((entity, id_, _),) = loads
-            queued, entity.queue = entity.queue, deque()
+            queued = entity.queue
+            entity.queue = deque()
             for turn in queued or ():
                 if id_ in (None, turn.request.id):
                     turn.fail(reason, REFUSED)

@@ -55,7 +55,8 @@ def shards_to_claim(membership: Membership) -> list[str]:
 
     The last hosts of a type serve it while they leave, because their own shutdown may call it.
     """
-    claims, local_node = membership.claims, membership.me.node
+    claims = membership.claims
+    local_node = membership.me.node
     return [
         shard
         for shard, node in _placement(membership, leaving=True)
@@ -65,7 +66,8 @@ def shards_to_claim(membership: Membership) -> list[str]:
 
 def shards_to_release(membership: Membership, now: float) -> list[str]:
     """Return the shards of this member that belong on another node that can take them now."""
-    claims, me = membership.claims, membership.me
+    claims = membership.claims
+    me = membership.me
     return [
         shard
         for shard, node in _placement(membership, leaving=False)

@@ -192,7 +192,8 @@ def batches(
     for item in items:
         if len(batch) == _BATCH_ITEMS or size > _BATCH_BYTES:
             yield store, node, tuple(batch)
-            batch, size = [], 0
+            batch = []
+            size = 0
         if isinstance(item, str):
             batch.append(item)
         else:

@@ -137,7 +137,8 @@ class Replies:
             size += sum(map(len, client.replies.values()))
 
     def _prune(self, membership: Membership) -> None:
-        age, callers = int(membership.age), {}
+        age = int(membership.age)
+        callers = {}
         lifetime = REPLY_LIFETIME + membership.settings.lease
         for key, caller in self.callers.items():
             if key < 0:
@@ -149,7 +150,8 @@ class Replies:
                 continue
             caller.replies = {n: reply for n, reply in caller.replies.items() if n >= caller.floor}
             callers[key] = caller
-        self.callers, self._pruned_at = callers, age
+        self.callers = callers
+        self._pruned_at = age
 
 
 def _encode(callers: dict[int, _Entry]) -> bytes:

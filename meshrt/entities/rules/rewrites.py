@@ -53,8 +53,10 @@ class Rewrites:
 
     def start_batch(self, now: float) -> None:
         """Start the turns of the next entities."""
-        host, owner = self._host, self._host.owner
-        self._started_at, self._is_busy = now, self._has_requests()
+        host = self._host
+        owner = self._host.owner
+        self._started_at = now
+        self._is_busy = self._has_requests()
         for _ in range(min(len(self.waiting), _BUSY_BATCH if self._is_busy else _IDLE_BATCH)):
             name, key = address = self.waiting.popleft()
             if owner.serves(address):
@@ -88,7 +90,8 @@ class Rewrites:
             if entity is not None and entity.used_at == used_at and not entity.pending:
                 owner.cache.remove(entity)
         self._activated.clear()
-        started_at, self._started_at = self._started_at, None
+        started_at = self._started_at
+        self._started_at = None
         if started_at is None or not (self._is_busy or self._has_requests()):
             return 0.0
         return min(now - started_at, self._host.settings.heartbeat)

@@ -49,7 +49,9 @@ class RowChanges:
 
     def discard_entity_rows(self) -> None:
         """Drop everything but the releases, because the entity is deleted."""
-        self.journal, self.trims, self.run = [], {}, None
+        self.journal = []
+        self.trims = {}
+        self.run = None
 
 
 def text_size(text: str, description: str) -> int:

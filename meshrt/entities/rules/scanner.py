@@ -78,7 +78,8 @@ class Scanner:
 
     def restart(self) -> None:
         """Search all queues from their start, because more entities can receive messages now."""
-        self.poll_at, self._is_stale = 0.0, True
+        self.poll_at = 0.0
+        self._is_stale = True
 
     def rescan(self, queue: Queue) -> None:
         """Search one queue from its start."""
@@ -89,7 +90,8 @@ class Scanner:
 
     def expect_timer(self, due: float) -> None:
         """Plan a poll for a timer that falls due at the monotonic time `due`."""
-        polls, poll_at = self._timer_polls, ceil(due / _TIMER_RESOLUTION) * _TIMER_RESOLUTION
+        polls = self._timer_polls
+        poll_at = ceil(due / _TIMER_RESOLUTION) * _TIMER_RESOLUTION
         index = bisect_left(polls, poll_at)
         if index == len(polls) or polls[index] != poll_at:
             polls.insert(index, poll_at)

@@ -261,8 +261,11 @@ class Turn:
         # The inbox limits the stored messages.
         self.size = len(request.data) + _OVERHEAD if message is None else 0
         self.before = self.after = ABSENT
-        self.status, self.write_bytes, self.crashes = OK, 0, 0
-        self.data, self.crash_site = b"", ""
+        self.status = OK
+        self.write_bytes = 0
+        self.crashes = 0
+        self.data = b""
+        self.crash_site = ""
         self.value: Any = None
         self.casts: tuple[Cast, ...] | list[Cast] = ()
         self.timers: dict[bytes, Cast | None] | None = None
@@ -369,7 +372,8 @@ class Turn:
     @preemptible_in_callback
     def run(self, me: Any) -> Generator[Any, Any, None]:
         """Run the turn in the process `me`. Raises the handler's exception."""
-        state, behaviour = self.before, self.behaviour
+        state = self.before
+        behaviour = self.behaviour
         if self.deletes:
             # An operator's request needs neither the state nor any code of the program.
             self._complete(state, None)
@@ -417,7 +421,8 @@ class Turn:
         except Panic as failure:
             self.fail(failure.message)
             return
-        state.view_row, state.is_view_evaluated = row, True
+        state.view_row = row
+        state.is_view_evaluated = True
         self.has_value = True
 
     @property
@@ -472,9 +477,12 @@ class Turn:
                 self.fail(_NEEDS_ID if self.handler.guard is None else _CHANGING_POLL, REFUSED)
                 return
         elif self.deletes:
-            state, self.timers, self.changes_row = ABSENT, None, True
+            state = ABSENT
+            self.timers = None
+            self.changes_row = True
         elif result is not state.value or (not state.exists and self._needs_entity()):
-            state, self.changes_row = State(result, True), True
+            state = State(result, True)
+            self.changes_row = True
         self.after = state
 
     def _changes(self, state: State, result: Any) -> bool:
@@ -483,7 +491,8 @@ class Turn:
         if result is state.value:
             return False
         try:
-            new, old = encode_term(result), encode_term(state.value)
+            new = encode_term(result)
+            old = encode_term(state.value)
         except Unsendable:
             return True
         # A handler that only reads may still take its state apart and build it again. That drops
@@ -499,8 +508,13 @@ class Turn:
     def fail(self, text: str, status: int = PANICKED) -> None:
         """Discard the turn's effects, and make its outcome a failure."""
         text = abbreviate(text, _MAX_TEXT)
-        self.status, self.data, self.write_bytes = status, text.encode(errors="replace"), 0
-        self.after, self.casts, self.timers, self.effects = self.before, (), None, None
+        self.status = status
+        self.data = text.encode(errors="replace")
+        self.write_bytes = 0
+        self.after = self.before
+        self.casts = ()
+        self.timers = None
+        self.effects = None
         self.rows = None
         self.has_value = self.deletes = self.changes_row = self.keeps_reply = False
 

@@ -142,11 +142,14 @@ class Check:
 
     def _compare(self) -> Task[None]:
         """Update `_conflicts`. Another member with the same build does not change them."""
-        entries, records = self.history.readable, self.history.records()
+        entries = self.history.readable
+        records = self.history.records()
         inputs = [(entry.digest, entry.absent, entry.members > 0) for entry in entries]
         if inputs == self._compared:
             return
-        self._compared, self._conflicts, self._marks = inputs, [], set()
+        self._compared = inputs
+        self._conflicts = []
+        self._marks = set()
         for index in reversed(range(len(records))):
             if entries[index].digest != self._digest:
                 self._conflicts += conflicts_with(records, index, self._build, self._marks)
@@ -190,7 +193,8 @@ class Check:
         verdict.findings.extend(findings.values())
 
     def _check_unrecorded(self, verdict: Verdict) -> Task[None]:
-        history, mark = self.history, Evidence(_CHECKED, self._digest)
+        history = self.history
+        mark = Evidence(_CHECKED, self._digest)
         damaged = [
             entry.digest
             for entry in history.entries

@@ -96,7 +96,8 @@ class History:
         The entry of `build` keeps only its marks of the kind `UNRELATED`.
         Returns false, and changes nothing, if the table has changed since `read`.
         """
-        digest, text = build.digest, build.to_json()
+        digest = build.digest
+        text = build.to_json()
         used = max((entry.used for entry in self.entries), default=0) + 1
         remaining = set(absent.get(digest, ())).union(
             mark

@@ -70,7 +70,8 @@ def _is_safe_to_force(findings: Sequence[Finding]) -> bool:
 def _removal(location: Location, evidence: Sequence[Evidence]) -> list[list[str]]:
     """Return the arguments of the commands that remove the rows with `evidence`."""
     type_, is_message = location
-    kinds, names = {item.kind for item in evidence}, sorted({item.name for item in evidence})
+    kinds = {item.kind for item in evidence}
+    names = sorted({item.name for item in evidence})
     is_workflow = type_.startswith(WORKFLOW_PREFIX)
     if not is_message:
         filters = [["--state-type", name] for name in names] if kinds == {STATE} else [["--all"]]

@@ -33,7 +33,8 @@ def admit(
 
     With `only_warns`, the findings are logged instead. `before_search` is `step.BEFORE_SEARCH`.
     """
-    history, digest = History(store), build.digest
+    history = History(store)
+    digest = build.digest
     history.schemas[digest] = build
     yield from history.read()
     # With only the build's own record, there is nothing to compare.
@@ -54,7 +55,8 @@ def _check(
     from meshrt.entities.schemas.refusal import refusal_lines
     from meshrt.entities.schemas.unhosted import abandoned_types
 
-    check, delay = Check(store, build, history, progress_logger(candidate.log)), _FIRST_DELAY
+    check = Check(store, build, history, progress_logger(candidate.log))
+    delay = _FIRST_DELAY
     while True:
         verdict = yield from check.run()
         for digest, reason in history.damaged.items():

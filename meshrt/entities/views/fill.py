@@ -72,7 +72,8 @@ class Fill:
 
     async def scan(self, rewrites: Rewrites) -> None:
         """Read the next page, and queue its stale entities. `rewrites` must have no work."""
-        started_at, cursor = self._clock.now(), self._cursor
+        started_at = self._clock.now()
+        cursor = self._cursor
         if cursor is None:
             self._begin_pass(rewrites, started_at)
             return
@@ -91,11 +92,15 @@ class Fill:
         self.is_stalled = rewrites.successes == self._successes
         if self.is_stalled:
             self.scan_at = now + max(self._pause, min(_REST_FACTOR * self._scan_time, _MAX_REST))
-        self._cursor, self._scan_time, self._successes = self._first_stale, 0.0, rewrites.successes
-        self.failed_keys, self._still_failed = self._still_failed, set()
+        self._cursor = self._first_stale
+        self._scan_time = 0.0
+        self._successes = rewrites.successes
+        self.failed_keys = self._still_failed
+        self._still_failed = set()
         if self.failed_keys and now >= self._retry_at:
             self._retry_delay = min(2 * self._retry_delay, _MAX_RETRY)
-            self._retry_at, self.failed_keys = now + self._retry_delay, set()
+            self._retry_at = now + self._retry_delay
+            self.failed_keys = set()
 
     async def count_page(self) -> Count | None:
         """Count the next page of states, and return the count if it is complete."""
@@ -107,5 +112,7 @@ class Fill:
         if count.start is not None:
             return None
         self.count_at = now + max(_COUNT_INTERVAL, _REST_FACTOR * self._count_time)
-        self.count, self._partial_count, self._count_time = count, Count(), 0.0
+        self.count = count
+        self._partial_count = Count()
+        self._count_time = 0.0
         return count

@@ -62,13 +62,15 @@ class Keeper:
         writer.add_operation("fill", self._due, self._work)
 
     def _forget_fills(self) -> None:
-        self._fills, self._rewrites = {}, Rewrites(self._host)
+        self._fills = {}
+        self._rewrites = Rewrites(self._host)
 
     # Admission.
 
     async def admit(self, candidate: Candidate) -> float | None:
         """Run a `Round` of the admission, which creates the views and withdraws opposed ones."""
-        host, store = self._host, self._store
+        host = self._host
+        store = self._store
         if self._has_outdated_turns(candidate):
             # Their rows fit no table any more. The member discards them when it joins again.
             await store.evict(candidate.member, host.membership.me.seq)
@@ -119,7 +121,8 @@ class Keeper:
 
     async def _create(self, candidate: Candidate) -> dict[str, ViewChanges] | None:
         """Return the views of the candidate's types, or create the first missing one."""
-        store, views = self._store, {}
+        store = self._store
+        views = {}
         entries = {(entry.type, entry.version): entry for entry in await catalogue.read(store)}
         for name, behaviour in candidate.types.items():
             if (definition := _definition(behaviour)) is None:
@@ -164,7 +167,8 @@ class Keeper:
         return not self._rewrites.is_running and self._host.inbox.is_open
 
     async def _work(self) -> None:
-        now, rewrites = self._clock.now(), self._rewrites
+        now = self._clock.now()
+        rewrites = self._rewrites
         if now >= self._poll_at:
             self._poll_at = now + self._host.settings.heartbeat
             self._failure_log.flush(now)
@@ -185,10 +189,12 @@ class Keeper:
         elif fill := next((f for f in self._fills.values() if now >= f.scan_at), None):
             await fill.scan(rewrites)
             if fill.is_done:
-                fill.scan_at, self._poll_at = inf, 0.0
+                fill.scan_at = inf
+                self._poll_at = 0.0
 
     async def _record_failures(self, now: float) -> None:
-        failures, self._rewrites.failures = self._rewrites.failures, []
+        failures = self._rewrites.failures
+        self._rewrites.failures = []
         for view in [fill.view for fill in self._fills.values()]:
             rows = [Failure(key, error) for (name, key), error in failures if name == view.type]
             for key, error in rows:
@@ -201,7 +207,8 @@ class Keeper:
 
     async def _poll(self, entries: Sequence[Entry]) -> bool:
         """Act on the catalogue. Return false if a view of this member is gone."""
-        host, now = self._host, self._clock.now()
+        host = self._host
+        now = self._clock.now()
         by_id = {entry.id: entry for entry in entries if entry.version and entry.has_table}
         if not all(view.id in by_id for view in host.views.values()):
             return False
@@ -221,7 +228,8 @@ class Keeper:
 
     async def _advance(self, entry: Entry, hosts: Sequence[Writing], now: float) -> None:
         """Take the next step towards the publication of one of this member's views."""
-        fill, member = self._fills.get(entry.id), self._host.membership.me.id
+        fill = self._fills.get(entry.id)
+        member = self._host.membership.me.id
         if fill is not None and fill.view.generation != entry.generation:
             del self._fills[entry.id]
             fill = None
@@ -300,7 +308,8 @@ class Keeper:
     def samples(self) -> Iterator[metrics.Sample]:
         """Yield the metrics of the build's views."""
         for view in self._host.views.values():
-            labels, fill = (view.definition.name,), self._fills.get(view.id)
+            labels = (view.definition.name,)
+            fill = self._fills.get(view.id)
             yield metrics.ENTITY_VIEW_COMPLETE, labels, int(view.id in self._complete)
             if view.id in self._complete:
                 yield metrics.ENTITY_VIEW_UNFILLED, labels, 0

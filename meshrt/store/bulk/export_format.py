@@ -109,15 +109,20 @@ def _key(data: bytes) -> str:
 def _damaged(value: object) -> str:
     match value:
         case None:
-            kind, text = "null", '""'
+            kind = "null"
+            text = '""'
         case int():
-            kind, text = "integer", f'"{value}"'
+            kind = "integer"
+            text = f'"{value}"'
         case float():
-            kind, text = "real", f'"{value!r}"'
+            kind = "real"
+            text = f'"{value!r}"'
         case str():
-            kind, text = "text", _base64(value.encode(errors="surrogateescape"))
+            kind = "text"
+            text = _base64(value.encode(errors="surrogateescape"))
         case bytes():
-            kind, text = "blob", _base64(value)
+            kind = "blob"
+            text = _base64(value)
         case _:
             raise InvalidExport("the type of a column has been changed. Restore the store")
     return f'{{"damaged":"{kind}","value":{text}}}'
@@ -218,7 +223,8 @@ class Writer:
 
     def header(self, header: Header) -> bytes:
         """Return the first line."""
-        package, last_id = _string(header.package), _integer(header.last_message_id)
+        package = _string(header.package)
+        last_id = _integer(header.last_message_id)
         return self._line(
             f'{{"format":"{FORMAT}","version":{VERSION},"package":{package},'
             f'"last_message_id":{last_id}}}\n'
@@ -308,7 +314,9 @@ class Reader:
     def rows(self) -> Iterator[Line]:
         """Yield the rows. They are valid only if the iteration finishes without an error."""
         remaining = list(TABLES)
-        table, names, readers = TABLES[0], tuple[str, ...](), []
+        table = TABLES[0]
+        names = tuple[str, ...]()
+        readers = []
         previous: Row | None = None
         while True:
             self._number += 1
@@ -327,15 +335,18 @@ class Reader:
                     del remaining[0]
                 if not remaining:
                     raise self._changed("the table is unknown or out of order")
-                table, previous = remaining[0], None
+                table = remaining[0]
+                previous = None
                 names = ("table", *(column.name for column in table.columns))
                 readers = list(map(_column_reader, table.columns))
             if row_names != names:
                 raise self._changed(f"a row of {table.name} must have exactly {', '.join(names)}")
             try:
-                row, is_damaged = tuple(map(call, readers, values[1:])), False
+                row = tuple(map(call, readers, values[1:]))
+                is_damaged = False
             except (ValueError, TypeError):
-                row, is_damaged = tuple(map(self._value, table.columns, values[1:])), True
+                row = tuple(map(self._value, table.columns, values[1:]))
+                is_damaged = True
             del members, values
             key = row[: table.key_length]
             if previous is not None and not _precedes(previous, key):

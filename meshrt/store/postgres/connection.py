@@ -120,7 +120,8 @@ class Connection:
                 # A pooler accepts a login from its cache, even if its server is down or a standby.
                 # Unless the first statement succeeds, the next attempt starts at another address.
                 self._rotation += 1
-                self._connection, self._prepared = connection, None
+                self._connection = connection
+                self._prepared = None
                 connection.notice_handler = self._on_notice
                 if await self.run(_CONFIGURE, [connection.backend_pid, self._lock_timeout]):
                     self._prepared = {}
@@ -141,7 +142,8 @@ class Connection:
     async def detach(self) -> pq.abc.PGconn:
         """Open a connection that the caller uses and closes. Raises `StoreError`."""
         await self.connect()
-        connection, self._connection = self._connection, None
+        connection = self._connection
+        self._connection = None
         assert connection is not None
         return connection
 
@@ -188,7 +190,8 @@ class Connection:
         return _SETTINGS.format(lock_timeout=timeout, is_local="true") + check
 
     async def _execute(self, sql: str, parameters: Any, lock_timeout: int) -> pq.abc.PGresult:
-        connection, prepared = self._connection, self._prepared
+        connection = self._connection
+        prepared = self._prepared
         assert connection is not None
         if parameters is None:
             connection.send_query(f"{self.preamble(lock_timeout)}; {sql}".encode())

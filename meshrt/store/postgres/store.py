@@ -270,7 +270,8 @@ class PostgresStore(SqlStore):
             self._connection = sys.modules[_DRIVER].Connection(
                 self.url, self.name, self._read_only, self.lock_timeout
             )
-        verified, self._verified = self._verified, False
+        verified = self._verified
+        self._verified = False
         await self._connection.connect()
         operation = self._connection.run(sql, parameters, _LONG_LOCK_TIMEOUT * waits)
         rows = await self._within_deadline(sql, operation, allowance)
@@ -443,12 +444,14 @@ def _write_states(states: str, mark: str = "0") -> str:
 def _states_with_views(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     from meshrt.store.postgres.views import POSTGRES
 
-    parts, marks = {}, ""
+    parts = {}
+    marks = ""
     # Each order of the views would be a statement to prepare.
     for view in sorted(commit.views):
         marks += f" WHEN {parameters.add(view.type)} THEN {view.id}"
         upsert, deletion, arrays = POSTGRES.parts(view, len(parameters) + 1, _PASSED)
-        parts[f"rows_{view.id}"], parts[f"no_rows_{view.id}"] = upsert, deletion
+        parts[f"rows_{view.id}"] = upsert
+        parts[f"no_rows_{view.id}"] = deletion
         parameters += arrays
     states = parameters.table(_STATE, commit.states)
     return parts | {"states": _write_states(states, f"CASE type{marks} ELSE 0 END")}

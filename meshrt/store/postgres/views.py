@@ -100,7 +100,8 @@ class _Postgres(Dialect):
         ]
 
     def publication(self, id: int, definition: ViewDefinition, replaces: bool) -> list[str]:
-        name, text = quote(definition.name), self.literal(definition.name)
+        name = quote(definition.name)
+        text = self.literal(definition.name)
         query = _QUERY.format(
             columns=view_tables.selection(definition), table=table_name(id), id=id
         )

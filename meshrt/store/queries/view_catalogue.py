@@ -170,7 +170,8 @@ async def is_foreign(store: SqlStore, name: str) -> bool:
 
 async def create(store: SqlStore, type: str, definition: ViewDefinition) -> None:
     """Create an incomplete view, unless that version exists."""
-    dialect, id = store.view_dialect(), secrets.randbits(47) + 1
+    dialect = store.view_dialect()
+    id = secrets.randbits(47) + 1
     texts = type, definition.name, definition.key_type, version_of(definition)
     values = ", ".join("NULL" if text is None else dialect.literal(text) for text in texts)
     insertion = f"""
@@ -231,7 +232,8 @@ async def record_problem(store: SqlStore, view: Entry, problem: str) -> None:
 
 async def drop(store: SqlStore, view: Entry) -> None:
     """Remove a retired view that no member writes, or the next page of its rows."""
-    dialect, table = store.view_dialect(), table_name(view.id)
+    dialect = store.view_dialect()
+    table = table_name(view.id)
     if dialect.DROPS_IN_PAGES and view.has_table:
         page = f"SELECT key FROM {table} LIMIT {PAGE}"
         sql = f"DELETE FROM {table} WHERE {{guard}} AND key IN ({page}) RETURNING 1"
@@ -255,11 +257,14 @@ async def find_stale(
     The result shows only durable writes. `member` is the caller's id.
     """
     if not cursor.is_in_table:
-        rows, parameters = _STATES.format(page=PAGE), [view.type, view.id, cursor.key]
+        rows = _STATES.format(page=PAGE)
+        parameters = [view.type, view.id, cursor.key]
     else:
-        after, parameters = "", [view.type]
+        after = ""
+        parameters = [view.type]
         if cursor.key is not None:
-            after, parameters = "WHERE key > $2", [view.type, cursor.key]
+            after = "WHERE key > $2"
+            parameters = [view.type, cursor.key]
         rows = _ROWS.format(table=table_name(view.id), after=after, page=PAGE)
     page = await store.select_durably(member, _STALE.format(rows=rows, page=PAGE), *parameters)
     if not all(isinstance(row[1], bytes) for row in page):

@@ -146,7 +146,8 @@ def failure_of(error: Exception) -> tuple[int, str]:
 def _rows(
     connection: sqlite3.Connection, sql: str, executions: Sequence[tuple[Any, ...]], max_bytes: int
 ) -> list[tuple[Any, ...]]:
-    rows, size = [], 0
+    rows = []
+    size = 0
     for parameters in executions:
         for row in (cursor := connection.execute(sql, parameters)):
             rows.append(row)

@@ -139,7 +139,8 @@ class SqliteStore(SqlStore):
         self, writes: bool, *steps: Step, max_bytes: int = 0, allowance: float = 0.0
     ) -> list[list[Row]]:
         """Run a transaction, as `Database.run` describes. Raises `StoreError`."""
-        verified, self._verified = self._verified, False
+        verified = self._verified
+        self._verified = False
         translated = [
             (number_parameters(sql), executions) for sql, executions in steps if executions
         ]
@@ -234,8 +235,10 @@ class SqliteStore(SqlStore):
         await self._run(True, (eviction, [(member, seq)]), (tables.CHANGE_CLAIMS, [()]))
 
     async def _apply(self, commit: Commit) -> Receipt | None:
-        me, age = commit.member.id, commit.member.age
-        parameters, guard = tables.member_parameters(commit.member), "true"
+        me = commit.member.id
+        age = commit.member.age
+        parameters = tables.member_parameters(commit.member)
+        guard = "true"
         if commit.consumed:
             parameters += (json.dumps(commit.consumed),)
             guard = f"NOT EXISTS ({_MISSING_MESSAGES.format(wanted='$9')})"
@@ -423,7 +426,8 @@ def creation() -> list[str]:
 def _states_with_views(commit: Commit) -> list[Step]:
     from meshrt.store.sqlite.views import SQLITE
 
-    age, marks = commit.member.age, {view.type: view.id for view in commit.views}
+    age = commit.member.age
+    marks = {view.type: view.id for view in commit.views}
     rows = [(*row, age, marks.get(row.type, 0)) for row in commit.states]
     steps: list[Step] = [(_WRITE_MARKED_STATES, rows)]
     for view in commit.views:
@@ -463,7 +467,8 @@ async def _round_trip(child: socket.socket, request: bytes) -> bytearray:
 
     `trio.SocketStream` would double the iterations of Trio's loop, which dominate a small commit.
     """
-    unsent, reply = memoryview(request), bytearray()
+    unsent = memoryview(request)
+    reply = bytearray()
     while unsent:
         try:
             unsent = unsent[child.send(unsent) :]

@@ -116,7 +116,8 @@ def _summary(run: StoredRun) -> Reply:
 
 
 def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
-    pending, parent = record.operation, record.parent
+    pending = record.operation
+    parent = record.parent
     return _summary(stored.run) | {
         "node": record.node,
         "parent": _link(parent.type, parent.id) if parent else None,

@@ -83,7 +83,8 @@ async def read_details(
 
 def has_same_journal(earlier: StoredRun, later: StoredRun | None) -> bool:
     """Return whether no tail call or deletion has removed entries between two reads of a run."""
-    old, new = earlier.record, later and later.record
+    old = earlier.record
+    new = later and later.record
     return old is not None and new is not None and (old.uid, old.base) == (new.uid, new.base)
 
 

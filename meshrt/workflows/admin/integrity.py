@@ -87,7 +87,8 @@ def _pages_of_limiter(state: object) -> range:
 
 def _check_streams(entity: StoredEntity, record: Record, decodes: bool) -> Iterator[Finding]:
     """Check the streams of a run. `decodes` includes the program's values."""
-    address, positions = entity.address, range(record.base, record.position)
+    address = entity.address
+    positions = range(record.base, record.position)
     signals = {record.signal_stream(name): (name, count) for name, count in record.signals}
     has_journal = has_pages = False
     for stream, rows in groupby(entity.journal, attrgetter("stream")):

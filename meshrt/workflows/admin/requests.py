@@ -69,8 +69,10 @@ async def await_outcomes(
 
     A request for a workflow that no member has is not awaited.
     """
-    outcomes, hosted = Outcomes([], [], {}), await hosted_types(store)
-    ids, due = sorted(requests), trio.current_time() + timeout
+    outcomes = Outcomes([], [], {})
+    hosted = await hosted_types(store)
+    ids = sorted(requests)
+    due = trio.current_time() + timeout
     for start in range(0, len(ids), BATCH):
         left = ids[start : start + BATCH]
         while True:

@@ -167,7 +167,8 @@ class Replay:
             self._compare(entry.operation, operation)
             return entry
         if self._pending is not None:
-            pending, self._pending = self._pending, None
+            pending = self._pending
+            self._pending = None
             self._compare(pending, operation)
         return None
 

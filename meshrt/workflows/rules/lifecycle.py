@@ -151,7 +151,8 @@ def start(
                 "To start a new run in each round, make the round a part of its id"
             )
         return stored
-    uid, now = context.new_uid(), context.now
+    uid = context.new_uid()
+    now = context.now
     record = Record(uid, *types, digest, parent, trace, now, since=now)
     _begin_journal(context, record, request.arguments)
     Lifecycle(record, context).activate()
@@ -186,7 +187,8 @@ class Lifecycle:
 
     def activate(self) -> None:
         """Begin a new attempt, or make the run wait for one."""
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         lane = lane_of(record.crashes)
         if not self._may_execute(context.member):
             self._enter(OFFERED)
@@ -235,18 +237,24 @@ class Lifecycle:
     def _assign(self, member: int, node: str, attempt: int) -> None:
         record = self._record
         self._enter(RUNNING)
-        record.member, record.node, record.attempt = member, node, attempt
+        record.member = member
+        record.node = node
+        record.attempt = attempt
 
     def _enter(self, state: State) -> None:
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         if record.state == state:
             return
         if record.state in (WAITING, RETRYING):
             context.set_timer(None)
         # Behind a burst of later runs, a holder would keep its permit unused until all had queued.
         keeps_place = state in LANES and (record.limiter or record.crashes)
-        record.state, record.since = state, record.created if keeps_place else context.now
-        record.member, record.node, record.attempt = 0, "", 0
+        record.state = state
+        record.since = record.created if keeps_place else context.now
+        record.member = 0
+        record.node = ""
+        record.attempt = 0
         if state in SETTLED:
             for watcher in record.watchers:
                 context.cast(watcher, requests.Notify())
@@ -257,7 +265,8 @@ class Lifecycle:
 
     def advance(self, progress: Progress, command: commands.Command) -> Verdict:
         """Record the progress of an attempt, and return the verdict on its next command."""
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         if not self._is_current(progress.member, progress.attempt):
             return STOPPED
         if progress.position != record.position:
@@ -277,7 +286,8 @@ class Lifecycle:
         # An attempt that stops during its replay has not seen all compensations.
         record.has_compensations |= progress.has_compensations
         if progress.is_compensating and not record.is_compensating:
-            record.is_compensating, record.first_compensation = True, record.position
+            record.is_compensating = True
+            record.first_compensation = record.position
         if record.cancellation == FORCED and not isinstance(command, _FORCED_COMMANDS):
             self.activate()
             return STOPPED
@@ -353,7 +363,8 @@ class Lifecycle:
         return PROCEED
 
     def _wait(self, operation: Operation, ms: int, target: Address | None) -> Verdict:
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         if self._reach(operation):
             record.due = min(context.now + max(ms, 0), NEVER)
             record.is_notified = bool(target) or _has_signal(record)
@@ -376,7 +387,8 @@ class Lifecycle:
     def _retry(self, error: str, ms: int) -> Verdict:
         record = self._record
         self._release_permit()
-        record.failures, record.error = record.failures + 1, error
+        record.failures = record.failures + 1
+        record.error = error
         if record.must_cancel:
             return CANCEL
         record.due = self._context.now + ms
@@ -412,7 +424,8 @@ class Lifecycle:
         return STOPPED
 
     def _restart(self, arguments: bytes) -> Verdict:
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         if record.must_cancel:
             return CANCEL
         record.base = record.position
@@ -420,13 +433,15 @@ class Lifecycle:
         context.trim(record.uid, record.base)
         self._pass_operation()
         _begin_journal(context, record, arguments)
-        record.has_compensations, record.refused = False, ()
+        record.has_compensations = False
+        record.refused = ()
         return PROCEED
 
     def _finish(self, result: bytes | None) -> Verdict:
         record = self._record
         self._pass_operation()
-        record.result, record.refused = result or b"", ()
+        record.result = result or b""
+        record.refused = ()
         if len(record.result) > journal.MAX_VALUE // 2:
             # The state has no room for both.
             record.signals = ()
@@ -436,7 +451,8 @@ class Lifecycle:
 
     def _block(self, error: str) -> None:
         self._release_permit()
-        self._record.error, self._record.refused = error, ()
+        self._record.error = error
+        self._record.refused = ()
         self._enter(BLOCKED)
 
     # Permits.
@@ -464,7 +480,8 @@ class Lifecycle:
         record = self._record
         if record.is_granted:
             self._tell_limiter(limits.Release(ticket_of(record)))
-        record.limiter, record.is_granted = "", False
+        record.limiter = ""
+        record.is_granted = False
 
     @property
     def _waiter(self) -> limits.Waiter:
@@ -539,7 +556,8 @@ class Lifecycle:
             self.activate()
 
     def _record_cancellation(self) -> None:
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         if (operation := record.operation) is not None:
             times = record.reached, context.now
             attempts = max(record.attempts, 1)
@@ -552,7 +570,8 @@ class Lifecycle:
         record = self._record
         if record.state == BLOCKED:
             # A run that has crashed its node gets one more attempt in isolation.
-            record.failures, record.crashes = 0, min(record.crashes, MAX_RUN_CRASHES - 1)
+            record.failures = 0
+            record.crashes = min(record.crashes, MAX_RUN_CRASHES - 1)
             record.cancellation = min(record.cancellation, REQUESTED)
             self.activate()
 
@@ -596,7 +615,8 @@ class Lifecycle:
 
     def wake(self) -> None:
         """Handle the timer."""
-        record, context = self._record, self._context
+        record = self._record
+        context = self._context
         if record.state in (WAITING, RETRYING):
             self.activate()
         elif record.state in FINISHED and record.stored_pages:

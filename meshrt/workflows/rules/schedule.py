@@ -97,7 +97,8 @@ def decide(state: Schedule | None, cron: str, zone: str, since: int, now: int) -
     else:
         # No run was due at this slot before a build with the new schedule started.
         covered = max(before, since)
-    is_due, covered = slot > covered, max(slot, covered)
+    is_due = slot > covered
+    covered = max(slot, covered)
     changed = [Gap(before, covered)]
     for gap in gaps:
         if max(gap.start, since) < slot < gap.end:

@@ -168,7 +168,8 @@ class Slot:
 
     def release(self) -> None:
         """Free the slot. Further calls do nothing."""
-        lane, self._lane = self._lane, None
+        lane = self._lane
+        self._lane = None
         if lane is not None:
             self._slots._count(lane, -1)
 
