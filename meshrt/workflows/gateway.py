@@ -140,7 +140,7 @@ def _read(me: Process, _connection: Connection, request: ClientRequest) -> Steps
         raise RequestFailed(statuses.UNAVAILABLE, TIMED_OUT) from None
     except EntityCallFailed as failure:
         raise RequestFailed(failure.status, failure.text) from None
-    return None if record is None else encode_term(record.to_state())
+    return None if record is None else encode_term(record.to_term())
 
 
 def _check_fields(

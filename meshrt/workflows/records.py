@@ -169,7 +169,7 @@ class _Turn:
             if record.state in SETTLED and (on_settled := WORKFLOWS[self.address.type].on_settled):
                 on_settled(record)
                 self.delete()
-        state = record.to_state()
+        state = record.to_term()
         return self._state if state == self._state else state
 
     def _on_committed(self, record: Record) -> None:
@@ -244,17 +244,17 @@ def _resume(turn: _Turn, _request: requests.ResumeRun) -> None:
 
 @_handles(requests.ReadStatus)
 def _status(turn: _Turn, _request: requests.ReadStatus) -> Term:
-    return replace(turn.existing, result=b"").to_state()
+    return replace(turn.existing, result=b"").to_term()
 
 
 @_handles(requests.ReadResult)
 def _result(turn: _Turn, _request: requests.ReadResult) -> Term:
-    return turn.existing.to_state()
+    return turn.existing.to_term()
 
 
 @_handles(requests.AwaitResult)
 def _await(turn: _Turn, _request: requests.AwaitResult) -> Term:
-    return turn.existing.to_state()
+    return turn.existing.to_term()
 
 
 def _is_settled(state: Term | None, _request: object) -> bool:
@@ -267,7 +267,7 @@ def _is_settled(state: Term | None, _request: object) -> bool:
 @_handles(requests.Claim)
 def _claim(turn: _Turn, request: requests.Claim) -> Term:
     if turn.record is not None and turn.rules.claim(request.member, request.node, request.attempt):
-        return turn.record.to_state()
+        return turn.record.to_term()
     return ()
 
 

@@ -105,7 +105,7 @@ def _copy_of_run(rows: list[Any], number: int, now: int) -> Iterator[Any]:
     for row in rows:
         if isinstance(row, StateRow):
             copy = replace(record, uid=uid, due=record.due and now)
-            row = row._replace(state=encode_term(copy.to_state()))
+            row = row._replace(state=encode_term(copy.to_term()))
         elif isinstance(row, JournalRow):
             row = row._replace(stream=row.stream.replace(record.uid, uid))
         elif isinstance(row, Message):

@@ -82,13 +82,22 @@ class Positional:
         return self
 
     def to_term(self) -> Term:
-        """Return the values of the fields, followed by the unknown ones."""
+        """Return the values of the fields, followed by the unknown ones.
+
+        Trailing optional fields with their defaults are omitted. A value of an earlier release thus
+        keeps its bytes, so reading a state does not change it, and a request keeps its digest.
+        """
         values: list[Any] = [*map(self.__getattribute__, self._NAMES), *self.unknown_fields]
         for position, _, is_list in self._PARTS:
             if value := values[position]:
                 values[position] = encode_parts(value) if is_list else encode_part(value)
             else:
                 values[position] = ()
+        if not self.unknown_fields:
+            for name in self._NAMES[self._REQUIRED :][::-1]:
+                if getattr(self, name) != getattr(self.__class__, name):
+                    break
+                del values[-1]
         return tuple(values)
 
     def __eq__(self, other: object) -> bool:

@@ -101,7 +101,7 @@ class PageRange(NamedTuple):
 
 
 class Record(Positional, required=36):
-    """A run. The state of its entity is `to_state()`, or `()` if there is no such run.
+    """A run. The state of its entity is `to_term()`, or `()` if there is no such run.
 
     Times are in milliseconds since the Unix epoch.
 
@@ -182,11 +182,6 @@ class Record(Positional, required=36):
             return Record.from_term(state)
         except TypeError:
             raise UnreadableState("it is not the record of a run") from None
-
-    def to_state(self) -> Term:
-        """Return `to_term()`, without a `watcher_pages` that is empty and is the last field."""
-        term = self.to_term()
-        return term[:-1] if term[self._REQUIRED :] == ((),) else term
 
     def is_child_of(self, uid: str) -> bool:
         """Return whether the run with this `uid` has started this one."""

@@ -170,7 +170,7 @@ class Site:
 
 def write_run(site: Site, key: str, status: str, *rows: tuple[str, bytes], **fields: Any) -> None:
     record = Record("u", "(Int)", "Bool", b"", (), "", 0, status, **fields)
-    row = state(RUNS, key, "WorkflowRun", encode_term(record.to_state()))
+    row = state(RUNS, key, "WorkflowRun", encode_term(record.to_term()))
     entries = [with_checksum(JournalRow(*row[:2], name, 1, data)) for name, data in rows]
     site.write(states=[row], runs=[RunRow(*row[:3], status, 0, 0, "")], journal=entries)
 

@@ -18,7 +18,7 @@ from meshrt.workflows.rules import commands, limits, requests, schedule
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.lifecycle import Lifecycle
 from meshrt.workflows.rules.limits import LimiterState, Waiter
-from meshrt.workflows.rules.positional import Positional, Term
+from meshrt.workflows.rules.positional import Positional
 from meshrt.workflows.rules.record import Address, PageRange, Parent, Record, SignalCount
 from meshrt.workflows.rules.schedule import Gap, Schedule
 from tests.unit.workflows.program import HOUR, Program, receive
@@ -146,8 +146,8 @@ def name_of(message: Positional) -> str:
     return f"{type(message).__module__.rpartition('.')[2]} {message.TAG}"
 
 
-def stored(value: Positional) -> Term:
-    return value.to_state() if isinstance(value, Record) else value.to_term()
+def with_later_field(value: Positional) -> Any:
+    return Positional.to_term(replace(value, unknown_fields=(LATER,)))
 
 
 def later(value: Any) -> Any:
@@ -157,7 +157,7 @@ def later(value: Any) -> Any:
     if isinstance(value, Schedule):
         return value.covered, value.cron, value.zone, *later(value.gaps), LATER
     if isinstance(value, Positional):
-        pairs = zip(value._NAMES, value.to_term(), strict=False)
+        pairs = zip(value._NAMES, with_later_field(value), strict=False)
         return *(term and later(getattr(value, name)) for name, term in pairs), LATER
     if type(value) is tuple:
         return tuple(map(later, value))
@@ -166,7 +166,7 @@ def later(value: Any) -> Any:
 
 @pytest.mark.parametrize("name", VALUES)
 def test_value_keeps_its_bytes(name: str) -> None:
-    assert encode_term(stored(VALUES[name])) == GOLDEN[name]
+    assert encode_term(VALUES[name].to_term()) == GOLDEN[name]
 
 
 @pytest.mark.parametrize("name", VALUES)
@@ -180,7 +180,7 @@ def test_later_fields_are_written_back_and_do_not_affect_equality(name: str) -> 
     value = VALUES[name]
     decoded = value.from_term(later(value))
     assert decoded == value
-    assert stored(replace(decoded)) == later(value)
+    assert replace(decoded).to_term() == later(value)
 
 
 @pytest.mark.parametrize("message", MESSAGES, ids=name_of)
@@ -210,6 +210,16 @@ def test_entry_keeps_its_bytes_and_may_have_later_fields() -> None:
         Entry.decode(encode_term(fields[:-1]))
 
 
+def test_appended_fields_with_their_defaults_do_not_change_the_term() -> None:
+    class Extended(Positional, required=1):
+        name: str = ""
+        priority: int = 5
+        tag: str = ""
+
+    for term in [("",), ("a", 0), ("a", 5, "t"), ("a", 5, "", LATER)]:
+        assert Extended.from_term(term).to_term() == term
+
+
 def test_values_differ_in_any_known_field_and_in_their_class() -> None:
     assert replace(RECORD, watcher_pages=None) != RECORD
     assert commands.Fail("e") != commands.Refuse("e")
@@ -217,7 +227,7 @@ def test_values_differ_in_any_known_field_and_in_their_class() -> None:
 
 @pytest.mark.parametrize(
     "state",
-    [7, "x" * 37, NEW_RECORD.to_state()[:-1], replace(RECORD, parent=("type",)).to_state()],
+    [7, "x" * 37, NEW_RECORD.to_term()[:-1], replace(RECORD, parent=("type",)).to_term()],
     ids=["number", "string", "short record", "short parent"],
 )
 def test_record_without_its_fields_is_unreadable(state: object) -> None:
@@ -244,7 +254,7 @@ def test_changed_parts_of_a_record_keep_their_later_fields() -> None:
         rules.advance(commands.Progress(record.member, record.attempt, record.position), command)
     assert record.operation == STEP._replace(digest=b"")
     assert (record.signals, record.watcher_pages) == ((("go", 3),), (16, 17))
-    assert record.to_state() == later(record)
+    assert record.to_term() == later(record)
 
 
 def test_changed_schedule_keeps_its_later_fields() -> None:
@@ -266,9 +276,7 @@ def test_runs_and_limiters_of_a_later_release_continue_with_their_fields(
     workflow = program.workflow(step, receive)
     with monkeypatch.context() as patch:
         for cls in (Record, LimiterState):
-            patch.setattr(
-                cls, "to_term", lambda self: (*Positional.to_term(self)[: self._COUNT], LATER)
-            )
+            patch.setattr(cls, "to_term", with_later_field)
         patch.setattr(limits.Acquire, "to_term", lambda self: (later(self.waiter), 1, 0, LATER))
         runs = [program.start(workflow, id_) for id_ in "abcde"]
     assert program.sql("SELECT data FROM _mesh_store_journal WHERE type = ?", limits.TYPE)
