@@ -18,7 +18,7 @@ from meshrt.workflows.rules import commands, limits, requests, schedule
 from meshrt.workflows.rules.journal import Entry, Operation
 from meshrt.workflows.rules.lifecycle import Lifecycle
 from meshrt.workflows.rules.limits import LimiterState, Waiter
-from meshrt.workflows.rules.positional import Positional
+from meshrt.workflows.rules.positional import Positional, decode_part, encode_part
 from meshrt.workflows.rules.record import Address, PageRange, Parent, Record, SignalCount
 from meshrt.workflows.rules.schedule import Gap, Schedule
 from tests.unit.workflows.program import HOUR, Program, receive
@@ -289,3 +289,8 @@ def test_runs_and_limiters_of_a_later_release_continue_with_their_fields(
         run.signal(7)
         assert run.result == Ok(Some(7))
     assert [state[-2:] for state in states(workflow.type)] == [((), LATER)] * len(runs)
+
+
+def test_changed_part_keeps_the_fields_of_a_later_release() -> None:
+    pages = decode_part(PageRange, (0, 1, "later"))
+    assert encode_part(pages._replace(stop=2)) == (0, 2, "later")

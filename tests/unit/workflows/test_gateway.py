@@ -1,0 +1,164 @@
+"""The requests of a client to runs, with a function call in place of the connection."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+import pytest
+
+from meshrt.entities import runtime
+from meshrt.entities.errors import EntityCallFailed
+from meshrt.node.client.requests import Delivery, Request
+from meshrt.node.client_operations import OPERATIONS, RequestFailed
+from meshrt.node.wire import statuses
+from meshrt.node.wire.messages import ClientRequest
+from meshrt.process import Process
+from meshrt.process.core.suspending import Suspending
+from meshrt.terms.stored import encode_term
+from meshrt.values import Ok, Some, workflow_state
+from meshrt.workflows import api, client, gateway
+from tests.unit.entities.driving import Steps
+from tests.unit.workflows.program import (
+    CANCELLED,
+    GO,
+    HOUR,
+    NOT_FOUND,
+    TIMEOUT,
+    Program,
+    await_run,
+    pause,
+    receive,
+    signal,
+    status,
+)
+
+
+class Gateway:
+    """Makes `main` a client of its own program.
+
+    Attributes:
+        copies: The number of times that each request arrives.
+        elapsed_ms: The part of each timeout that has passed when a request arrives.
+    """
+
+    def __init__(self) -> None:
+        self.requests: list[Request] = []
+        self.copies = 1
+        self.elapsed_ms = 0
+
+    def exchange(self, me: Process, _cluster: object, request: Request) -> Steps:
+        self.requests.append(request)
+        number = len(self.requests)
+        ms = round(request.timeout * 1000) - self.elapsed_ms
+        try:
+            for copy in range(self.copies):
+                age = 0 if copy else None
+                message = ClientRequest(
+                    number, request.operation, request.arguments, ms, 9, number, age, ()
+                )
+                reply = yield from OPERATIONS[request.operation](me, None, message)
+        except RequestFailed as failure:
+            return failure.status, failure.text
+        return statuses.OK, reply
+
+
+@pytest.fixture(autouse=True)
+def node(empty_program: None, monkeypatch: pytest.MonkeyPatch) -> Gateway:
+    node = Gateway()
+    monkeypatch.setattr(f"{gateway.checked_driver.__module__}.TYPES", runtime.TYPES)
+    monkeypatch.setattr(api, "current_client", lambda: node)
+    monkeypatch.setattr(gateway, "exchange", node.exchange)
+    monkeypatch.setattr(gateway, "call_schema_text", lambda *parts: " ".join(parts))
+    return node
+
+
+def test_client_starts_signals_reads_and_cancels_a_run(program: Program, node: Gateway) -> None:
+    run = program.run(receive, receive)
+    run.signal()
+    assert program.call(status, run.run)._0.state == workflow_state.Waiting
+    run.cancel()
+    assert run.result == CANCELLED
+    assert [(request.delivery, request.schema) for request in node.requests] == [
+        (Delivery.EXACTLY_ONCE, "workflow Main.flow"),
+        (Delivery.EXACTLY_ONCE, "signal Main.flow go Int"),
+        (Delivery.REPEATABLE, ""),
+        (Delivery.EXACTLY_ONCE, ""),
+        (Delivery.REPEATABLE, ""),
+    ]
+
+
+def test_signal_that_arrives_twice_is_stored_once(program: Program, node: Gateway) -> None:
+    run = program.run(receive, receive)
+    node.copies = 2
+    run.signal(1)
+    run.signal(2)
+    assert run.result == Ok(Some(2))
+
+
+def test_signals_with_one_id_are_stored_once(program: Program) -> None:
+    run = program.run(receive, receive)
+    for _ in range(2):
+        program.do(signal, run.run, GO, 1, "once")
+    assert run.result == TIMEOUT
+
+
+def test_client_learns_that_a_run_does_not_exist(program: Program) -> None:
+    run = program.handle(program.workflow(int))
+    assert (run.result, program.call(status, run.run)) == (NOT_FOUND, NOT_FOUND)
+    with pytest.raises(EntityCallFailed, match="does not exist"):
+        run.signal()
+
+
+@pytest.mark.parametrize(
+    ("ms", "elapsed_ms", "result"),
+    [(HOUR, 0, Ok(None)), (100, 0, TIMEOUT), (HOUR, HOUR - 100, TIMEOUT)],
+)
+def test_await_has_the_rest_of_its_timeout(
+    program: Program,
+    node: Gateway,
+    ms: int,
+    elapsed_ms: int,
+    result: Any,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(client, "ROUND_TRIP", 0.3)
+    run = program.run(program.step("pay", partial(pause, 250 if result == TIMEOUT else 400)))
+    node.elapsed_ms = elapsed_ms
+    assert program.call(await_run, run.run, ms) == result
+    assert node.requests[-1].timeout == (3600 if ms == HOUR else 0.3)
+
+
+def test_refused_read_is_not_a_timeout(program: Program) -> None:
+    run = program.run(int).run
+    program.fail("result", statuses.REFUSED)
+    with pytest.raises(EntityCallFailed, match=r"Workflow\.await.*a fault"):
+        program.call(await_run, run, 0)
+    program.fail("status", statuses.REFUSED)
+    with pytest.raises(EntityCallFailed, match=r"Workflow\.status.*a fault"):
+        program.call(status, run)
+
+
+def test_node_rejects_requests_that_no_client_may_send(program: Program, node: Gateway) -> None:
+    program.counter()
+    run = program.run(receive)
+    for operation, *arguments in [
+        ("read", "Main.Counter", "a", None),
+        ("change", "Main.Counter", "a", "cancel", encode_term((False, "")), None),
+        ("change", *run.address, "cancel", encode_term((True, "")), None),
+        ("change", *run.address, "signal", encode_term(("go", 1)), None),
+        ("change", *run.address, "signal", encode_term(("go", b"")), bytes(50_000)),
+    ]:
+        request = Request(f"workflow.{operation}", tuple(arguments), 1, Delivery.REPEATABLE)
+        _, text = program.call(Suspending(node.exchange), node, request)
+        assert "cannot read the request" in text
+
+
+def test_unanswered_requests_end_at_their_timeout(program: Program) -> None:
+    run = program.run(receive).run
+    program.disconnect_store()
+    deadline = program.seconds + 1
+    assert program.call(Suspending(partial(api.status, seconds=0.1)), run) == TIMEOUT
+    with pytest.raises(EntityCallFailed):
+        program.call(Suspending(partial(api.cancel, seconds=0.1)), run)
+    assert program.seconds < deadline
