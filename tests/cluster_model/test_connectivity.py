@@ -11,7 +11,7 @@ from meshrt.node.state.membership import GIVE_UP_AFTER
 from meshrt.node.state.settings import Settings
 from tests.cluster_model.breakage import Breakage
 from tests.cluster_model.simulated_cluster import SimulatedCluster
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 DEFAULTS = Settings()
 TICKTIME = DEFAULTS.ticktime
@@ -51,7 +51,7 @@ def heal(cluster: SimulatedCluster) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("order", ORDERS)
-@pytest.mark.parametrize("batch", sampled(range(BATCHES), BATCHES))
+@pytest.mark.parametrize("batch", sampled_seeds(range(BATCHES), BATCHES))
 def test_every_connectivity_graph_yields_full_meshes_and_heals(order: str, batch: int) -> None:
     names = nodes(order)
     for seed in range(batch, len(GRAPHS), BATCHES):

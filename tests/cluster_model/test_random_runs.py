@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from tests.cluster_model.run import Plan, play
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 pytestmark = pytest.mark.slow
 
@@ -16,7 +16,7 @@ RUNS = 180
 IN_ONE_TEST = 5
 
 
-@pytest.mark.parametrize("first", sampled(range(0, RUNS, IN_ONE_TEST), 36))
+@pytest.mark.parametrize("first", sampled_seeds(range(0, RUNS, IN_ONE_TEST), 36))
 def test_invariants_hold(first: int) -> None:
     for seed in range(first, first + IN_ONE_TEST):
         outcome = play(Plan(seed, max_nodes=12))

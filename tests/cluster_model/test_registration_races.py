@@ -11,18 +11,18 @@ from tests.cluster_model.hanging_members import HangingMembers
 from tests.cluster_model.registration_race import Race
 from tests.cluster_model.simulated_node import SimulatedNode
 from tests.cluster_model.simulated_process import Violation
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", sampled(range(0, 100, 10), 10))
+@pytest.mark.parametrize("first", sampled_seeds(range(0, 100, 10), 10))
 def test_name_has_one_owner(first: int) -> None:
     for seed in range(first, first + 10):
         Race(seed).play()
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", sampled(range(0, 100, 10), 10))
+@pytest.mark.parametrize("first", sampled_seeds(range(0, 100, 10), 10))
 def test_name_has_one_owner_while_members_are_unresponsive(first: int) -> None:
     for seed in range(first, first + 10):
         HangingMembers(seed).play()

@@ -26,6 +26,7 @@ def test_history_is_correct_under_random_faults() -> None:
     assert failure("a few histories are correct", "--sim-seeds", str(examples(4))) == ""
 
 
+@pytest.mark.release
 def test_seeds_reach_failovers_fencing_and_retries() -> None:
     assert failure("the history is correct", "--sim-seeds", "40") == ""
 

@@ -19,7 +19,7 @@ from tests.fuzz.soundness.layout import BOUNDARY, split
 from tests.fuzz.soundness.mutations import mutate
 from tests.fuzz.soundness.oracles import examine
 from tests.fuzz.soundness.values import VIOLATED
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 BATCH = 15
 HELLO = 'fn main() = println("hello")\n'
@@ -27,7 +27,7 @@ MODULES = f'fn g1() = "hello"\n{BOUNDARY}fn main() = println(g1())\n'
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", sampled(range(1, 8 * BATCH, BATCH), 8))
+@pytest.mark.parametrize("first", sampled_seeds(range(1, 8 * BATCH, BATCH), 8))
 def test_random_programs_do_not_go_wrong(first: int) -> None:
     for seed in range(first, first + BATCH):
         case = case_for(seed)

@@ -206,7 +206,7 @@ def private_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", tiers.sampled(range(8), every=8))
+@pytest.mark.parametrize("seed", tiers.sampled_seeds(range(8), every=8))
 def test_incremental_build_equals_cold_build_after_random_edits(seed: int) -> None:
     random = Random(seed)
     project = EditedProject(random)

@@ -36,7 +36,7 @@ def test_regression_test_is_pasted_with_its_variables() -> None:
     assert '(name, %{"MESH_NET_TICKTIME_MS" => "5000", "MESH_LEASE_MS" => "7500"}, main)' in harness
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_cheap_bugs_are_found_and_their_twins_pass(capsys: pytest.CaptureFixture[str]) -> None:
     names = "ack_before_write,lost_on_reconnect,store_outage"
     status = main(["--only", names, "--twin-seeds", "2", "--cpu-limit", "120"])

@@ -70,7 +70,7 @@ def test_memory_growth_is_detected() -> None:
             judge({"a1": [*steady[:-1], int(grown)]})
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_short_soak_converges() -> None:
     """Three nodes recover from a few seconds of faults. The number of faults depends on speed."""
     ran = subprocess.run(

@@ -23,6 +23,15 @@ def sampled(cases: Iterable[Any], every: int) -> list[Any]:
     ]
 
 
+def sampled_seeds(seeds: Iterable[Any], every: int) -> list[Any]:
+    """Like `sampled`, for a long random run. Most seeds outside the sample are marked `release`."""
+    parameters = []
+    for index, seed in enumerate(seeds):
+        mark = pytest.mark.slow if index % 8 == 1 else pytest.mark.release
+        parameters.append(pytest.param(seed, marks=mark if index % every else ()))
+    return parameters
+
+
 def slow(*cases: Any) -> list[Any]:
     """Return parameters for `parametrize` that are marked `slow`."""
     return [pytest.param(case, marks=pytest.mark.slow) for case in cases]

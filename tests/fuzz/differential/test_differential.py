@@ -10,12 +10,12 @@ from meshc.optimize import loop_variables
 from tests.fuzz.__main__ import main as fuzz
 from tests.fuzz.differential import compare
 from tests.fuzz.differential.generator import generate_program
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 BATCH = 25
 
 
-@pytest.mark.parametrize("first", sampled(range(1, 16 * BATCH, BATCH), 16))
+@pytest.mark.parametrize("first", sampled_seeds(range(1, 16 * BATCH, BATCH), 16))
 def test_optimizer_preserves_the_behavior_of_random_programs(first: int) -> None:
     """Replay a failure with `./scripts/check fuzz optimizer --inputs 25 --seed FIRST`."""
     for seed in range(first, first + BATCH):

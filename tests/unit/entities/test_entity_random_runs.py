@@ -15,7 +15,7 @@ from meshrt.store.interface import (
     StoreUnavailable,
 )
 from meshrt.terms.stored import decode_term
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 from tests.unit.entities.entity_box import (
     HANDLERS,
 )
@@ -101,7 +101,7 @@ class Run:
 
 
 @pytest.mark.usefixtures("few_shards")
-@pytest.mark.parametrize("seed", sampled(range(36), 12))
+@pytest.mark.parametrize("seed", sampled_seeds(range(36), 12))
 def test_effects_happen_once_and_in_order_under_combined_faults(seed: int) -> None:
     run = Run(seed)
     for _ in range(400):

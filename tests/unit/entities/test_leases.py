@@ -14,7 +14,7 @@ from meshrt.entities.rules.leases import Leases
 from meshrt.entities.rules.settings import Settings
 from meshrt.entities.writer import Writer
 from meshrt.store.opening import memory_store
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 TICK = 0.05
 
@@ -234,7 +234,7 @@ def test_member_that_leaves_releases_the_claim_of_its_last_commit() -> None:
     assert a.writer.has_left and cluster.run(0.1) == [("b", 2)]
 
 
-@pytest.mark.parametrize("seed", sampled(range(6), 6))
+@pytest.mark.parametrize("seed", sampled_seeds(range(6), 6))
 def test_holders_never_overlap_and_tokens_increase(seed: int) -> None:
     cluster, choices = Cluster(), random.Random(seed)
     for step in range(120):

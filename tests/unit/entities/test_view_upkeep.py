@@ -16,7 +16,7 @@ from meshrt.store.postgres.store import PostgresStore
 from meshrt.store.postgres.views import POSTGRES
 from meshrt.store.queries import view_catalogue
 from tests.support.postgres import databases
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 from tests.unit.entities.entity_cluster import Node
 from tests.unit.entities.view_cluster import Blocking, ViewCluster, logged, order
 
@@ -302,7 +302,7 @@ def test_reloaded_view_discards_the_uncommitted_rows_of_the_old_one(memory: View
     assert memory.published() == memory.expected(3)
 
 
-@pytest.mark.parametrize("seed", sampled(range(20), 7))
+@pytest.mark.parametrize("seed", sampled_seeds(range(20), 7))
 def test_query_is_right_or_fails_during_random_deployments_and_faults(seed: int) -> None:
     cluster = ViewCluster(seed=seed)
     random = cluster.random

@@ -19,7 +19,7 @@ from meshc.syntax.token_kinds import kind_set
 from meshc.tools.formatter import Style, format_source
 from meshc.tools.formatter.equivalence import same
 from tests.fuzz.generators.random_programs import random_program
-from tests.support.tiers import examples, sampled
+from tests.support.tiers import examples, sampled, sampled_seeds
 from tests.unit.formatter.contents import contents
 from tests.unit.formatter.corpus import sources
 from tests.unit.syntax.tree_dump import dumped
@@ -80,7 +80,7 @@ def test_invariants_hold_for_random_programs() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", sampled(range(8), 8))
+@pytest.mark.parametrize("seed", sampled_seeds(range(8), 8))
 def test_invariants_hold_with_comments_at_random_positions(seed: int) -> None:
     rng = random.Random(seed)
     short = [source for source in sources() if len(source.text) < 2500]

@@ -13,14 +13,14 @@ import pytest
 
 from tests.fuzz.generators.random_programs import random_program
 from tests.fuzz.programs import mixed_program
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 pytestmark = pytest.mark.slow
 
 SEEDS = range(100)
 
 
-@pytest.mark.parametrize("first", sampled(SEEDS[::5], 20))
+@pytest.mark.parametrize("first", sampled_seeds(SEEDS[::5], 20))
 def test_random_programs_match_the_model(first: int) -> None:
     for seed in SEEDS[first : first + 5]:
         mixed_program(Random(seed))

@@ -13,14 +13,14 @@ import pytest
 from tests.fuzz.generators.random_state import random_state
 from tests.fuzz.generators.state_model import LIBRARY, output
 from tests.fuzz.programs import check
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 pytestmark = pytest.mark.slow
 
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
 
 
-@pytest.mark.parametrize("seed", sampled(SEEDS, 16))
+@pytest.mark.parametrize("seed", sampled_seeds(SEEDS, 16))
 def test_program_matches_the_copying_interpreter(seed: int) -> None:
     check(*random_state(seed))
 

@@ -9,7 +9,7 @@ import pytest
 
 from meshrt.testing import assertions
 from tests.fuzz.generators.random_recursion import random_recursion
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 from tests.unit.lower.checked_modules import Violation, load_checked, raise_violations
 
 MAX_CHECKS = 3_000
@@ -33,7 +33,7 @@ class LimitedAssertions(assertions.Assertions):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", sampled(range(0, 200, 20), 5))
+@pytest.mark.parametrize("first", sampled_seeds(range(0, 200, 20), 5))
 def test_values_are_within_the_intervals(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     raise_violations(monkeypatch)
     monkeypatch.setattr(assertions, "Assertions", LimitedAssertions)

@@ -13,7 +13,7 @@ from meshc.optimize import inline_comprehensions
 from meshc.optimize.pipeline import ALL_PASSES
 from tests.fuzz.generators.random_steps import random_steps
 from tests.support.emitted_code import emitted_module
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 from tests.unit.optimize.outcomes import SEEDS, outcome
 
 pytestmark = pytest.mark.slow
@@ -24,7 +24,7 @@ def on_any_version(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", True)
 
 
-@pytest.mark.parametrize("seed", sampled(SEEDS, 20))
+@pytest.mark.parametrize("seed", sampled_seeds(SEEDS, 20))
 def test_the_optimizer_does_not_change_chains_of_loops(seed: int) -> None:
     text = random_steps(seed)
     assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text

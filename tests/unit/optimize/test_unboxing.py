@@ -12,11 +12,11 @@ import pytest
 from meshc.optimize.pipeline import ALL_PASSES
 from tests.fuzz.generators.random_collections import random_collections
 from tests.support.emitted_code import emitted_module
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 from tests.unit.optimize.outcomes import SEEDS, outcome
 
 
-@pytest.mark.parametrize("seed", sampled(SEEDS, 8))
+@pytest.mark.parametrize("seed", sampled_seeds(SEEDS, 8))
 def test_unboxing_preserves_behavior(seed: int) -> None:
     text = random_collections(seed)
     assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text

@@ -11,7 +11,7 @@ from meshc.syntax import incremental_lexer
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 from tests.support.program_corpus import PROGRAMS
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 FRAGMENTS = (
     *('"', '"""', "${", "}", "#", "#=", "=#", "\n", " ", "(", ":", "::", ".", "|", "not", "type"),
@@ -24,7 +24,7 @@ def tokens(text: str) -> tuple[Scan, list[tuple[str, object]]]:
     return scan(text, problems), [(found.message, found.span) for found in problems.reported]
 
 
-@pytest.mark.parametrize("seed", sampled(range(10), 4))
+@pytest.mark.parametrize("seed", sampled_seeds(range(10), 4))
 def test_rescan_equals_a_full_scan_after_random_edits(seed: int) -> None:
     rng = random.Random(seed)
     for path in rng.sample(PROGRAMS, 10):

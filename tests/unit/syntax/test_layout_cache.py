@@ -15,7 +15,7 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tokens import Recovery, Tokens
 from tests.support.program_corpus import PROGRAMS
-from tests.support.tiers import sampled
+from tests.support.tiers import sampled_seeds
 
 FRAGMENTS = (
     *(
@@ -50,7 +50,7 @@ def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", sampled(range(10), 10))
+@pytest.mark.parametrize("seed", sampled_seeds(range(10), 10))
 def test_cached_layout_equals_a_full_pass_after_random_edits(seed: int) -> None:
     rng = random.Random(seed)
     for path in rng.sample(PROGRAMS, 10):
