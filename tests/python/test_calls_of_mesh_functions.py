@@ -306,6 +306,7 @@ def test_required_field_after_a_default_is_keyword_only(kinds: Any) -> None:
         kinds.Window("a", 3)
 
 
+@pytest.mark.external
 def test_pydantic_fills_in_defaults(kinds: Any) -> None:
     adapter = pytest.importorskip("pydantic").TypeAdapter(kinds.Window)
     assert adapter.validate_python({"width": 3}) == kinds.Window(width=3)

@@ -48,6 +48,7 @@ PROCESS_WIDE = {
     "sockets.connection": {"BEFORE_SEND"},
     "web.http.connection": {"ON_HEAD"},
     "web.http.test_client": {"INSTRUMENTS"},
+    "process.core.scheduler": {"ON_FINISH"},
     # `restart_numbers` resets the counter.
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},
     "process.core.run_state": {"REGISTERED"},
