@@ -111,3 +111,17 @@ def test_monitor_of_a_node_that_is_still_joining_reports_only_its_loss() -> None
     newcomer.crash(silently=False)
     cluster.run(1.0)
     assert member.node_events == {"z@h": ["nodedown"]}
+
+
+def test_node_monitor_reports_a_connection_that_is_lost_during_the_barrier() -> None:
+    cluster = with_names(1, "abc", "z")
+    member, _, frozen, newcomer = cluster.living()
+    frozen.pause()
+    newcomer.connect(member.name)
+    cluster.run(2.0)
+    # Processes can already find each other and exchange messages, which the crash may lose.
+    assert member.name in newcomer.names()
+    assert newcomer.node_events[member.name] == ["nodedown"]
+    member.crash(silently=False)
+    cluster.run(1.0)
+    assert newcomer.node_events[member.name] == ["nodedown", "nodeup", "nodedown"]

@@ -357,6 +357,9 @@ class Cluster:
         self._status_requests.session_closed(session)
         if session.is_listed:
             self._emit(MembershipChanged(session.name, has_joined=False))
+        if session.is_synced:
+            # Messages flow during the join barrier already, so monitors must see this loss too.
+            self._node_monitors.up(session.name)
         self._node_monitors.down(session.name)
         if session.ready:
             if cause in (Cause.LOST, Cause.RESTARTED):
