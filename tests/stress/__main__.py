@@ -6,6 +6,7 @@ Usage: ./scripts/check stress [NAME ...] [--seconds N] [--seed N] [--tick MS] [-
 from __future__ import annotations
 
 import argparse
+import os
 import random
 import subprocess
 import sys
@@ -86,7 +87,9 @@ def main(arguments: list[str]) -> int:
             for key in ("seconds", "seed", "tick", "ticks", "connections")
         ]
         command = [sys.executable, "-m", "tests.stress", name, "--one", *given]
-        status = subprocess.run(command, cwd=Path(__file__).parents[2], check=False).returncode
+        # The storm would log thousands of restarts.
+        environment = {"MESH_LOG": "mesh.supervisor=warning"} | os.environ
+        status = subprocess.call(command, cwd=Path(__file__).parents[2], env=environment)
         failed += status != 0
         result = "passed" if status == 0 else f"failed with status {status}"
         print(f"{name}: {result} after {time.monotonic() - begin:.0f} s", flush=True)

@@ -5,6 +5,7 @@ A client that sends a complete request and keeps reading must receive exactly it
 
 from __future__ import annotations
 
+import os
 import random
 import re
 import socket
@@ -103,6 +104,7 @@ class Server:
     def __init__(self) -> None:
         self._process = forking.Popen(
             [sys.executable, "-m", "meshc", "run", str(PROGRAM)],
+            env=os.environ | {"MESH_CRASH": "short"},
             stderr=subprocess.PIPE,
             text=True,
         )
