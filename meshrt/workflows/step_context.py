@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 
+from meshrt.process.behaviours.running_step import RunningStep
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.record import Address
 
 
-class StepContext:
+class StepContext(RunningStep):
     """A call of a step.
 
     Attributes:

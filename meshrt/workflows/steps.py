@@ -5,11 +5,10 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable
 from types import GeneratorType
-from typing import Any, Final, Protocol
+from typing import Any, Protocol, cast
 
-from meshrt.process.behaviours.job import owners
+from meshrt.process.behaviours.running_step import RUNNING_STEPS, step_of
 from meshrt.process.core.process import Process
-from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
 from meshrt.process.core.test_mode import TEST_MODE
@@ -36,13 +35,12 @@ class Fakes(Protocol):
 
 
 _shared_fakes: Fakes | None = None
-_contexts: Final[dict[Process, StepContext]] = per_run({})
 
 
 def current_context() -> StepContext | None:
     """Return the step that the running process executes, or that has started it as a job."""
     process: Any = scheduler.running
-    return next((_contexts[p] for p in (process, *owners(process)) if p in _contexts), None)
+    return cast("StepContext | None", step_of(process))
 
 
 def share_fakes(fakes: Fakes) -> None:
@@ -70,8 +68,8 @@ def _invoke(me: Process, step: Step, context: StepContext, arguments: Arguments)
 
 @preemptible_in_callback
 def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) -> StepCall:
-    outer = _contexts.get(me)
-    _contexts[me] = context
+    outer = RUNNING_STEPS.get(me)
+    RUNNING_STEPS[me] = context
     try:
         fake = _shared_fakes.find(step) if _shared_fakes else TEST_MODE.stubs.get(step.name)
         if fake is not None:
@@ -80,9 +78,9 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         return (yield from result) if result.__class__ is GeneratorType else result
     finally:
         if outer is None:
-            _contexts.pop(me, None)
+            RUNNING_STEPS.pop(me, None)
         else:
-            _contexts[me] = outer
+            RUNNING_STEPS[me] = outer
 
 
 def call_plainly(me: Process, step: Step, arguments: Arguments) -> StepCall:

@@ -416,7 +416,7 @@ class Program(VirtualRuntime):
             if not self.processes:
                 assert not (EXECUTIONS or RECORDED_CALLERS or MUTED)
                 assert not (
-                    current_dispatcher()._executors or executor._lingering or steps._contexts
+                    current_dispatcher()._executors or executor._lingering or steps.RUNNING_STEPS
                 )
 
     def close(self) -> None:
