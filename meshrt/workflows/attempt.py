@@ -130,7 +130,7 @@ class Attempt:
         self._request: commands.AnsweredRequest | None = None
         self._has_failure = False
         # The record's description of the pending operation.
-        self._reached = self._failures = self._crashes = 0
+        self._reached = self._failures = self._earlier_attempts = 0
         self._error = ""
         self._adopt(assignment)
 
@@ -167,7 +167,7 @@ class Attempt:
         reply = yield from client.deliver(me, self._driver, self._address, request)
         self._reached = reply.reached
         self._failures = reply.failures
-        self._crashes = reply.crashes
+        self._earlier_attempts = reply.failures + reply.crashes + reply.excused
         self._error = reply.error
         if reply.trace != record.trace:
             record.trace = reply.trace
@@ -230,7 +230,7 @@ class Attempt:
         self, operation: Operation, outcome: Outcome, data: bytes = journal.NOTHING
     ) -> Entry:
         """Collect the outcome of the pending operation."""
-        retries = self._failures + self._crashes
+        retries = self._earlier_attempts
         error = self._error if retries else ""
         reached = self._reached or self.now
         return self._append(Entry(operation, outcome, data, reached, self.now, retries + 1, error))
@@ -300,7 +300,7 @@ class Attempt:
     ) -> Generator[Any, Any, Any]:
         """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
         record = self.record
-        number = self._failures + self._crashes + 1
+        number = self._earlier_attempts + 1
         context = StepContext(self._address, f"{record.uid}-{self._position}", number)
         title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments
@@ -347,7 +347,7 @@ class Attempt:
             )
             logs.write_failure("warning", "steps that lost their lease", self._address, line)
         if step.is_repeatable and (reason is LOST or reason is SHUTDOWN_TIMEOUT):
-            yield from self.release(me)
+            yield from self.release(me, reason.text)
         if reason is _INTERRUPTED:
             return None
         return outcome if step.failover is None else Err(step.failover.explain(reason))
@@ -519,9 +519,12 @@ class Attempt:
         WORKFLOW_MISMATCHES.add((short_name(self._address.type),))
         yield from self._advance(me, commands.Refuse(_storable(error)))
 
-    def release(self, me: Process) -> Generator[Any, Any, None]:
-        """Hand the run back, so that another attempt continues it."""
-        yield from self._advance(me, commands.Release())
+    def release(self, me: Process, cause: str = "") -> Generator[Any, Any, None]:
+        """Hand the run back, so that another attempt continues it. Raises `Stopped`.
+
+        With a `cause`, the step that has just exited is counted as an attempt, but uses no retry.
+        """
+        yield from self._advance(me, commands.Release(_storable(cause)))
 
     def cancel_children(self, me: Process) -> Generator[Any, Any, None]:
         """Cancel the unfinished runs that this one has started."""

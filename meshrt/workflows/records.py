@@ -287,7 +287,13 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         for instrument in INSTRUMENTS:
             record.trace = instrument.run_restarted(turn.address, record)
     return AdvanceReply(
-        verdict, record.reached, record.failures, record.crashes, record.error, record.trace
+        verdict,
+        record.reached,
+        record.failures,
+        record.crashes,
+        record.error,
+        record.trace,
+        record.excused,
     ).to_term()
 
 

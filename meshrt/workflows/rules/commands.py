@@ -47,8 +47,15 @@ class Retry(Positional, tag="retry"):
     ms: int
 
 
-class Release(Positional, tag="release"):
-    """Hand back an attempt that its node has stopped. It does not count as a failure."""
+class Release(Positional, tag="release", required=0):
+    """Hand the run back. This uses no retry.
+
+    Attributes:
+        cause: The reason why a step was interrupted, which counts as an attempt. It is empty if
+            the pending operation has not started.
+    """
+
+    cause: str = ""
 
 
 class Note(Positional, tag="note"):
@@ -125,7 +132,7 @@ class Progress(Positional):
     is_compensating: bool = False
 
 
-class AdvanceReply(Positional):
+class AdvanceReply(Positional, required=6):
     """The verdict on a command, and some fields of the `Record` after it."""
 
     verdict: Verdict
@@ -134,6 +141,7 @@ class AdvanceReply(Positional):
     crashes: int = 0
     error: str = ""
     trace: str = ""
+    excused: int = 0
 
 
 class Advance(Request[AdvanceReply], tag="advance"):

@@ -302,9 +302,7 @@ class Lifecycle:
             case commands.Retry():
                 return self._retry(command.error, command.ms)
             case commands.Release():
-                self._renew_permit()
-                self._enter(lane_of(self._record.crashes))
-                return STOPPED
+                return self._release(command)
             case commands.Note():
                 self._record.error = command.error or self._record.error
                 return PROCEED
@@ -327,7 +325,7 @@ class Lifecycle:
         self._release_permit()
         record.operation = None
         record.is_protected = record.is_notified = False
-        record.failures = record.crashes = record.reached = record.due = 0
+        record.failures = record.crashes = record.excused = record.reached = record.due = 0
         record.input = b""
 
     def _reach(self, operation: Operation) -> bool:
@@ -395,6 +393,15 @@ class Lifecycle:
         self._enter(RETRYING)
         self._context.set_timer(ms)
         return SUSPENDED
+
+    def _release(self, command: commands.Release) -> Verdict:
+        record = self._record
+        self._renew_permit()
+        if command.cause:
+            record.excused += 1
+            record.error = command.cause
+        self._enter(lane_of(record.crashes))
+        return STOPPED
 
     def _fail(self, error: str) -> Verdict:
         record = self._record

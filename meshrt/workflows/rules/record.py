@@ -135,6 +135,8 @@ class Record(Positional, required=36):
         input: A copy of the journal's only entry if that is small, or empty. It saves a read.
         first_compensation: The position at which the compensations start, if `is_compensating`.
         watcher_pages: The start and the stop of `stored_pages`, or None if it never had a page.
+        excused: The operation's other attempts that are over, and count towards no limit. They were
+            interrupted through no fault of their own, or precede a resumption.
     """
 
     uid: str
@@ -174,6 +176,7 @@ class Record(Positional, required=36):
     input: bytes = b""
     first_compensation: int = 0
     watcher_pages: PageRange | None = None
+    excused: int = 0
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -201,7 +204,8 @@ class Record(Positional, required=36):
     @property
     def attempts(self) -> int:
         """The number of attempts of the pending operation that have begun."""
-        return self.failures + self.crashes + (self.state == RUNNING and bool(self.operation))
+        is_running = self.state == RUNNING and bool(self.operation)
+        return self.failures + self.crashes + self.excused + is_running
 
     @property
     def must_cancel(self) -> bool:

@@ -288,7 +288,7 @@ def test_runs_and_limiters_of_a_later_release_continue_with_their_fields(
         step.finish()
         run.signal(7)
         assert run.result == Ok(Some(7))
-    assert [state[-2:] for state in states(workflow.type)] == [((), LATER)] * len(runs)
+    assert [state[-1] for state in states(workflow.type)] == [LATER] * len(runs)
 
 
 def test_changed_part_keeps_the_fields_of_a_later_release() -> None:

@@ -71,7 +71,7 @@ def test_eviction_kills_a_step_which_keeps_its_key_and_its_place(program: Progra
     program.wait(1000)
     assert (pay.keys, pay.running) == (pay.keys[:1] * 2, pay.processes[1:])
     pay.finish()
-    assert (run.result, len(pay.running)) == (Ok(None), 1)
+    assert (run.result, len(pay.running), run.entries[0].attempts) == (Ok(None), 1, 2)
 
 
 def test_step_that_is_not_repeatable_fails_after_an_eviction(
