@@ -96,7 +96,8 @@ def build_stored_name(cx: TreeBuilder, decorators: Node, target: str) -> StoredN
     """Build the `@stored` of a type or a member, such as "a field", and report other decorators."""
     if not decorators.children:
         return None
-    stored = _by_word(cx, decorators, target, ("stored",)).get("stored")
+    # The grammar admits `@python` only on a struct.
+    stored = _by_word(cx, decorators, target, ("stored", "python")).get("stored")
     return None if stored is None else _stored_name(cx, stored, target)
 
 

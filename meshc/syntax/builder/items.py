@@ -248,6 +248,7 @@ def _struct_def(cx: TreeBuilder, n: Node) -> StructDef:
     for line in members.children:
         if line.expr.name == "member":
             _member(cx, line, fields, options)
+    classes = [node for node in decorators.children if node.expr.name == "python_code"]
     return StructDef(
         cx.span(n),
         cx.word(name.start),
@@ -259,6 +260,7 @@ def _struct_def(cx: TreeBuilder, n: Node) -> StructDef:
         _deriving(cx, deriving),
         doc_comment(cx, n),
         build_stored_name(cx, decorators, "a struct"),
+        _python_code(cx, classes[0]) if classes else None,
     )
 
 

@@ -74,6 +74,8 @@ def _declare_types(cx: Context) -> None:
             interface.types[item.name] = struct
             structs.append(struct)
             cx.typed.structs.append(Struct(item, ref, derives))
+            if item.python is not None:
+                check_class(cx, item.python, ())
         elif isinstance(item, tree.SumDef):
             if _is_built_in(item):
                 if _is_reordered(item):
@@ -87,7 +89,7 @@ def _declare_types(cx: Context) -> None:
             interface.types[item.name] = sum_
             sums.append(sum_)
             if item.python is not None:
-                check_class(cx, item.python)
+                check_class(cx, item.python, ("shared",))
         elif isinstance(item, tree.AliasDef):
             variables = type_variables(item.type_params)
             interface.types[item.name] = AliasInfo(item.name, variables, item, item.public)

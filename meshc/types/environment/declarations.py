@@ -78,6 +78,12 @@ class StructInfo:
         return self.ref.module
 
     @property
+    def bound_class(self) -> str | None:
+        """The dotted name of the Python class that `@python` binds the struct to, or None."""
+        code = self.definition.python
+        return None if code is None else code.text.strip()
+
+    @property
     def stored_name(self) -> str:
         """The full name of the struct in stored and sent data."""
         return stored_name_of(self.module, self.definition)

@@ -1,4 +1,4 @@
-"""Validation of `@python("…") fn …` and `@python("…") type …` declarations (E0052, E0053)."""
+"""Validation of `@python` functions, types and structs (E0052, E0053)."""
 
 from __future__ import annotations
 
@@ -95,6 +95,8 @@ def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, 
                 node.span,
                 helps=[
                     f"the valid options are {', '.join(f'`:{name}`' for name in valid_options)}"
+                    if valid_options
+                    else "remove it, because a bound struct has no options"
                 ],
             )
     places = [option for option in dict.fromkeys(node.options) if option in PLACES]
@@ -109,9 +111,9 @@ def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, 
         )
 
 
-def check_class(cx: Context, node: tree.PythonCode) -> None:
-    """Check that the string in a `@python` type declaration is a dotted name."""
-    check_options(cx, node, ("shared",))
+def check_class(cx: Context, node: tree.PythonCode, valid_options: tuple[str, ...]) -> None:
+    """Check the options of a `@python` type or struct, and that its string is a dotted name."""
+    check_options(cx, node, valid_options)
     expression = _parse_or_report(cx, node)
     if expression is not None and first_name(expression) is None:
         cx.error(
