@@ -78,6 +78,23 @@ class WorkerPanic(Panic):
         self.details = details
 
 
+class ExportedException(Exception):
+    """A Python exception in a worker OS process, whose class this OS process may not have.
+
+    Attributes:
+        advised_text: The text for a panic. `str` returns that for an `Err`.
+        frames, traceback: The result of `export_traceback`.
+    """
+
+    def __init__(
+        self, text: str, advised_text: str, frames: list[str], traceback: list[str]
+    ) -> None:
+        super().__init__(text)
+        self.advised_text = advised_text
+        self.frames = frames
+        self.traceback = traceback
+
+
 class Context(NamedTuple):
     """The description of a crashed process.
 
@@ -384,8 +401,15 @@ def _stack_trace(failure: BaseException) -> list[str]:
     return lines
 
 
+def export_traceback(exception: BaseException) -> tuple[list[str], list[str]]:
+    """Return the lines of the application's frames, and those of the whole traceback."""
+    return _application_frames(exception), _traceback_lines(exception)
+
+
 def _application_frames(exception: BaseException) -> list[str]:
     """Return a line for each frame of the application's own Python files, outermost first."""
+    if isinstance(exception, ExportedException):
+        return exception.frames
     lines = []
     for step in traceback_steps(exception):
         code, names = step.tb_frame.f_code, step.tb_frame.f_globals
@@ -400,6 +424,8 @@ def _traceback_lines(failure: BaseException) -> list[str]:
     """Return Python's traceback, indented so that no exception's text can forge a log line."""
     from traceback import format_exception
 
+    if isinstance(failure, ExportedException):
+        return failure.traceback
     text = "".join(format_exception(failure)).removesuffix("\n")
     return [f"  {line}" for line in text.split("\n")]
 

@@ -168,11 +168,13 @@ class Cores:
 
     async def _run_worker(self, fork_server: ForkServer, nursery: trio.Nursery) -> None:
         """Serve one worker slot: fork a worker when a batch arrives, and replace it if it exits."""
+        from meshrt.multicore.fork_server import Worker
+
         self.pool.workers += 1
         try:
             while self.count and (batch := await self._next()) is not None:
                 try:
-                    worker = fork_server.fork()
+                    worker = Worker(fork_server.fork())
                 except (WorkerExited, OSError) as error:
                     # A worker's sockets cannot be created without free file descriptors.
                     self._fail(error)

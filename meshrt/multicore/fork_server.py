@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import marshal
 import os
+import re
+import signal
 import socket
 import subprocess
 import sys
@@ -28,13 +30,16 @@ from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode
 from meshrt.system.forking import close_on_fork
+from meshrt.system.os_processes import descendants_of
 
-# The code that the fork server runs. It inherits `sys.path`, so it does not need `site`.
+# The code that the fork server runs.
 _COMMAND: Final = """\
 import sys
 sys.path[:] = {path!r}
-from meshrt.multicore.worker_main import main
-main({descriptor}, {depth})
+from meshrt.multicore.fork_server_main import main
+from {entry} import prepare, work
+prepare()
+main({descriptor}, {depth}, work)
 """
 
 
@@ -42,12 +47,15 @@ class Connection:
     """The request and lifeline sockets of a child OS process.
 
     `far` and `life` are the child's ends. Call `hand_over` once the child has received them.
+    `pid` is 0 unless `wait` has seen that the worker is running.
     """
 
     def __init__(self) -> None:
         self.socket, self.far = socket.socketpair()
         self.socket.setblocking(False)
         self._life, self.life = socket.socketpair()
+        self.pid = 0
+        self._report = b""
         close_on_fork(self.socket)
         close_on_fork(self._life)
 
@@ -61,6 +69,24 @@ class Connection:
         self._life.close()
         self.socket.close()
         self.hand_over()
+
+    def kill(self) -> None:
+        """Kill a worker and its descendants, also those that have left its process group."""
+        for pid in [-self.pid, *descendants_of(self.pid)] if self.pid else ():
+            with suppress(OSError):
+                os.kill(pid, signal.SIGKILL)
+        with suppress(OSError):
+            self._life.shutdown(socket.SHUT_WR)
+
+    async def wait(self) -> str:
+        """Wait until a worker has exited, and return the cause as the predicate of a sentence."""
+        while True:
+            await trio.lowlevel.wait_readable(self._life)
+            if not (data := self._life.recv(1 << 16)):
+                self.pid = 0
+                return _describe_exit(self._report.decode(errors="replace"))
+            self._report += data
+            self.pid = int(self._report.partition(b"\n")[0] or 0)
 
     async def send(self, message: object) -> None:
         """Send a message. Raises `WorkerExited`."""
@@ -95,20 +121,42 @@ class Connection:
         return data
 
 
-class ForkServer:
-    """The parent's handle for the fork server."""
+def _describe_exit(report: str) -> str:
+    """Return the cause of a worker's exit from the text on its lifeline."""
+    _, has_code, text = report.rpartition("\nexit ")
+    if not has_code:
+        return "has exited" if report else "could not be forked"
+    code = int(text)
+    if code >= 0:
+        return f"exited with status {code}"
+    if code == -signal.SIGKILL:
+        return "was killed by SIGKILL, possibly from the out-of-memory killer"
+    name = next((known.name for known in signal.Signals if known == -code), f"signal {-code}")
+    frames = re.findall(r'File "(.*)", line (\d+) in (.*)', report)
+    libraries = os.path.dirname(os.__file__), meshrt.__path__[0], "<"
+    own = [f for f in frames if not (f[0].startswith(libraries) or "-packages/" in f[0])]
+    place = " in {2} at {0}:{1}".format(*(own or frames)[0]) if frames else ""
+    return f"was killed by {name} ({signal.strsignal(-code)}){place}"
 
-    def __init__(self) -> None:
+
+class ForkServer:
+    """The parent's handle for a fork server.
+
+    `entry` is a module with the functions `prepare()` and `work(socket)`, like the default.
+    """
+
+    def __init__(self, entry: str = "meshrt.multicore.worker_main") -> None:
         self._connection = connection = Connection()
         descriptor = connection.far.fileno()
         # This package may have been found by an import hook, which the child does not inherit.
-        path = [*sys.path, os.path.dirname(meshrt.__path__[0])]
-        command = _COMMAND.format(path=path, descriptor=descriptor, depth=sys.getrecursionlimit())
+        path = [*map(str, sys.path), os.path.dirname(meshrt.__path__[0])]
+        command = _COMMAND.format(
+            path=path, entry=entry, descriptor=descriptor, depth=sys.getrecursionlimit()
+        )
         self._process = subprocess.Popen(
             # Without -P, Python 3.13 imports `linecache` from the current directory.
-            [sys.executable, "-P", "-S", "-c", command],
+            [sys.executable, "-P", *(["-B"] * sys.dont_write_bytecode), "-c", command],
             stdin=connection.life.fileno(),
-            stdout=subprocess.DEVNULL,
             pass_fds=[descriptor],
             # Use a separate process group, so that Ctrl-C reaches only the parent.
             process_group=0,
@@ -120,17 +168,22 @@ class ForkServer:
         await self._connection.send(_program())
         await self._connection.receive()
 
-    def fork(self) -> Worker:
+    @property
+    def has_exited(self) -> bool:
+        """Whether the fork server is gone."""
+        return self._process.poll() is not None
+
+    def fork(self) -> Connection:
         """Fork a new worker. Raises `WorkerExited`."""
-        worker = Worker()
-        ends = [worker.connection.far.fileno(), worker.connection.life.fileno()]
+        connection = Connection()
+        ends = [connection.far.fileno(), connection.life.fileno()]
         try:
             socket.send_fds(self._connection.socket, [b"."], ends)
         except OSError:
-            worker.end()
+            connection.close()
             raise WorkerExited from None
-        worker.connection.hand_over()
-        return worker
+        connection.hand_over()
+        return connection
 
     def end(self) -> None:
         """Kill the fork server. Its workers continue until their own lifelines are closed."""
@@ -142,8 +195,8 @@ class ForkServer:
 class Worker:
     """The parent's handle for a worker. `functions` has the keys in the worker's function cache."""
 
-    def __init__(self) -> None:
-        self.connection = Connection()
+    def __init__(self, connection: Connection) -> None:
+        self.connection = connection
         self.functions: list[int] = []
 
     async def send_batch(self, batch: Batch) -> None:

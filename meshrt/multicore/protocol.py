@@ -9,11 +9,15 @@ Messages:
 
 `function`, `calls` and `outcomes` are bytes from `serialization.encode`. An outcome is `(value,)`,
 or, after a panic, the arguments for `meshrt.crash.report.WorkerPanic`.
+
+A worker's lifeline carries lines of text to the program: the worker's pid, the report of
+`faulthandler` after a fatal signal, and `exit CODE` from the fork server.
 """
 
 from __future__ import annotations
 
 import marshal
+from socket import socket
 from typing import Any, Final
 
 HEADER: Final = 8
@@ -24,7 +28,7 @@ FUNCTION_CACHE_SIZE: Final = 16
 
 
 class WorkerExited(Exception):
-    """The exit of a worker or the fork server."""
+    """The exit of the OS process at the other end of a connection."""
 
     def __init__(self, *, is_intentional: bool = False) -> None:
         super().__init__()
@@ -35,3 +39,23 @@ def frame(message: Any) -> bytes:
     """Encode a message with its length prefix."""
     data = marshal.dumps(message)
     return len(data).to_bytes(HEADER, "little") + data
+
+
+def read_message(connection: socket) -> Any:
+    """Return the next message from a blocking socket. Raises `WorkerExited` at EOF."""
+    size = int.from_bytes(_read(connection, HEADER), "little")
+    return marshal.loads(_read(connection, size))
+
+
+def _read(connection: socket, count: int) -> bytearray:
+    data = bytearray(count)
+    view = memoryview(data)
+    while view:
+        try:
+            received = connection.recv_into(view)
+        except OSError:
+            raise WorkerExited from None
+        if not received:
+            raise WorkerExited
+        view = view[received:]
+    return data

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
-from meshrt.crash.report import message_of
+from meshrt.crash.report import ExportedException, export_traceback, message_of
 from meshrt.loading.loader import python_setup
 from meshrt.python.errors import (
     AuthenticationFailed,
@@ -38,8 +38,11 @@ __mesh_preemptible__ = True
 
 def text_of(failure: BaseException) -> str:
     """Format an exception as `TYPE: MESSAGE`. For a `Mismatch`, return only the message."""
-    message = str(failure)
-    if isinstance(failure, Mismatch):
+    try:
+        message = str(failure)
+    except Exception:
+        message = "<exception str() failed>"
+    if isinstance(failure, Mismatch | ExportedException):
         return message
     name = failure.__class__.__name__
     return f"{name}: {message}" if message else name
@@ -47,6 +50,8 @@ def text_of(failure: BaseException) -> str:
 
 def text_with_advice(failure: BaseException) -> str:
     """Return `text_of(failure)`, and name the manifest's key if Django has not been set up."""
+    if isinstance(failure, ExportedException):
+        return failure.advised_text
     text = text_of(failure)
     if failure.__class__.__name__ not in ("ImproperlyConfigured", "AppRegistryNotReady"):
         return text
@@ -55,6 +60,25 @@ def text_with_advice(failure: BaseException) -> str:
         return text
     advice = "Name Django's settings module in `[python] django` of mesh.toml"
     return f"{text.removesuffix('.')}. {advice}"
+
+
+def export_failure(failure: BaseException) -> tuple[str | None, tuple[Any, ...] | None]:
+    """Return the arguments with which `import_failure` recreates `failure` in the node."""
+    panic = failure.message if isinstance(failure, Panic) else None
+    cause = failure if panic is None else failure.__cause__
+    if cause is None:
+        return panic, None
+    return panic, (text_of(cause), text_with_advice(cause), *export_traceback(cause))
+
+
+def import_failure(message: str | None, exception: tuple[Any, ...] | None) -> Exception:
+    """Return a panic with `message` that `exception` has caused, or else the exception."""
+    cause = None if exception is None else ExportedException(*exception)
+    if message is None and cause is not None:
+        return cause
+    panic = Panic(message or "")
+    panic.__cause__ = cause
+    return panic
 
 
 def _is_from_signal_handler(failure: BaseException) -> bool:

@@ -35,7 +35,8 @@ def package(dotted: str) -> Any:
     """
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
-    return _resolve(importer, dotted)
+    # A worker imports only the packages of its calls, which use `lazy_package`.
+    return placeholder(dotted) if RUN_MODE.is_python_worker else _resolve(importer, dotted)
 
 
 def lazy_package(dotted: str) -> Callable[[], Any]:
@@ -45,6 +46,22 @@ def lazy_package(dotted: str) -> Callable[[], Any]:
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
     return LazyGlobal(lambda: (_resolve(importer, dotted),)).reader(0)
+
+
+def import_packages(importer: dict[str, Any], packages: Sequence[str]) -> None:
+    """Resolve dotted names for the module with the globals `importer`. Panics if that fails."""
+    for dotted in packages:
+        _resolve(importer, dotted)
+
+
+def run_setup() -> None:
+    """Call the function that `[python] setup` names, if any. Panics if that fails."""
+    for dotted in filter(None, [*(python_setup() or ())][3:]):
+        try:
+            _resolve({}, str(dotted))()
+        except BaseException as failure:
+            text = failure.message if isinstance(failure, Panic) else text_with_advice(failure)
+            raise Panic(f"`{dotted}`, the `[python] setup` of mesh.toml, failed: {text}") from None
 
 
 def _resolve(importer: dict[str, Any], dotted: str) -> Any:

@@ -12,7 +12,9 @@ class RunMode:
 
     Attributes:
         is_standalone: Whether the OS process is a Mesh program, and not a Python host.
+        is_debugged: Whether the program was started under a debugger.
         is_hosted: Whether a Python program has imported a Mesh package.
+        is_python_worker: Whether the OS process is a Python worker of a node, or its fork server.
         is_simulated: Whether this copy of the runtime belongs to a machine of `Sim.run`.
         can_start_client: Whether the loaded program has code that starts a client.
         can_serve: Whether the loaded program has code that starts a server or a node.
@@ -37,7 +39,9 @@ class RunMode:
         "disable_watchdog",
         "forbid_restart",
         "hosts_on_demand",
+        "is_debugged",
         "is_hosted",
+        "is_python_worker",
         "is_simulated",
         "is_standalone",
         "is_supervised",
@@ -49,7 +53,9 @@ class RunMode:
 
     def __init__(self) -> None:
         self.is_standalone = False
+        self.is_debugged = False
         self.is_hosted = False
+        self.is_python_worker = False
         self.is_simulated = False
         self.can_serve = self.can_start_client = False
         self.is_supervised = False

@@ -295,6 +295,8 @@ REPL = Choice("MESH_REPL", "allow")
 
 # OS processes.
 CORES = Integer("MESH_CORES", default=0, minimum=1, maximum=4096)
+WORKERS = Choice("MESH_WORKERS", "auto", "always", "never", default="auto")
+WORKER_MAX_MB = Integer("MESH_WORKER_MAX_MB", default=0, minimum=1)
 NODES = IntegerOrWord("MESH_NODES", "auto", minimum=1, maximum=128)
 NODE_INDEX = Text("MESH_NODE_INDEX")
 WATCHDOG_MS = Milliseconds("MESH_WATCHDOG_MS", default=30_000, minimum=0)

@@ -302,6 +302,7 @@ class Attempt:
         record = self.record
         number = self._earlier_attempts + 1
         context = StepContext(self._address, f"{record.uid}-{self._position}", number)
+        context.workers.is_alone = record.isolated_position == self._position
         title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments
         launch: Launch = partial(
@@ -319,7 +320,7 @@ class Attempt:
         if step.interruptible:
             watcher = spawn(self._interrupt_on_cancel, process)
             process.at_exit(lambda _process: watcher.interrupt(KILLED))
-        outcome = yield from job.wait(me, process, step.timeout)
+        outcome = yield from context.workers.wait(me, process, step.timeout)
         if is_late := process.alive and outcome.__class__ is not Ok:
             text = f"it did not finish within {step.timeout} ms"
             process.interrupt(Reason("killed", text))
@@ -350,6 +351,8 @@ class Attempt:
             yield from self.release(me, reason.text)
         if reason is _INTERRUPTED:
             return None
+        if step.is_repeatable and context.workers.is_lost and not context.workers.is_alone:
+            yield from self._advance(me, commands.Release(_storable(reason.text), isolates=True))
         return outcome if step.failover is None else Err(step.failover.explain(reason))
 
     def _report_step(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from meshrt.process.behaviours.running_step import RunningStep
+from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.record import Address
 
@@ -19,6 +19,7 @@ class StepContext(RunningStep):
     """
 
     def __init__(self, run: Address | None, idempotency_key: str, attempt: int = 0) -> None:
+        self.workers = WorkerUse()
         self.run = run
         self.idempotency_key = idempotency_key
         self.attempt = attempt

@@ -69,6 +69,8 @@ def _invoke(me: Process, step: Step, context: StepContext, arguments: Arguments)
 @preemptible_in_callback
 def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) -> StepCall:
     outer = RUNNING_STEPS.get(me)
+    if (enclosing := step_of(me)) is not None:
+        context.workers = enclosing.workers
     RUNNING_STEPS[me] = context
     try:
         fake = _shared_fakes.find(step) if _shared_fakes else TEST_MODE.stubs.get(step.name)
@@ -77,6 +79,8 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         result = step.function(me, *arguments)
         return (yield from result) if result.__class__ is GeneratorType else result
     finally:
+        if enclosing is None and context.workers.on_finish is not None:
+            context.workers.on_finish(context.workers)
         if outer is None:
             RUNNING_STEPS.pop(me, None)
         else:

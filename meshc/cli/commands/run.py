@@ -60,12 +60,14 @@ def start_program(program: Program, path: str, program_arguments: list[str], hal
     from meshrt.loading.loader import install
     from meshrt.program.startup import finish, start
     from meshrt.system.crash_mode import show_values_by_default
+    from meshrt.system.run_mode import RUN_MODE
 
     if "debugpy" in sys.modules:
         # Either `--debug` imported debugpy, or an editor started meshc under it.
         from meshrt.program.debugger import install_debugpy_hook
 
         install_debugpy_hook()
+        RUN_MODE.is_debugged = True
     sys.argv = [path, *program_arguments]
     show_values_by_default()
     install(program.codes)

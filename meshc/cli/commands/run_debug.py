@@ -11,6 +11,7 @@ from typing import Any
 from meshc.cli.commands.run import AROUND
 from meshc.reporting.reporter import Reporter
 from meshrt.system import settings
+from meshrt.system.run_mode import RUN_MODE
 
 _PROFILE_ROWS = 10
 
@@ -23,6 +24,7 @@ def instrument(options: argparse.Namespace) -> bool:
         from meshrt.program.debugger import examine
 
         EXAMINE.append(examine)
+        RUN_MODE.is_debugged = True
     elif options.debug:
         return _wait_for_debugger(int(options.debug), reporter)
     else:

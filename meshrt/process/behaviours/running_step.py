@@ -2,15 +2,92 @@
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Callable, Generator
+from math import ceil, inf
+from time import monotonic
+from typing import Any, Final
 
-from meshrt.process.behaviours.job import owners
+from meshrt.process.behaviours.job import owners, wait
 from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.run_state import per_run
+from meshrt.values import Ok
+
+# The shortest extension of a timeout, in milliseconds.
+_MIN_EXTENSION: Final = 10
+
+
+class WorkerUse:
+    """The use of Python workers by one attempt of a step. Times are monotonic seconds.
+
+    Attributes:
+        is_alone: Whether the attempt needs a worker to itself.
+        timeout: The step's timeout.
+        process: The process of the attempt, or None if no workflow has called the step.
+        is_lost: Whether the exit or the obstruction of its worker has stopped the attempt.
+        is_obstructed: Whether its worker is unresponsive, possibly because of another attempt.
+        on_finish: A function to call when the attempt is over, or None.
+    """
+
+    def __init__(self) -> None:
+        self.is_alone = False
+        self.timeout = inf
+        self.process: Process | None = None
+        self.is_lost = False
+        self.is_obstructed = False
+        self.on_finish: Callable[[WorkerUse], None] | None = None
+        self._rates: dict[object, float] = {}
+        self._delay = 0.0
+        self._charged_at = 0.0
+
+    def charge(self, call: object, rate: float | None, now: float) -> None:
+        """Set the share of the time in which `call` can execute, or None if it is over."""
+        if self.timeout == inf:
+            return
+        self._delay = self.delay(now)
+        self._charged_at = now
+        if rate is None:
+            self._rates.pop(call, None)
+        else:
+            self._rates[call] = rate
+
+    def delay(self, now: float) -> float:
+        """Return the time that the attempt has waited for workers. It extends the timeout."""
+        return self._delay + (now - self._charged_at) * (1 - max(self._rates.values(), default=1))
+
+    def wait(self, me: Process, process: Process, ms: int | None) -> Generator[Any, Any, Any]:
+        """Wait for the attempt's job like `job.wait`, and add the `delay` to its timeout `ms`."""
+        self.process = process
+        self.timeout = inf if ms is None else ms / 1000
+        deadline = monotonic() + self.timeout
+        while (outcome := (yield from wait(me, process, ms))).__class__ is not Ok and process.alive:
+            now = monotonic()
+            if not (delay := self.delay(now)) or now >= deadline + delay:
+                self.is_lost |= self.is_obstructed
+                break
+            ms = max(ceil((deadline + delay - now) * 1000), _MIN_EXTENSION)
+        return outcome
+
+    def lose_worker(self, me: Process, cause: str) -> None:
+        """Stop the attempt and the calling process `me`, if a workflow has called the step.
+
+        A panic would not suffice, because the step could take it for the failure of a job.
+        """
+        if self.process is not None:
+            self.is_lost = True
+            reason = Reason("killed", cause)
+            if self.process is not me:
+                self.process.interrupt(reason)
+            raise ExitSignal(reason)
 
 
 class RunningStep:
-    """A call of a step. `meshrt.workflows.step_context` extends it."""
+    """A call of a step. `meshrt.workflows.step_context` extends it.
+
+    Nested steps share the `workers` of the outermost one.
+    """
+
+    workers: WorkerUse
 
 
 RUNNING_STEPS: Final[dict[Process, RunningStep]] = per_run({})

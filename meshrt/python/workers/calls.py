@@ -2,12 +2,21 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Generator
 from typing import Any
 
+from meshrt.process.behaviours.running_step import WorkerUse, step_of
 from meshrt.process.core.process import Process
+from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.thread import CallSite, in_thread
 from meshrt.python.thread_copy import copy_for_thread
+from meshrt.python.workers.protocol import Target
+from meshrt.system.run_mode import RUN_MODE
+from meshrt.system.settings import WORKERS
+
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.python.workers.driver",)
 
 
 class WorkerSite(CallSite):
@@ -16,33 +25,51 @@ class WorkerSite(CallSite):
     Attributes:
         names: The globals of its module.
         function: Its name in messages.
-        call: The name of the global function from Mesh arguments to the Python result.
-        convert: The name of the global function from the Python result to the Mesh result.
-        is_exclusive: Whether it has the option `:process`.
+        target: Its functions, from the other arguments of the constructor.
     """
 
-    __slots__ = ("call", "convert", "function", "is_exclusive", "names")
+    __slots__ = ("function", "names", "target")
 
     def __init__(
-        self, names: dict[str, Any], function: str, call: str, convert: str, is_exclusive: bool
+        self,
+        names: dict[str, Any],
+        function: str,
+        call: str,
+        convert: str,
+        is_exclusive: bool,
+        packages: tuple[str, ...] = (),
     ) -> None:
         super().__init__(pins=False)
         self.names = names
         self.function = function
-        self.call = call
-        self.convert = convert
-        self.is_exclusive = is_exclusive
+        self.target = Target(names["__name__"], call, convert, is_exclusive, packages)
 
 
 def in_worker(
     me: Process, site: WorkerSite, arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
     """Call a declaration with Mesh values, and return its Mesh result. Raises its exception."""
-    return _in_node(me, site, arguments)
+    step = step_of(me)
+    # The code that the REPL loads has no specification, and a worker cannot import it.
+    if not ((step or site.target.is_exclusive) and site.names["__spec__"] and uses_workers()):
+        return _in_node(me, site, arguments)
+    from meshrt.python.workers.driver import current_driver
+
+    use = step.workers if step else WorkerUse()
+    return current_driver().call(me, use, site.function, site.target, arguments)
+
+
+def uses_workers() -> bool:
+    """Return whether this program sends calls to workers. A simulation never does."""
+    if RUN_MODE.is_simulated or os.name != "posix":
+        return False
+    if (mode := WORKERS.get()) != "auto":
+        return mode == "always"
+    return RUN_MODE.is_standalone and not (TEST_MODE.is_active or RUN_MODE.is_debugged)
 
 
 def _in_node(me: Process, site: WorkerSite, arguments: tuple[Any, ...]) -> Generator[Any, Any, Any]:
-    call = site.names[site.call]
-    convert = site.names[site.convert]
+    call = site.names[site.target.call]
+    convert = site.names[site.target.convert]
     copies = copy_for_thread(arguments)
     return in_thread(me, site, lambda: convert(call(*copies)))

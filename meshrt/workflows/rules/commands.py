@@ -53,9 +53,11 @@ class Release(Positional, tag="release", required=0):
     Attributes:
         cause: The reason why a step was interrupted, which counts as an attempt. It is empty if
             the pending operation has not started.
+        isolates: Whether the step's further attempts need a Python worker to themselves.
     """
 
     cause: str = ""
+    isolates: bool = False
 
 
 class Note(Positional, tag="note"):

@@ -400,6 +400,8 @@ class Lifecycle:
         if command.cause:
             record.excused += 1
             record.error = command.cause
+        if command.isolates:
+            record.isolated_position = record.position
         self._enter(lane_of(record.crashes))
         return STOPPED
 

@@ -137,6 +137,7 @@ class Record(Positional, required=36):
         watcher_pages: The start and the stop of `stored_pages`, or None if it never had a page.
         excused: The operation's other attempts that are over, and count towards no limit. They were
             interrupted through no fault of their own, or precede a resumption.
+        isolated_position: The position of the last step that has lost a shared Python worker.
     """
 
     uid: str
@@ -177,6 +178,7 @@ class Record(Positional, required=36):
     first_compensation: int = 0
     watcher_pages: PageRange | None = None
     excused: int = 0
+    isolated_position: int | None = None
 
     @staticmethod
     def from_stored(state: object) -> Record:

@@ -58,7 +58,7 @@ def test_smallest_limit_applies_unless_the_variable_is_set(
     monkeypatch: pytest.MonkeyPatch, files: dict[str, str], expected: int
 ) -> None:
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(8)), raising=False)
-    monkeypatch.setattr(cores, "_read", lambda path: files.get(path, ""))
+    monkeypatch.setattr(cores, "read_text", lambda path: files.get(path, ""))
     with only_variables():
         assert cores.usable_cores() == expected
     with only_variables(MESH_CORES="12"):

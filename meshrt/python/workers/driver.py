@@ -1,0 +1,296 @@
+"""The driver of a node's Python workers, which executes the decisions of `policy.Pool`."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Generator, Iterator
+from dataclasses import dataclass
+from functools import partial
+from itertools import count
+from math import inf
+from time import monotonic
+from typing import Any, Final
+
+import trio
+
+from meshrt import log
+from meshrt.multicore.fork_server import Connection, ForkServer
+from meshrt.multicore.protocol import WorkerExited
+from meshrt.multicore.serialization import NotPortable, decode, encode
+from meshrt.observe import runtime_metrics as metrics
+from meshrt.process.behaviours.running_step import WorkerUse
+from meshrt.process.core.process import Process
+from meshrt.process.core.quiescence import begin_work, end_work
+from meshrt.process.core.run_state import RunLocal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.timers import Timer
+from meshrt.python.exception_mapping import import_failure
+from meshrt.python.workers import protocol
+from meshrt.python.workers.link import Link
+from meshrt.python.workers.policy import TICK, Call, Claim, Limits, Pool, Worker
+from meshrt.python.workers.protocol import Target
+from meshrt.system.cores import allowed_cores, usable_cores, usable_memory
+from meshrt.system.os_processes import usage_of
+from meshrt.system.settings import WORKER_MAX_MB
+from meshrt.values.panic import Panic
+
+# The interval of ticks without calls, and the time that the fork server has to load, in seconds.
+_IDLE_TICK: Final = 1.0
+_LOAD_TIMEOUT: Final = 60.0
+
+# The text for each reason of `Actions.stop`.
+_CAUSES: Final = {
+    "memory": f"was stopped because it used {{}} MB of memory (see {WORKER_MAX_MB})",
+    "overdue": "was stopped because a call continued after its timeout or interruption",
+    "unresponsive": "was killed because a call did not release the GIL or the asyncio loop",
+    "start_timeout": "was killed because its set-up or an import did not finish",
+    "idle": "was idle",
+}
+
+
+@dataclass(eq=False, slots=True)
+class _Request:
+    """An unfinished call. `reply` has the tag and the payload, or is None after a failure."""
+
+    call: Call
+    process: Process
+    function: str
+    target: Target
+    arguments: bytes
+    reply: tuple[str, Any] | None = None
+
+
+@dataclass(eq=False, slots=True)
+class _Child:
+    """The OS process of a worker. `cause` is empty unless the node has stopped it."""
+
+    link: Link
+    cpu_ticks: int = 0
+    reason: str = "crash"
+    cause: str = ""
+
+
+class Driver:
+    """The Python workers of one program run. It implements `policy.Actions`."""
+
+    def __init__(self) -> None:
+        self.pool = Pool(_limits(), self)
+        self._server: ForkServer | None = None
+        self._forking = trio.Lock()
+        self._children: dict[Worker, _Child] = {}
+        self._claims: dict[WorkerUse, Claim] = {}
+        self._requests: dict[int, _Request] = {}
+        self._numbers = count(1)
+        self._timer = scheduler.timers.start(monotonic() + TICK, self._tick)
+        scheduler.at_shutdown(self._shut_down)
+
+    def call(
+        self, me: Process, use: WorkerUse, function: str, target: Target, arguments: tuple[Any, ...]
+    ) -> Generator[Any, Any, Any]:
+        """Make a call in a worker and return its result, or raise its exception.
+
+        If the worker is lost, this stops the attempt, or else panics.
+        """
+        try:
+            data = encode(arguments, inf)
+        except NotPortable as error:
+            raise Panic(f"{function}: cannot send the arguments to a worker: {error}") from None
+        claim = Claim("process", use) if target.is_exclusive else self._claim_of(use)
+        call = Call(next(self._numbers), claim, target)
+        request = self._requests[call.number] = _Request(call, me, function, target, data)
+        now = monotonic()
+        if self._timer.due > now + TICK:
+            scheduler.timers.cancel(self._timer)
+            self._timer = scheduler.timers.start(now + TICK, self._tick)
+        scheduler.operations += 1
+        try:
+            self.pool.submit(call, now)
+            if call.number in self._requests:
+                me.awaiting = request
+                yield
+        finally:
+            scheduler.operations -= 1
+            if call.number in self._requests:
+                self._abandon(request)
+            if target.is_exclusive:
+                self.pool.release(claim, monotonic())
+        if request.reply is None:
+            cause = f"{function}: {claim.loss}"
+            if claim.worker is not None and not target.is_exclusive:
+                use.lose_worker(me, cause)
+            raise Panic(cause)
+        tag, payload = request.reply
+        if tag == protocol.RAISED:
+            raise import_failure(*payload)
+        return decode(payload)
+
+    def _claim_of(self, use: WorkerUse) -> Claim:
+        claim = self._claims.get(use)
+        if claim is None:
+            claim = self._claims[use] = Claim("alone" if use.is_alone else "shared", use)
+            use.on_finish = self._release
+        return claim
+
+    def _release(self, use: WorkerUse) -> None:
+        self.pool.release(self._claims.pop(use), monotonic())
+
+    def _abandon(self, request: _Request) -> None:
+        call = request.call
+        self.pool.abandon(call, monotonic())
+        if call.claim.worker is None:
+            del self._requests[call.number]
+        else:
+            begin_work(request.process)
+            self._children[call.claim.worker].link.send(protocol.CANCEL, call.number)
+
+    def _conclude(self, call: Call, reply: tuple[str, Any] | None) -> None:
+        request = self._requests.pop(call.number)
+        request.reply = reply
+        if call.abandoned_at < inf:
+            end_work(request.process)
+        else:
+            request.process.resume(request, None)
+
+    def _receive(self, worker: Worker, tag: str, *fields: Any) -> None:
+        now = monotonic()
+        match tag:
+            case protocol.RETURNED | protocol.RAISED:
+                number, payload = fields
+                call = self._requests[number].call
+                self.pool.finished(worker, call, now)
+                self._conclude(call, (tag, payload))
+            case protocol.PONG:
+                self.pool.pong(worker, fields[0], now)
+            case protocol.IMPORTED:
+                self.pool.imported(worker, fields[0], now)
+            case protocol.READY:
+                self.pool.ready(worker, now)
+            case protocol.SETUP_FAILED:
+                self._children[worker].cause = f"could not start: {fields[0]}"
+
+    def _tick(self, _timer: Timer) -> None:
+        now = monotonic()
+        interval = TICK if self._requests else _IDLE_TICK
+        self._timer = scheduler.timers.start(now + interval, self._tick)
+        for worker, child in self._children.items():
+            usage = usage_of(child.link.connection.pid)
+            worker.memory = usage.memory
+            worker.is_computing = usage.is_runnable or usage.cpu_ticks > child.cpu_ticks
+            child.cpu_ticks = usage.cpu_ticks
+        self.pool.tick(now)
+
+    # The actions of the pool.
+
+    def start(self, worker: Worker) -> None:
+        scheduler.nursery.start_soon(self._run, worker, name="Python worker")
+
+    def send(self, worker: Worker, call: Call) -> None:
+        request = self._requests[call.number]
+        link = self._children[worker].link
+        link.send(protocol.CALL, call.number, tuple(request.target), request.arguments)
+
+    def ping(self, worker: Worker) -> None:
+        self._children[worker].link.send(protocol.PING, monotonic())
+
+    def stop(self, worker: Worker, reason: str, *, kill: bool) -> None:
+        if (child := self._children.get(worker)) is not None:
+            child.reason = reason
+            child.cause = _CAUSES[reason].format(worker.memory >> 20)
+            child.link.stop()
+            if kill:
+                child.link.connection.kill()
+
+    def fail(self, call: Call) -> None:
+        self._conclude(call, None)
+
+    # OS processes.
+
+    async def _run(self, worker: Worker) -> None:
+        """Start a worker, and wait for its exit."""
+        try:
+            directory = os.getcwd()
+            connection = await self._fork()
+        except (WorkerExited, OSError, trio.TooSlowError) as error:
+            cause = f"could not start: {str(error) or 'its fork server has failed'}"
+            self._report_exit(worker, "crash", cause)
+            return
+        try:
+            link = Link(connection, partial(self._receive, worker))
+            child = self._children[worker] = _Child(link)
+            link.send(protocol.START, directory, dict(os.environ), [*map(str, sys.path)])
+            with link.deadline:
+                await connection.wait()
+            connection.kill()
+            cause = await connection.wait()
+            link.finish()
+        finally:
+            connection.close()
+        self._report_exit(worker, child.reason, child.cause or cause)
+        del self._children[worker]
+
+    async def _fork(self) -> Connection:
+        async with self._forking:
+            try:
+                if self._server is None or self._server.has_exited:
+                    self._end_server()
+                    self._server = ForkServer("meshrt.python.workers.serving")
+                    with trio.fail_after(_LOAD_TIMEOUT):
+                        await self._server.load()
+            except BaseException:
+                self._end_server()
+                raise
+            return self._server.fork()
+
+    def _end_server(self) -> None:
+        if self._server is not None:
+            self._server.end()
+            self._server = None
+
+    def _report_exit(self, worker: Worker, reason: str, cause: str) -> None:
+        metrics.PYTHON_WORKER_EXITS.add((reason,))
+        if reason != "idle" and not scheduler.exiting:
+            functions = sorted({self._requests[call.number].function for call in worker.calls})
+            calls = f". It was running {', '.join(functions)}" if functions else ""
+            text = f"a Python worker {cause}{calls}"
+            log.report("warning", "mesh.python", text, prefix="Mesh warning: ")
+        self.pool.exited(worker, f"its Python worker {cause}", monotonic())
+
+    async def _shut_down(self) -> None:
+        try:
+            for worker in self.pool.workers:
+                self.stop(worker, "idle", kill=not (worker.is_ready and worker.is_responsive))
+            while self._children:
+                await trio.sleep(0.002)
+        finally:
+            self._end_server()
+
+
+def _limits() -> Limits:
+    memory = usable_memory()
+    if limit := WORKER_MAX_MB.get() << 20:
+        return Limits(usable_cores(), limit, 2 * limit, max(2 * limit, memory * 3 / 4))
+    # Other nodes on this machine may use its other cores.
+    return Limits(usable_cores(), memory / 2 / allowed_cores(), inf, memory * 3 / 4)
+
+
+_driver: RunLocal[Driver] = RunLocal()
+
+
+def current_driver() -> Driver:
+    """Return the driver of the running program, creating it on first use."""
+    if _driver.value is None:
+        _driver.value = Driver()
+    return _driver.value
+
+
+@metrics.collector
+def _samples() -> Iterator[metrics.Sample]:
+    if _driver.value is not None:
+        pool = _driver.value.pool
+        for kind, queue in pool.queues.items():
+            workers = [worker for worker in pool.workers if worker.kind == kind]
+            yield metrics.PYTHON_WORKERS, (kind,), len(workers)
+            yield metrics.PYTHON_WORKER_MEMORY, (kind,), sum(w.memory for w in workers)
+            yield metrics.PYTHON_CALLS_RUNNING, (kind,), sum(len(w.calls) for w in workers)
+            yield metrics.PYTHON_CALLS_WAITING, (kind,), sum(len(c.waiting) for c in queue)

@@ -1,0 +1,60 @@
+"""The messages between a node and a Python worker: tuples that start with one of these tags.
+
+`meshrt.multicore.protocol` frames them. Mesh values are bytes from `serialization.encode`.
+"""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+# From the node to the worker. The end of the stream asks the worker to stop.
+
+START: Final = "start"
+"""`(directory, environment, module path)`. This is the first message."""
+
+CALL: Final = "call"
+"""`(number, target, arguments)`. `target` has the fields of a `Target`."""
+
+CANCEL: Final = "cancel"
+"""`(number)`. The worker still replies when the call is over."""
+
+PING: Final = "ping"
+"""`(monotonic time)`"""
+
+# From the worker to the node.
+
+READY: Final = "ready"
+"""`()`"""
+
+SETUP_FAILED: Final = "setup failed"
+"""`(message)`"""
+
+IMPORTED: Final = "imported"
+"""`(target)`. The worker has imported the packages of a declaration."""
+
+RETURNED: Final = "returned"
+"""`(number, result)`"""
+
+RAISED: Final = "raised"
+"""`(number, failure)`. `failure` is the result of `exception_mapping.export_failure`."""
+
+PONG: Final = "pong"
+"""`(seconds since the ping was sent)`"""
+
+
+class Target(NamedTuple):
+    """The functions of a `@python` declaration.
+
+    Attributes:
+        module: The Python name of its module.
+        call: The name of the global function from Mesh arguments to the Python result.
+        convert: The name of the global function from the Python result to the Mesh result.
+        is_exclusive: Whether it has the option `:process`.
+        packages: The dotted names that the two functions import.
+    """
+
+    module: str
+    call: str
+    convert: str
+    is_exclusive: bool
+    packages: tuple[str, ...]

@@ -1,0 +1,261 @@
+"""The code that runs in a Python worker. The fork server imports it, and each fork calls `work`.
+
+One thread reads the node's messages. Blocking calls run in further threads, and awaitables on one
+asyncio loop. The main thread runs the set-up, the imports and `:process` calls, because such code
+may install signal handlers, and because concurrent imports can see half of a module.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import os
+import signal
+import socket
+import sys
+import threading
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from inspect import isawaitable
+from math import inf
+from queue import SimpleQueue
+from time import monotonic
+from typing import Any, Final
+
+from meshrt.multicore.protocol import WorkerExited, frame, read_message
+from meshrt.multicore.serialization import NotPortable, decode, encode
+from meshrt.python.asyncio import loop
+from meshrt.python.django_support import release_connections
+from meshrt.python.exception_mapping import export_failure
+from meshrt.python.name_lookup import import_packages, run_setup
+from meshrt.python.workers import protocol
+from meshrt.python.workers.protocol import Target
+from meshrt.system.forking import close_on_fork
+from meshrt.system.recursion_limit import allow_recursion
+from meshrt.system.run_mode import RUN_MODE
+from meshrt.values.panic import Panic
+
+# The recursion limit, and a stack on which a thread reaches it without a segmentation fault.
+_DEPTH: Final = 10_000
+_STACK_BYTES: Final = 32 << 20
+
+# The node gets a core before its workers, and the out-of-memory killer prefers them.
+_NICENESS: Final = 5
+_OOM_SCORE: Final = "1000"
+
+_STOP_SIGNALS: Final = (signal.SIGTERM, signal.SIGINT)
+
+# The fork server has not yet tuned the collector for Mesh code, which creates few cycles.
+_GC_THRESHOLDS: Final = gc.get_threshold()
+
+_Work = Callable[[], object]
+
+
+def prepare() -> None:
+    """Prepare the fork server, before it loads the program."""
+    RUN_MODE.is_python_worker = RUN_MODE.is_standalone = True
+
+
+def work(connection: socket.socket) -> None:
+    """Serve calls until the node closes the connection."""
+    _, directory, environment, sys.path[:] = read_message(connection)
+    os.chdir(directory)
+    os.environ.clear()
+    os.environ.update(environment)
+    close_on_fork(connection)
+    _configure()
+    Server(connection).run()
+
+
+def _configure() -> None:
+    gc.set_threshold(*_GC_THRESHOLDS)
+    allow_recursion(_DEPTH)
+    threading.stack_size(_STACK_BYTES)
+    with suppress(OSError):
+        os.nice(_NICENESS)
+    with suppress(OSError), open("/proc/self/oom_score_adj", "w") as file:
+        file.write(_OOM_SCORE)
+    # A service manager signals all OS processes, but the node needs its workers while it drains.
+    # Unlike `SIG_IGN`, a handler does not pass to the programs that a call executes.
+    for number in _STOP_SIGNALS:
+        signal.signal(number, _ignore)
+        signal.siginterrupt(number, False)
+    # The mask keeps a signal for a new child pending until the child has reset the handler.
+    os.register_at_fork(
+        before=partial(signal.pthread_sigmask, signal.SIG_BLOCK, _STOP_SIGNALS),
+        after_in_parent=partial(signal.pthread_sigmask, signal.SIG_UNBLOCK, _STOP_SIGNALS),
+        after_in_child=_reset_signals,
+    )
+
+
+def _ignore(_number: int, _frame: object) -> None:
+    """Ignore a signal."""
+
+
+def _reset_signals() -> None:
+    for number in _STOP_SIGNALS:
+        if signal.getsignal(number) is _ignore:
+            signal.signal(number, signal.SIG_DFL)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
+
+
+@dataclass(eq=False, slots=True)
+class _Call:
+    number: int
+    target: Target
+    arguments: bytes
+    is_cancelled: bool = False
+
+    @property
+    def names(self) -> dict[str, Any]:
+        return vars(sys.modules[self.target.module])
+
+
+class Server:
+    """The threads of a worker."""
+
+    def __init__(self, connection: socket.socket) -> None:
+        self._connection = connection
+        self._sending = threading.Lock()
+        self._calls: dict[int, _Call] = {}
+        self._tasks: dict[_Call, asyncio.Future[Any]] = {}
+        self._imported: set[Target] = set()
+        self._main: SimpleQueue[_Work | None] = SimpleQueue()
+        self._idle: list[SimpleQueue[_Call]] = []
+        self._loop = loop()
+
+    def run(self) -> None:
+        """Run the main thread until the node closes the connection."""
+        threading.Thread(target=self._read, name="mesh-worker", daemon=True).start()
+        try:
+            run_setup()
+        except Panic as failure:
+            self.send(protocol.SETUP_FAILED, failure.message)
+            self._connection.shutdown(socket.SHUT_WR)
+            return
+        self.send(protocol.READY)
+        while (action := self._main.get()) is not None:
+            action()
+
+    def send(self, *message: Any) -> None:
+        """Send a message to the node from any thread."""
+        data = frame(message)
+        with self._sending, suppress(OSError):
+            self._connection.sendall(data)
+
+    def _read(self) -> None:
+        try:
+            with suppress(WorkerExited):
+                while True:
+                    self._receive(*read_message(self._connection))
+        finally:
+            self._main.put(None)
+
+    def _receive(self, tag: str, *fields: Any) -> None:
+        match tag:
+            case protocol.CALL:
+                number, target, arguments = fields
+                call = self._calls[number] = _Call(number, Target(*target), arguments)
+                if call.target in self._imported and not call.target.is_exclusive:
+                    self._start(call)
+                else:
+                    self._main.put(partial(self._start, call))
+            case protocol.CANCEL if cancelled := self._calls.get(fields[0]):
+                cancelled.is_cancelled = True
+                self._loop.call_soon_threadsafe(self._cancel, cancelled)
+            case protocol.PING if self._tasks:
+                # A task that blocks the loop obstructs other calls, as the holder of the GIL does.
+                self._loop.call_soon_threadsafe(self._pong, *fields)
+            case protocol.PING:
+                self._pong(*fields)
+
+    def _pong(self, sent_at: float) -> None:
+        self.send(protocol.PONG, monotonic() - sent_at)
+
+    def _start(self, call: _Call) -> None:
+        try:
+            if call.target not in self._imported:
+                import_packages(call.names, call.target.packages)
+                self._imported.add(call.target)
+                self.send(protocol.IMPORTED, tuple(call.target))
+            if not call.target.is_exclusive:
+                self._take_thread().put(call)
+                return
+        except BaseException as failure:
+            # No `Result` of the declaration may catch this, because its code has not run.
+            text = f"the Python worker cannot start the call: {failure!r}"
+            self._reply(call, _raised(failure if isinstance(failure, Panic) else Panic(text)))
+        else:
+            self._reply(call, self._execute(call))
+
+    def _take_thread(self) -> SimpleQueue[_Call]:
+        with suppress(IndexError):
+            return self._idle.pop()
+        calls: SimpleQueue[_Call] = SimpleQueue()
+        threading.Thread(target=self._serve, args=(calls,), name="mesh-python", daemon=True).start()
+        return calls
+
+    def _serve(self, calls: SimpleQueue[_Call]) -> None:
+        while True:
+            call = calls.get()
+            reply = self._execute(call)
+            # The caller's next call must find this thread idle.
+            self._idle.append(calls)
+            self._reply(call, reply)
+            del call, reply
+
+    def _execute(self, call: _Call) -> tuple[str, Any] | None:
+        """Make a call and return its reply, or None if the asyncio loop continues it."""
+        try:
+            if call.is_cancelled:
+                raise asyncio.CancelledError
+            value = call.names[call.target.call](*decode(call.arguments))
+            if not isawaitable(value):
+                return _returned(call, value)
+            self._loop.call_soon_threadsafe(self._start_task, call, value)
+            return None
+        except BaseException as failure:
+            return _raised(failure)
+        finally:
+            if "django.db" in sys.modules:
+                release_connections()
+
+    def _reply(self, call: _Call, reply: tuple[str, Any] | None) -> None:
+        if reply is not None:
+            del self._calls[call.number]
+            self.send(reply[0], call.number, reply[1])
+
+    # These methods run in the asyncio thread.
+
+    def _start_task(self, call: _Call, awaitable: Awaitable[Any]) -> None:
+        self._tasks[call] = self._loop.create_task(self._await(call, awaitable))
+        if call.is_cancelled:
+            self._cancel(call)
+
+    async def _await(self, call: _Call, value: Any) -> None:
+        try:
+            while isawaitable(value):
+                value = await value
+            reply = _returned(call, value)
+        except BaseException as failure:
+            reply = _raised(failure)
+        del self._tasks[call]
+        self._reply(call, reply)
+
+    def _cancel(self, call: _Call) -> None:
+        if call in self._tasks:
+            # A task that is cancelled before its first step would never reply.
+            self._loop.call_soon(self._tasks[call].cancel)
+
+
+def _returned(call: _Call, value: object) -> tuple[str, Any]:
+    try:
+        return protocol.RETURNED, encode(call.names[call.target.convert](value), inf)
+    except NotPortable as error:
+        raise Panic(f"cannot send the result of a Python worker to its node: {error}") from None
+
+
+def _raised(failure: BaseException) -> tuple[str, Any]:
+    return protocol.RAISED, export_failure(failure)
