@@ -322,11 +322,11 @@ class Collector:
     def python_code(self, code: tree.PythonCode, facts: Facts) -> None:
         """Record a call to Python code.
 
-        In a program with processes, the call runs in a thread unless the declaration has the option
-        `:here`, `:trio` or `:asyncio`.
+        In a program with processes, the caller waits for a thread or a worker, unless the
+        declaration has the option `:here`.
         """
         facts.is_slow = facts.is_local = True
-        if "trio" in code.options or "asyncio" in code.options:
+        if not {"trio", "asyncio", "process"}.isdisjoint(code.options):
             facts.suspends = True
             self.needs_processes(facts)
         else:

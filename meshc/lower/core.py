@@ -141,6 +141,8 @@ class ModuleContext:
     """Callbacks that run in the process of a connection. An actor among them is not spawned."""
     portable: list[ast.AST] = field(default_factory=list)
     """The generated functions and lambdas that can run in another OS process."""
+    worker_functions: Statements = field(default_factory=list)
+    """The module-level functions through which a worker process runs `@python` declarations."""
     entries: dict[Span, int] = field(default_factory=dict)
     """With coverage enabled, the synthetic line number that marks entry into each block
     (`meshc.syntax.coverage_branches`).

@@ -152,6 +152,7 @@ def lower(
     for run in passes:
         run(module, [*_constants(module), *body])
     release_stale_variables(module, body)
+    body[:0] = module.worker_functions
     constants = _constants(module)
     if module.assertions is not None:
         constants.insert(0, module.assertions.definition())

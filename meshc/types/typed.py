@@ -224,6 +224,7 @@ class TypedModule:
             `types` has the type before the conversion.
         instances: The type arguments at each use of a generic function.
         foreign: The declared type of each `@python` function.
+        python_calls: The facts that decide where each `@python` function runs.
         inspected: The other modules whose function or handler bodies the check has read.
     """
 
@@ -268,6 +269,7 @@ class TypedModule:
     coercions: dict[syntax.Node, Coercion] = field(default_factory=dict)
     instances: dict[syntax.Node, dict[TVar, Type]] = field(default_factory=dict)
     foreign: dict[syntax.PythonCode, TFun] = field(default_factory=dict)
+    python_calls: dict[syntax.PythonCode, PythonCall] = field(default_factory=dict)
     inspected: set[str] = field(default_factory=set)
 
     def target(self, node: syntax.Node) -> Ref | None:
@@ -299,6 +301,25 @@ class TypedModule:
             assert isinstance(callee, syntax.Field)
             return ref.target, [callee.object, *arguments]
         return self.name_target(callee), arguments
+
+
+@dataclass(frozen=True, slots=True)
+class PythonCall:
+    """The facts that decide whether a `@python` function runs in the node or in a worker process.
+
+    Attributes:
+        span: The position of its Python expression.
+        names: The dotted names that the expression imports.
+        classes: The dotted names of the Python classes in its parameter and result types.
+        obstacle: The reason why it cannot run in a worker, or "".
+        demand: Its option "worker" or "process", or "".
+    """
+
+    span: syntax.Span
+    names: tuple[str, ...]
+    classes: tuple[str, ...]
+    obstacle: str
+    demand: str
 
 
 RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]

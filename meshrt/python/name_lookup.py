@@ -64,6 +64,15 @@ def run_setup() -> None:
             raise Panic(f"`{dotted}`, the `[python] setup` of mesh.toml, failed: {text}") from None
 
 
+def deferred_package(dotted: str) -> Callable[[], Any]:
+    """Return a function like that of `lazy_package`, for a package that a node may never need."""
+    from functools import cache
+
+    importer = sys._getframe(1).f_globals
+    _find_project(importer, dotted.partition(".")[0])
+    return cache(lambda: _resolve(importer, dotted))
+
+
 def _resolve(importer: dict[str, Any], dotted: str) -> Any:
     first, *rest = dotted.split(".")
     target: Any = _module(importer, first)

@@ -13,20 +13,23 @@ becomes
             raise panic_of(failure, 'mean')
 
 If the call must not block other processes, the call and the check move into a nested function,
-`call`, which the runtime offloads: `in_thread(me, site, call)`.
+`call`, which the runtime offloads: `in_thread(me, site, call)`. For a worker process, they become two
+module-level functions, which the site names: `in_worker(me, site, (values,))`.
 """
 
 from __future__ import annotations
 
 import ast
+from functools import partial
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
 from meshc.lower.foreign.conversions import Conversions, class_of, holds_object
 from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
+from meshc.lower.pyast.names import mangle
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
-from meshc.types.foreign.expressions import expression_of
+from meshc.types.foreign.expressions import expression_of, owner_of
 from meshc.types.terms.term import UNIT, TCon, TFun, Type
 
 
@@ -49,6 +52,10 @@ class _Call:
         self.function = str(name).rpartition(".")[2]
         self.crosses_threads = f.suspends
         self.conversions = Conversions(f, self.function, crosses_threads=self.crosses_threads)
+        self.call = f.module.typed.python_calls[node]
+        self.is_in_worker = not self.call.obstacle and (
+            f.module.effects.uses_store or self.call.demand == "process"
+        )
         self.result = self.signature.result
         self.error: Type | None = None
         if isinstance(self.result, TCon) and self.result.built_in == "Result":
@@ -56,14 +63,15 @@ class _Call:
 
     def lower(self, out: Statements) -> None:
         """Append the statements of the function body to `out`."""
-        expression = self.expression(out)
         attempt: Statements = []
-        if "with" in self.node.options:
-            attempt.append(self.lower_with(expression))
+        if self.is_in_worker:
+            attempt.append(self.send_to_worker())
+        elif "with" in self.node.options:
+            attempt.append(self.lower_with(self.expression(out)))
         elif self.crosses_threads:
-            self.offload(expression, out, attempt)
+            self.offload(self.expression(out), out, attempt)
         else:
-            self.emit_checked_return(expression, attempt)
+            self.emit_checked_return(self.expression(out), attempt)
         failure = self.f.names.claim("failure")
         # When the call suspends, the runtime distinguishes Python exceptions from process
         # termination, which must not be caught here.
@@ -84,18 +92,21 @@ class _Call:
         """
         expression = expression_of(self.node)
         uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
+        # A worker, or the thread that replaces it, has its own copy of the arguments.
+        is_shared = self.crosses_threads and not self.is_in_worker
+        conversions = Conversions(self.f, self.function, crosses_threads=is_shared)
         substitutions: dict[str, str] = {}
         for name, type_ in zip(self.node.parameters or (), self.signature.params, strict=True):
             if name not in uses:
                 continue
             local = ast.unparse(self.f.env[name].value)
-            text = self.conversions.to_python(type_, local)
+            text = conversions.to_python(type_, local)
             if text != local and (self.crosses_threads or uses.count(name) > 1):
                 converted = self.f.names.claim(name)
                 out.append(self.f.py.assign(converted, parse_expression(self.f, text)))
                 text = converted
             substitutions[name] = text
-        return relocate(self.f, _Names(self.f, substitutions).visit(expression))
+        return relocate(self.f, _Names(self.f, substitutions, self.is_in_worker).visit(expression))
 
     # ------------------------------------------------------------------ the result
 
@@ -137,6 +148,36 @@ class _Call:
             out.append(py.async_function(call, body))
             entry = self.runtime(place, f"by_{place}")
         attempt.append(py.return_(py.yield_from(py.call(entry, arguments))))
+
+    def send_to_worker(self) -> ast.stmt:
+        """Define the functions that a worker runs, and return the statement that waits for it."""
+        f, py = self.f, self.f.py
+        parameters = [ast.unparse(f.env[name].value) for name in self.node.parameters or ()]
+        call = f.module.names.claim(f"{mangle(self.function)}_call")
+        body: Statements = []
+        expression = self.expression(body)
+        if "asyncio" in self.node.options:
+            awaiting = f.names.claim("call")
+            awaited = py.return_(ast.Await(expression, **py.place))
+            body.append(py.async_function(awaiting, [awaited]))
+            expression = py.call(awaiting, [])
+        body.append(py.return_(expression))
+        convert = f.module.names.claim(f"{mangle(self.function)}_convert")
+        result = f.names.claim("result")
+        conversion: Statements = []
+        self.emit_checked_return(py.name(result), conversion)
+        f.module.worker_functions += [
+            py.function(call, py.arguments(parameters), body),
+            py.function(convert, py.arguments([result]), conversion),
+        ]
+        packages = tuple(dict.fromkeys(map(owner_of, self.call.names + self.call.classes)))
+        fields = self.function, call, convert, self.call.demand == "process", packages
+        listed = ", ".join(map(repr, fields))
+        text = f"{self.runtime('workers.calls', 'WorkerSite')}(globals(), {listed})"
+        site = module_constant(f, f"site of {call}", f"{call}s", parse_expression(f, text))
+        arguments = [py.name("me"), site, py.tuple_([*map(py.name, parameters)])]
+        entry = self.runtime("workers.calls", "in_worker")
+        return py.return_(py.yield_from(py.call(entry, arguments)))
 
     def lower_with(self, expression: ast.expr) -> ast.stmt:
         """Lower a `:with` declaration: call the last parameter with the context manager's value."""
@@ -197,13 +238,14 @@ class _Call:
 class _Names(ast.NodeTransformer):
     """A transformer that substitutes arguments and packages in a declaration's expression."""
 
-    def __init__(self, f: Lowerer, arguments: dict[str, str]) -> None:
+    def __init__(self, f: Lowerer, arguments: dict[str, str], is_deferred: bool) -> None:
         self.f = f
         self.arguments = arguments
+        self.resolve = partial(resolve_dotted, f, is_deferred=is_deferred)
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return parse_expression(
-            self.f, self.arguments.get(node.id) or resolve_dotted(self.f, node.id)
+            self.f, self.arguments.get(node.id) or self.resolve(node.id)
         )
 
     def visit_Attribute(self, node: ast.Attribute) -> ast.expr:
@@ -211,6 +253,6 @@ class _Names(ast.NodeTransformer):
         while isinstance(first, ast.Attribute):
             first = first.value
         if isinstance(first, ast.Name) and first.id not in self.arguments:
-            return parse_expression(self.f, resolve_dotted(self.f, ast.unparse(node)))
+            return parse_expression(self.f, self.resolve(ast.unparse(node)))
         self.generic_visit(node)
         return node

@@ -11,6 +11,7 @@ import builtins
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer
 from meshc.lower.pyast.walking import walk
+from meshc.types.foreign.expressions import owner_of
 
 
 def parse_expression(f: Lowerer, text: str) -> ast.expr:
@@ -27,21 +28,23 @@ def relocate(f: Lowerer, expression: ast.expr) -> ast.expr:
     return expression
 
 
-def resolve_dotted(f: Lowerer, dotted: str) -> str:
+def resolve_dotted(f: Lowerer, dotted: str, *, is_deferred: bool = False) -> str:
     """Return source that evaluates a dotted Python name.
 
-    The name is a built-in or belongs to a package, which is imported when the module is loaded, or
-    on first use in a build with lazy globals. As in Python, the last component is looked up on each
-    use.
+    The name is a built-in or belongs to a package, which is imported when the module is loaded. If
+    `is_deferred` is true, or in a build with lazy globals, it is imported on first use. As in
+    Python, the last component is looked up on each use.
     """
     if hasattr(builtins, dotted.partition(".")[0]):
         return dotted
-    before, _, last = dotted.rpartition(".")
-    package = before or dotted
-    is_lazy = f.module.effects.has_lazy_globals
-    finder = "package" if f.module.effects.replayed_lets is None else "placeholder"
-    find = f.runtime("meshrt.python.name_lookup", "lazy_package" if is_lazy else finder)
-    lookup = parse_expression(f, f"{find}({package!r})")
-    constant = module_constant(f, f"Python {package}", package.replace(".", "_"), lookup)
-    alias = ast.unparse(constant) + "()" * is_lazy
-    return f"{alias}.{last}" if before else alias
+    package = owner_of(dotted)
+    if f.module.effects.has_lazy_globals:
+        finder = "lazy_package"
+    elif f.module.effects.replayed_lets is not None:
+        finder = "placeholder"
+    else:
+        finder = "deferred_package" if is_deferred else "package"
+    lookup = parse_expression(f, f"{f.runtime('meshrt.python.name_lookup', finder)}({package!r})")
+    constant = module_constant(f, f"Python {finder} {package}", package.replace(".", "_"), lookup)
+    is_function = finder in ("lazy_package", "deferred_package")
+    return ast.unparse(constant) + "()" * is_function + dotted.removeprefix(package)

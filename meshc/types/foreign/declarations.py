@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from itertools import combinations
 
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
@@ -32,8 +33,21 @@ from meshc.types.terms.term import (
     substitute,
 )
 
-PLACES = ("here", "trio", "asyncio")
-"""The options that select where a call runs. By default it runs in a worker thread."""
+FUNCTION_OPTIONS = {
+    "here": "Runs a short call directly, while the node's other processes wait.",
+    "thread": "Runs the call in a thread of the node, also in a step.",
+    "worker": "Runs a step's call in a worker process, even if the node uses the same package.",
+    "process": "Runs the call in a worker process of its own, which a timeout kills.",
+    "trio": "Awaits the call on the node's Trio loop.",
+    "asyncio": "Evaluates the expression on an asyncio loop, and awaits its value.",
+    "with": "Enters a context manager, and calls the last parameter with its value.",
+}
+"""The options of a `@python` function, with their documentation."""
+
+_COMPATIBLE_OPTIONS = (
+    *({"with", place} for place in ("here", "thread")),
+    *({"asyncio", place} for place in ("thread", "worker", "process")),
+)
 
 _CLASSES: dict[str, type] = {
     "Int": int,
@@ -53,7 +67,7 @@ def _python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None
     cx.typed.foreign[node] = TFun(tuple(params), result)
     # A Python function can return a mutable object.
     mark_stateful(cx, result)
-    check_options(cx, node, (*PLACES, "with"))
+    check_options(cx, node, tuple(FUNCTION_OPTIONS))
     _check_text(cx, node, dict(zip(node.parameters or (), params, strict=True)))
     if "with" in node.options and not _takes_body(params, result):
         cx.error(
@@ -99,16 +113,16 @@ def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, 
                     else "remove it, because a bound struct has no options"
                 ],
             )
-    places = [option for option in dict.fromkeys(node.options) if option in PLACES]
-    others = places[1:] or (places if "with" in node.options and places != ["here"] else [])
-    if others:
-        before = next(option for option in node.options if option != others[0])
-        cx.error(
-            "E0052",
-            f"`:{before}` and `:{others[0]}` cannot be used together",
-            node.span,
-            helps=["remove one of the two options"],
-        )
+    known = [option for option in dict.fromkeys(node.options) if option in valid_options]
+    for first, second in combinations(known, 2):
+        if {first, second} not in _COMPATIBLE_OPTIONS:
+            cx.error(
+                "E0052",
+                f"`:{first}` and `:{second}` cannot be used together",
+                node.span,
+                helps=["remove one of the two options"],
+            )
+            return
 
 
 def check_class(cx: Context, node: tree.PythonCode, valid_options: tuple[str, ...]) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import builtins
 
 from meshc.syntax import tree
 
@@ -65,3 +66,22 @@ def expression_of(code: tree.PythonCode) -> ast.expr:
         # The last parameter is the callback, which is not passed to the context manager.
         arguments = arguments[:-1]
     return ast.Call(expression, [ast.Name(name, ast.Load()) for name in arguments], [])
+
+
+def imported_names(code: tree.PythonCode) -> tuple[str, ...]:
+    """Return the dotted names in a valid declaration that start with a package."""
+    names: set[str] = set()
+    stack: list[ast.AST] = [parse_python_expression(code.text)]
+    while stack:
+        part = stack.pop()
+        first = first_name(part) if isinstance(part, ast.expr) else None
+        if first is None:
+            stack += ast.iter_child_nodes(part)
+        elif first not in (code.parameters or ()) and not hasattr(builtins, first):
+            names.add(ast.unparse(part))
+    return tuple(sorted(names))
+
+
+def owner_of(dotted: str) -> str:
+    """Return the part of a dotted name that is resolved once: all but its last attribute."""
+    return dotted.rpartition(".")[0] or dotted

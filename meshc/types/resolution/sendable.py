@@ -184,6 +184,25 @@ def may_hold_function(world: GlobalEnv, type_: Type) -> bool:
     return False
 
 
+def declared_classes(world: GlobalEnv, type_: Type) -> tuple[str, ...]:
+    """Return the dotted names of the classes of the `@python` types and structs in `type_`."""
+    classes: set[str] = set()
+    entered: set[tuple[str | None, str]] = set()
+    stack = [type_]
+    while stack:
+        part = prune(stack.pop())
+        stack.extend(children(part))
+        if isinstance(part, TCon) and (part.module, part.name) not in entered:
+            entered.add((part.module, part.name))
+            info = world.type_of(part)
+            if isinstance(info, StructInfo) and info.bound_class:
+                classes.add(info.bound_class)
+            elif isinstance(info, SumInfo) and info.python:
+                classes.add(info.python.text.strip())
+            stack.extend(_types_inside(info, part))
+    return tuple(sorted(classes))
+
+
 def _types_inside(info: TypeInfo | None, con: TCon) -> Iterable[Type]:
     """Return the field or payload types of a project type, instantiated for `con`."""
     if info is None or isinstance(info, AliasInfo):
