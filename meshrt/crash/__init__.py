@@ -1,5 +1,6 @@
 """Crash reports.
 
-report   formats a panic with its position, stack trace and context
-history  keeps the last reports, and limits their rate
+report            formats a panic with its position, stack trace and context
+history           keeps the last reports, and limits their rate
+python_traceback  the traceback of Python code, as a failed step stores it
 """

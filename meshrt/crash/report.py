@@ -72,10 +72,13 @@ class UnhandledErr(Panic):
 class WorkerPanic(Panic):
     """A panic in a worker OS process, with the position and the stack trace that it reported."""
 
-    def __init__(self, message: str, position: tuple[str, int], details: list[str]) -> None:
+    def __init__(
+        self, message: str, position: tuple[str, int], details: list[str], traceback: str = ""
+    ) -> None:
         super().__init__(message)
         self.position = position
         self.details = details
+        self.python_traceback = traceback
 
 
 class ExportedException(Exception):
@@ -83,16 +86,17 @@ class ExportedException(Exception):
 
     Attributes:
         advised_text: The text for a panic. `str` returns that for an `Err`.
-        frames, traceback: The result of `export_traceback`.
+        frames, traceback, python_traceback: The result of `export_traceback`.
     """
 
     def __init__(
-        self, text: str, advised_text: str, frames: list[str], traceback: list[str]
+        self, text: str, advised_text: str, frames: list[str], traceback: list[str], stored: str
     ) -> None:
         super().__init__(text)
         self.advised_text = advised_text
         self.frames = frames
         self.traceback = traceback
+        self.python_traceback = stored
 
 
 class Context(NamedTuple):
@@ -111,22 +115,28 @@ class Context(NamedTuple):
 
 
 class Hooks:
-    """Operations of higher layers, which `meshrt.program.startup` provides.
+    """Operations of higher layers, which `meshrt.program.startup` and workflows provide.
 
     Attributes:
         describe_process: Return the context of a failure in the running process, first with names
             only, and then with values if the second argument is true.
+        note_failure: Receive a failure of the running process that is about to become a mere text,
+            and that text.
     """
 
     describe_process: Callable[[BaseException, bool], tuple[Context, Context]] | None = None
+    note_failure: Callable[[BaseException, str], None] | None = None
 
 
 hooks: Final = Hooks()
 
 
-def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str]]:
+def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str], str]:
     """Return the arguments for a `WorkerPanic` that represents `failure`."""
-    return message_of(failure), position_of(failure), _stack_trace(failure)
+    from meshrt.crash.python_traceback import python_traceback
+
+    traceback = python_traceback(failure)
+    return message_of(failure), position_of(failure), _stack_trace(failure), traceback
 
 
 @preemptible_in_callback
@@ -156,6 +166,8 @@ def report(failure: BaseException, *, title: str = "Mesh panic", limited: bool =
             _write(f"Error: {message}", [], {})
         else:
             _report(failure, f"{title} at {file}:{line}: {message}", file, line)
+    if hooks.note_failure is not None:
+        hooks.note_failure(failure, message)
     for examine in EXAMINE:
         examine(failure)
     return message
@@ -401,9 +413,11 @@ def _stack_trace(failure: BaseException) -> list[str]:
     return lines
 
 
-def export_traceback(exception: BaseException) -> tuple[list[str], list[str]]:
-    """Return the lines of the application's frames, and those of the whole traceback."""
-    return _application_frames(exception), _traceback_lines(exception)
+def export_traceback(exception: BaseException) -> tuple[list[str], list[str], str]:
+    """Return the lines of the application's frames and of the traceback, and its stored form."""
+    from meshrt.crash.python_traceback import python_traceback
+
+    return _application_frames(exception), _traceback_lines(exception), python_traceback(exception)
 
 
 def _application_frames(exception: BaseException) -> list[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
 
-from meshrt.crash.report import ExportedException, export_traceback, message_of
+from meshrt.crash.report import ExportedException, export_traceback, hooks, message_of
 from meshrt.loading.loader import python_setup
 from meshrt.python.errors import (
     AuthenticationFailed,
@@ -134,6 +134,8 @@ def error_of(failure: BaseException, function: str, caught: type | None = None) 
     _let_through(failure)
     if isinstance(failure, WrappedException):
         failure = failure.args[0]
+    if hooks.note_failure is not None and not isinstance(failure, Panic):
+        hooks.note_failure(failure, text_of(failure))
     if caught is None and not isinstance(failure, Panic):
         return Err(text_of(failure))
     if caught is None or not isinstance(failure, caught) or isinstance(failure, Panic | Mismatch):
@@ -191,7 +193,7 @@ def call_callback(
     try:
         return convert(function(*arguments))
     except Exception as failure:
-        raise panic_of(failure, name_of(function)) from failure
+        raise panic_of(failure, name_of(function))  # noqa: B904  # The panic has its cause.
 
 
 def name_of(function: Callable[..., Any]) -> str:
@@ -242,4 +244,4 @@ def pull_items(iterator: Iterator[Any], function: str) -> Iterator[Any]:
     try:
         yield from iterator
     except Exception as failure:
-        raise panic_of(failure, function) from None
+        raise panic_of(failure, function)  # noqa: B904  # The panic has its cause.

@@ -131,7 +131,7 @@ class Attempt:
         self._has_failure = False
         # The record's description of the pending operation.
         self._reached = self._failures = self._earlier_attempts = 0
-        self._error = ""
+        self._error = self._traceback = ""
         self._adopt(assignment)
 
     def _adopt(self, assignment: Assignment) -> None:
@@ -169,6 +169,7 @@ class Attempt:
         self._failures = reply.failures
         self._earlier_attempts = reply.failures + reply.crashes + reply.excused
         self._error = reply.error
+        self._traceback = reply.traceback
         if reply.trace != record.trace:
             record.trace = reply.trace
             for instrument in INSTRUMENTS:
@@ -233,7 +234,9 @@ class Attempt:
         retries = self._earlier_attempts
         error = self._error if retries else ""
         reached = self._reached or self.now
-        return self._append(Entry(operation, outcome, data, reached, self.now, retries + 1, error))
+        return self._append(
+            Entry(operation, outcome, data, reached, self.now, retries + 1, error, self._traceback)
+        )
 
     def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
         """Commit the entries now, unless they fit into a request with `size` further bytes."""
@@ -271,8 +274,8 @@ class Attempt:
 
     def _retry(self, me: Process, error: str) -> Generator[Any, Any, Verdict]:
         backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
-        command = commands.Retry(_storable(error), random.randint(backoff // 2, backoff))
-        return self._advance(me, command)
+        ms = random.randint(backoff // 2, backoff)
+        return self._advance(me, commands.Retry(_storable(error), ms, self._traceback))
 
     def step(
         self, me: Process, operation: Operation, step: Step, arguments: tuple[object, ...]
@@ -327,7 +330,10 @@ class Attempt:
             outcome = yield from job.wait(me, process)
             line = f"{title} was stopped after its timeout of {step.timeout} ms"
             logs.write_failure("warning", "timeouts of steps", self._address, line)
-        self._report_step(me, step, monotonic() - started_at, *_describe(process, outcome, is_late))
+        label, error = _describe(process, outcome, is_late)
+        self._report_step(me, step, monotonic() - started_at, label, error)
+        if label not in ("returned", "cancelled"):
+            self._traceback = context.tracebacks.explain(error)
         self.step_process = None
         if step.failover is not None:
             yield from await_quiescence(me, process)
@@ -507,10 +513,11 @@ class Attempt:
 
     def fail(self, me: Process, error: str) -> Generator[Any, Any, None]:
         """Block the run. This returns only if a cancellation takes the place of a panic."""
+        traceback = self._traceback if self._has_failure else ""
         if self._has_failure:
             # The body has not handled the failure, so the operation runs again after a resumption.
             self._discard_progress()
-        yield from self._advance(me, commands.Fail(_storable(error)))
+        yield from self._advance(me, commands.Fail(_storable(error), traceback))
         self._conclude(Operation(journal.PANIC), journal.CANCELLED)
 
     def note(self, me: Process, error: str) -> Generator[Any, Any, None]:

@@ -294,6 +294,7 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         record.error,
         record.trace,
         record.excused,
+        record.traceback,
     ).to_term()
 
 

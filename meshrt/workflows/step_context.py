@@ -7,6 +7,7 @@ from collections import Counter
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.record import Address
+from meshrt.workflows.step_tracebacks import StepTracebacks
 
 
 class StepContext(RunningStep):
@@ -14,6 +15,7 @@ class StepContext(RunningStep):
 
     Attributes:
         run: The run that has made the call, directly or not, or None.
+        tracebacks: The Python tracebacks of the attempt, if this is its outermost step.
         attempt: The number of the attempt, from 1. It is 0 unless a body has made the call.
         outermost: For a nested call, the context of the outermost step. Otherwise None.
     """
@@ -21,6 +23,7 @@ class StepContext(RunningStep):
     def __init__(self, run: Address | None, idempotency_key: str, attempt: int = 0) -> None:
         self.workers = WorkerUse()
         self.run = run
+        self.tracebacks = StepTracebacks()
         self.idempotency_key = idempotency_key
         self.attempt = attempt
         self.outermost: StepContext | None = None

@@ -7,6 +7,8 @@ from collections.abc import Callable
 from types import GeneratorType
 from typing import Any, Protocol, cast
 
+from meshrt.crash.python_traceback import python_traceback
+from meshrt.crash.report import hooks, message_of
 from meshrt.process.behaviours.running_step import RUNNING_STEPS, step_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -41,6 +43,14 @@ def current_context() -> StepContext | None:
     """Return the step that the running process executes, or that has started it as a job."""
     process: Any = scheduler.running
     return cast("StepContext | None", step_of(process))
+
+
+def _note_failure(failure: BaseException, text: str) -> None:
+    if (context := current_context()) is not None and context.run is not None:
+        (context.outermost or context).tracebacks.add(text, python_traceback(failure))
+
+
+hooks.note_failure = _note_failure
 
 
 def share_fakes(fakes: Fakes) -> None:
@@ -101,3 +111,6 @@ def run_attempt(me: Process, step: Step, context: StepContext, arguments: Argume
         return Ok((yield from _invoke(me, step, context, arguments)))
     except RetryRequested as request:
         return Err(request.message)
+    except Exception as failure:
+        context.tracebacks.add(message_of(failure), python_traceback(failure))
+        raise

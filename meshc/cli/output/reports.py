@@ -23,6 +23,12 @@ Report = dict[str, Any]
 _END_OF_CALENDAR: Final = 253_402_300_800_000
 
 
+class Block(str):
+    """A field of several lines, which a terminal shows indented below its name."""
+
+    __slots__ = ()
+
+
 class Rejected(Exception):
     """A request that cannot be carried out. The message is for the user."""
 
@@ -92,6 +98,8 @@ def as_text(report: Report) -> str:
     for name, value in report.items():
         if name == "more":
             lines += ["… and more; raise --limit to see them"] if value else []
+        elif isinstance(value, Block):
+            lines += [f"{name}:", *(f"  {line}".rstrip() for line in value.split("\n"))]
         elif isinstance(value, list) and value:
             cells = [[_cell(*field) for field in row.items()] for row in value]
             lines += [f"{name}:", *(f"  {line}" for line in table([list(value[0]), *cells]))]

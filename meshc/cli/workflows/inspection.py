@@ -7,7 +7,14 @@ import re
 from contextlib import suppress
 from typing import Final
 
-from meshc.cli.output.reports import Rejected, Report, instant_text, limited_table, message_row
+from meshc.cli.output.reports import (
+    Block,
+    Rejected,
+    Report,
+    instant_text,
+    limited_table,
+    message_row,
+)
 from meshc.cli.workflows.selection import missing, named_run, run_filter
 from meshc.tools.values.term_text import term_text
 from meshrt.store.tables import SqlStore
@@ -104,6 +111,7 @@ def _summary(stored: details.Details, record: Record) -> Report:
         "attempts": record.attempts or None,
         "due": instant_text(record.due) if has_due else None,
         "error": hide_passwords(record.error) or None,
+        "traceback": record.traceback or None,
         "cancellation": _CANCELLATIONS.get(record.cancellation),
         "compensating": record.is_compensating and stored.run.status in runs.UNFINISHED,
     }
@@ -129,7 +137,7 @@ def _tables(stored: details.Details, record: Record) -> Report:
 
 def _entry_row(number: int, entry: Entry | None) -> Report:
     if entry is None:
-        columns = "operation", "outcome", "started", "ms", "attempts", "value", "error"
+        columns = "operation", "outcome", "started", "ms", "attempts", "value", "error", "traceback"
         return {"number": number} | dict.fromkeys(columns) | {"outcome": _DAMAGED}
     operation, has_value = entry.operation, entry.outcome == journal.RETURNED
     type_ = "DateTime" if operation.kind == journal.NOW else operation.types.rpartition(" -> ")[2]
@@ -142,6 +150,7 @@ def _entry_row(number: int, entry: Entry | None) -> Report:
         "attempts": entry.attempts,
         "value": _typed_text(entry.data, type_) if has_value else None,
         "error": hide_passwords(details.error_of(entry)) or None,
+        "traceback": entry.traceback or None,
     }
 
 
@@ -170,5 +179,8 @@ def _for_terminal(report: Report) -> Report:
         row["value"] = row["value"][: _CELL_WIDTH - 1] + "…"
     if long_rows:
         notes.append("Pass --json to see the values in full.")
+    report["traceback"] = Block(report.get("traceback") or "")
+    for row in entries:
+        report[f"traceback of operation {row['number']}"] = Block(row.pop("traceback") or "")
     fields = {name: value for name, value in report.items() if value or name in ("id", "journal")}
     return fields | ({"note": " ".join(notes)} if notes else {})

@@ -102,6 +102,7 @@ _OPERATION = {
     "target": (_LINK,),
     "started": (int,),
     "attempts": (int,),
+    "traceback": (str,),
 }
 _ENTRY = {**_OPERATION, "outcome": str, "finished": (int,), "error": (str,), "value": (str,)}
 _RUN = {

@@ -12,6 +12,7 @@ from typing import Any, Final
 
 import trio
 
+from meshrt.crash.python_traceback import positions_only
 from meshrt.observe.crash_context import Previews
 from meshrt.observe.value_preview import message_name
 from meshrt.process.core.run_state import RunLocal
@@ -30,6 +31,9 @@ MAX_ROWS: Final = 500
 
 # The bytes beyond which a value is described by its size. Deserializing it would stall the node.
 _MAX_VALUE: Final = 16_384
+
+# The characters of all tracebacks in one reply.
+_MAX_TRACEBACKS: Final = 100_000
 
 # The seconds that a query may take, including its wait for the earlier ones.
 _TIMEOUT: Final = 30.0
@@ -84,7 +88,14 @@ async def reply_to(
         raise ValueError(stored.run.error)
     previews = Previews()
     show: _Show = (lambda value: previews.show([value])) if shows_values else message_name
-    return {"run": _describe(stored, stored.run.record, show) | {"shows_values": shows_values}}
+    run = _describe(stored, stored.run.record, show)
+    room = _MAX_TRACEBACKS
+    for row in filter(None, [run["pending"], *reversed(run["entries"])]):
+        if text := row.get("traceback"):
+            text = text if shows_values else positions_only(text)
+            room -= len(text)
+            row["traceback"] = text if room >= 0 else "(omitted; see `meshc workflows show`)"
+    return {"run": run | {"shows_values": shows_values}}
 
 
 async def _list_runs(store: SqlStore, fields: dict[str, str], limit: int) -> Reply:
@@ -136,6 +147,7 @@ def _describe(stored: details.Details, record: Record, show: _Show) -> Reply:
             "started": record.reached,
             "due": record.due if record.state in (WAITING, RETRYING) else None,
             "attempts": record.attempts,
+            "traceback": record.traceback,
         },
         "signals": [{"name": name, "count": count} for name, count in record.signals],
         "children": [_link(child.type, runs.id_of(child.key)) for child in stored.children],
@@ -159,6 +171,7 @@ def _entry(number: int, entry: Entry | None, show: _Show) -> Reply:
         "finished": entry.finished,
         "attempts": entry.attempts,
         "error": details.error_of(entry),
+        "traceback": entry.traceback,
         "value": _value(entry.data, show) if entry.outcome == journal.RETURNED else None,
     }
 

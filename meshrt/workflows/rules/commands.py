@@ -40,11 +40,12 @@ class Wait(Positional, tag="wait"):
     target: Address | None = None
 
 
-class Retry(Positional, tag="retry"):
+class Retry(Positional, tag="retry", required=2):
     """Try the pending operation again after `ms`."""
 
     error: str
     ms: int
+    traceback: str = ""
 
 
 class Release(Positional, tag="release", required=0):
@@ -72,10 +73,11 @@ class CancelChildren(Positional, tag="cancel_children"):
     children: tuple[Address, ...]
 
 
-class Fail(Positional, tag="fail"):
+class Fail(Positional, tag="fail", required=1):
     """Block the run, because its body has panicked or its pending operation has failed."""
 
     error: str
+    traceback: str = ""
 
 
 class Refuse(Positional, tag="refuse"):
@@ -144,6 +146,7 @@ class AdvanceReply(Positional, required=6):
     error: str = ""
     trace: str = ""
     excused: int = 0
+    traceback: str = ""
 
 
 class Advance(Request[AdvanceReply], tag="advance"):

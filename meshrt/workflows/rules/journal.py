@@ -95,6 +95,7 @@ class Entry(NamedTuple):
             milliseconds since the Unix epoch.
         attempts: The number of times that it was tried.
         error: The reason of the last attempt that failed, or "".
+        traceback: Its Python traceback, or "". An empty one is not stored.
     """
 
     operation: Operation
@@ -104,10 +105,11 @@ class Entry(NamedTuple):
     finished: int
     attempts: int = 1
     error: str = ""
+    traceback: str = ""
 
     def encode(self) -> bytes:
         """Serialize the entry."""
-        data: bytes = _pack((*self.operation, *self[1:]))
+        data: bytes = _pack((*self.operation, *self[1 : None if self.traceback else -1]))
         return data
 
     @staticmethod
@@ -117,7 +119,8 @@ class Entry(NamedTuple):
             fields = msgpack.unpackb(data)
             types = str, str, str, bytes, str, bytes, int, int, int, str
             if tuple(map(type, fields))[: len(types)] == types:
-                return Entry(Operation(*fields[:4]), *fields[4 : len(types)])
+                has_traceback = len(fields) > len(types) and type(fields[len(types)]) is str
+                return Entry(Operation(*fields[:4]), *fields[4 : len(types) + has_traceback])
         except (ValueError, TypeError, msgpack.UnpackException):
             pass
         raise UnreadableState("an entry of the journal is corrupt")

@@ -300,6 +300,7 @@ class Lifecycle:
             case commands.Wait():
                 return self._wait(command.operation, command.ms, command.target)
             case commands.Retry():
+                self._record.traceback = command.traceback
                 return self._retry(command.error, command.ms)
             case commands.Release():
                 return self._release(command)
@@ -311,6 +312,7 @@ class Lifecycle:
                     self._context.cast(child, requests.CancelRun(parent_uid=self._record.uid))
                 return PROCEED
             case commands.Fail():
+                self._record.traceback = command.traceback
                 return self._fail(command.error)
             case commands.Refuse():
                 return self._refuse(command.error)
@@ -324,6 +326,7 @@ class Lifecycle:
         record = self._record
         self._release_permit()
         record.operation = None
+        record.traceback = ""
         record.is_protected = record.is_notified = False
         record.failures = record.crashes = record.excused = record.reached = record.due = 0
         record.input = b""

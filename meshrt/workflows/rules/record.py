@@ -138,6 +138,7 @@ class Record(Positional, required=36):
         excused: The operation's other attempts that are over, and count towards no limit. They were
             interrupted through no fault of their own, or precede a resumption.
         isolated_position: The position of the last step that has lost a shared Python worker.
+        traceback: The Python traceback of the last of the operation's `failures`, or "".
     """
 
     uid: str
@@ -179,6 +180,7 @@ class Record(Positional, required=36):
     watcher_pages: PageRange | None = None
     excused: int = 0
     isolated_position: int | None = None
+    traceback: str = ""
 
     @staticmethod
     def from_stored(state: object) -> Record:

@@ -205,7 +205,7 @@ def test_entry_keeps_its_bytes_and_may_have_later_fields() -> None:
     entry = Entry(STEP, outcome="failed", data=b"v", started=1, finished=2, attempts=3, error="e")
     assert entry.encode() == GOLDEN["entry"]
     fields = decode_term(GOLDEN["entry"])
-    assert Entry.decode(encode_term((*fields, LATER))) == entry
+    assert Entry.decode(encode_term((*fields, "", LATER))) == entry
     with pytest.raises(UnreadableState):
         Entry.decode(encode_term(fields[:-1]))
 

@@ -73,7 +73,9 @@ export function timeline(run, operations, now, isLinear) {
         svg("svg.lane", grid(), started != null && bar(operation)),
         html("span.number", span(started == null ? null : end(operation) - started)),
         html("span.outcome", attempts > 1 && html("span.badge.queued", plural(attempts, "attempt")), result(operation, run, now)),
-        error && html("p.error", printable(error, 400))),
+        error && html("p.error", printable(error, 400)),
+        operation.traceback && html("details.traceback", {open: outcome === "blocked"}, html("summary", "Python traceback"),
+          html("pre", operation.traceback.split("\n").map(line => printable(line, 2000)).join("\n")))),
     ]
   }
   // After a day, "1 d 1 h" would hide the milliseconds, so a label then counts from an earlier one.
