@@ -69,6 +69,7 @@ class ProgramFinder:
         self._packages = {PACKAGE}
         self.roots = {PACKAGE}
         self.has_sources = True
+        self.is_of_repl = False
         self.package_directories: Sequence[str] = ()
         self.add(codes)
 

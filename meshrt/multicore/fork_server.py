@@ -55,6 +55,7 @@ class Connection:
         self.socket.setblocking(False)
         self._life, self.life = socket.socketpair()
         self.pid = 0
+        self._victims: list[int] = []
         self._report = b""
         close_on_fork(self.socket)
         close_on_fork(self._life)
@@ -70,11 +71,18 @@ class Connection:
         self.socket.close()
         self.hand_over()
 
+    def find_descendants(self) -> None:
+        """Make the next `kill` include the descendants that have left the process group.
+
+        They cannot be found after the worker has exited.
+        """
+        self._victims = [self.pid, *descendants_of(self.pid)] if self.pid else []
+
     def kill(self) -> None:
-        """Kill a worker and its descendants, also those that have left its process group."""
-        for pid in [-self.pid, *descendants_of(self.pid)] if self.pid else ():
+        """Kill a worker and its process group."""
+        while self._victims:
             with suppress(OSError):
-                os.kill(pid, signal.SIGKILL)
+                os.kill(self._victims.pop(0), signal.SIGKILL)
         with suppress(OSError):
             self._life.shutdown(socket.SHUT_WR)
 

@@ -23,6 +23,7 @@ class Modules:
     def __init__(self) -> None:
         self._codes: dict[str, CodeType] = {}
         self._finder = ProgramFinder({})
+        self._finder.is_of_repl = True
         sys.meta_path.insert(0, self._finder)
 
     def close(self) -> None:

@@ -19,7 +19,8 @@ forking            closes sockets and forgets threads in forked children
 threads            whether a thread of the runtime can start, and a caller can wait for it
 init_process       reaps orphans and forwards signals as process 1 of a container
 descriptors        file descriptor exhaustion, and the connection limit
-cores              the number of usable CPU cores
+cores              the usable CPU cores and memory
+os_processes       the memory, CPU time and children of other OS processes
 globbing           glob patterns
 atomic_files       replaces a file atomically
 ownership          file ownership checks

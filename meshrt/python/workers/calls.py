@@ -50,8 +50,9 @@ def in_worker(
 ) -> Generator[Any, Any, Any]:
     """Call a declaration with Mesh values, and return its Mesh result. Raises its exception."""
     step = step_of(me)
-    # The code that the REPL loads has no specification, and a worker cannot import it.
-    if not ((step or site.target.is_exclusive) and site.names["__spec__"] and uses_workers()):
+    # A worker does not have the code that the REPL has loaded since its fork server started.
+    is_of_repl = getattr(site.names.get("__loader__"), "is_of_repl", False)
+    if is_of_repl or not ((step or site.target.is_exclusive) and uses_workers()):
         return _in_node(me, site, arguments)
     from meshrt.python.workers.driver import current_driver
 

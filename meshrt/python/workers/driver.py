@@ -197,6 +197,7 @@ class Driver:
         if (child := self._children.get(worker)) is not None:
             child.reason = reason
             child.cause = _CAUSES[reason].format(worker.memory >> 20)
+            child.link.connection.find_descendants()
             child.link.stop()
             if kill:
                 child.link.connection.kill()
@@ -249,7 +250,8 @@ class Driver:
 
     def _report_exit(self, worker: Worker, reason: str, cause: str) -> None:
         metrics.PYTHON_WORKER_EXITS.add((reason,))
-        if reason != "idle" and not scheduler.exiting:
+        is_routine = reason == "idle" or (reason == "overdue" and worker.kind != "shared")
+        if not (is_routine or scheduler.exiting):
             functions = sorted({self._requests[call.number].function for call in worker.calls})
             calls = f". It was running {', '.join(functions)}" if functions else ""
             text = f"a Python worker {cause}{calls}"

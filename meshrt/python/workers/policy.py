@@ -346,8 +346,8 @@ class Pool:
         elapsed = min(now - self._ticked_at, 1.5 * TICK)
         self._ticked_at = now
         if sum(worker.memory for worker in self.workers) > self.limits.total:
-            largest = max(self.workers, key=lambda w: (not w.claims, w.memory))
-            self._stop(largest, "memory", kill=bool(largest.claims))
+            largest = max(self.workers, key=lambda worker: worker.memory)
+            self._stop(largest, "memory", kill=bool(largest.calls))
         active = self._active(self.workers, now)
         for worker in [*self.workers]:
             if worker.lag is not None:

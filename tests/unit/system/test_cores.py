@@ -63,3 +63,14 @@ def test_smallest_limit_applies_unless_the_variable_is_set(
         assert cores.usable_cores() == expected
     with only_variables(MESH_CORES="12"):
         assert cores.usable_cores() == 12
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {f"{TOP}/memory/memory.limit_in_bytes": "4096\n"},
+        {GROUPS: "0::/a/b\n", f"{TOP}/a/memory.max": "4096\n", f"{TOP}/a/b/memory.max": "max\n"},
+    ],
+)
+def test_memory_follows_the_limit_of_the_cgroup(files: dict[str, str]) -> None:
+    assert cores.usable_memory(lambda path: files.get(path, "")) == 4096

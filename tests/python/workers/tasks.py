@@ -1,0 +1,145 @@
+"""Python functions, well behaved or not, for the steps of `test_workers.py`."""
+
+import asyncio
+import atexit
+import ctypes
+import multiprocessing
+import os
+import re
+import signal
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+# Only the main thread may do this.
+signal.signal(signal.SIGUSR1, signal.SIG_IGN)
+
+KEPT = []
+THREADS = threading.Barrier(64)
+TASKS = asyncio.Barrier(64)
+
+
+def run(name):
+    note(name)
+    return globals()[name]()
+
+
+def note(text):
+    with open("notes", "a") as file:
+        file.write(f"{text}\n")
+
+
+def count(text):
+    return Path("notes").read_text().split().count(text)
+
+
+def wait_for(text, times=1):
+    while count(text) < times:
+        time.sleep(0.01)
+
+
+def pid():
+    return str(os.getpid())
+
+
+def fail():
+    raise ValueError("no")
+
+
+def leave():
+    sys.exit(3)
+
+
+def wrong_type():
+    return 1
+
+
+def ordinary():
+    atexit.register(note, "atexit")
+    KEPT.append(open("unflushed", "w"))  # noqa: SIM115
+    KEPT[-1].write("data")
+    child = multiprocessing.get_context("fork").Process(target=time.sleep, args=(600,))
+    child.start()
+    child.terminate()
+    child.join()
+    status = subprocess.call("exit 7", shell=True)
+    return f"{status} {child.exitcode} {sys.stdin.read()!r} {sys.prefix}"
+
+
+def meet_threads():
+    THREADS.wait()
+    return "met"
+
+
+async def meet_tasks():
+    await TASKS.wait()
+    return "met"
+
+
+def victim():
+    wait_for("victim", 2)
+    return "survived"
+
+
+def segfault():
+    wait_for("victim")
+    ctypes.string_at(0)
+
+
+def exit_beside_child():
+    wait_for("victim")
+    # This fork runs none of Python's hooks, so the child keeps the worker's sockets.
+    if (child := ctypes.PyDLL(None).fork()) == 0:
+        time.sleep(600)
+    note(child)
+    os._exit(9)
+
+
+def backtrack():
+    wait_for("victim")
+    re.match(r"(a+)+$", "a" * 99 + "!")
+
+
+def grow():
+    wait_for("victim")
+    KEPT.append(b"x" * (170 << 20))
+    time.sleep(600)
+
+
+def hang():
+    note(pid())
+    note(subprocess.Popen(["sleep", "600"], start_new_session=True).pid)
+    time.sleep(600)
+
+
+def hold_gil():
+    note(pid())
+    note(os.getppid())
+    note(subprocess.Popen(["sleep", "600"]).pid)
+    note("holding")
+    ctypes.PyDLL(None).sleep(600)
+
+
+async def sleep():
+    try:
+        await asyncio.sleep(600)
+    finally:
+        note("cancelled")
+
+
+def drain():
+    note(pid())
+    note(os.getppid())
+    note("draining")
+    wait_for("signalled")
+    note("drained")
+    return ""
+
+
+def kill_fork_server():
+    if count("kill_fork_server") == 1:
+        os.kill(os.getppid(), signal.SIGKILL)
+        os._exit(1)
+    return "survived"
