@@ -138,7 +138,9 @@ def test_ordinary_python_works_in_a_worker(project: Project) -> None:
 @pytest.mark.parametrize(
     ("step", "name", "cause"),
     [
-        pytest.param("plain", "segfault", "SIGSEGV (Segmentation fault) in segfault at", id="crash"),
+        pytest.param(
+            "plain", "segfault", "SIGSEGV (Segmentation fault) in segfault at", id="crash"
+        ),
         pytest.param("in_job", "exit_beside_child", "with status 9", marks=pytest.mark.slow),
         pytest.param("timed", "backtrack", "within 500 ms", marks=pytest.mark.slow),
         pytest.param("plain", "grow", "MESH_WORKER_MAX_MB", marks=pytest.mark.slow),
@@ -226,3 +228,15 @@ def test_built_program_uses_workers_unless_they_are_disabled(project: Project, m
     project.start(*forking.meshc_with({}), "build", ".", "-o", "app").communicate(timeout=60)
     process = project.start(sys.executable, "app", MESH_WORKERS=mode)
     assert (int(process.communicate(timeout=60)[0]) == process.pid) == (mode == "never")
+
+
+@pytest.mark.slow
+def test_running_worker_follows_the_environment_of_its_node(project: Project) -> None:
+    lines = project.run(
+        "println(state())\nchange()\nprintln(state())",
+        """
+        @step @python("os.getenv('DRY_RUN', '') + os.getcwd()") fn state() -> String
+        @python("os.environ.update(DRY_RUN='yes') or os.chdir('/')") fn change()
+        """,
+    )
+    assert lines == [str(project.root), "yes/"]

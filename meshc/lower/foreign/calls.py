@@ -244,9 +244,7 @@ class _Names(ast.NodeTransformer):
         self.resolve = partial(resolve_dotted, f, is_deferred=is_deferred)
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
-        return parse_expression(
-            self.f, self.arguments.get(node.id) or self.resolve(node.id)
-        )
+        return parse_expression(self.f, self.arguments.get(node.id) or self.resolve(node.id))
 
     def visit_Attribute(self, node: ast.Attribute) -> ast.expr:
         first: ast.expr = node

@@ -1,9 +1,10 @@
 """Python calls in worker OS processes (see docs/internals/python-workers.md).
 
-protocol  the messages between a node and a worker
-policy    the placement of calls and the life cycle of workers, without I/O or a clock
-serving   the code that runs in a worker
-link      the node's sockets to one worker
-driver    the execution of the policy's decisions
-calls     the entry point for emitted code, which chooses between a worker and a thread
+environment  the current directory and the variables that workers follow
+protocol     the messages between a node and a worker
+policy       the placement of calls and the life cycle of workers, without I/O or a clock
+serving      the code that runs in a worker
+link         the node's sockets to one worker
+driver       the execution of the policy's decisions
+calls        the entry point for emitted code, which chooses between a worker and a thread
 """

@@ -27,6 +27,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
 from meshrt.python.exception_mapping import import_failure
 from meshrt.python.workers import protocol
+from meshrt.python.workers.environment import Environment
 from meshrt.python.workers.link import Link
 from meshrt.python.workers.policy import TICK, Call, Claim, Limits, Pool, Worker
 from meshrt.python.workers.protocol import Target
@@ -66,6 +67,7 @@ class _Child:
     """The OS process of a worker. `cause` is empty unless the node has stopped it."""
 
     link: Link
+    environment: Environment
     cpu_ticks: int = 0
     reason: str = "crash"
     cause: str = ""
@@ -188,6 +190,8 @@ class Driver:
     def send(self, worker: Worker, call: Call) -> None:
         request = self._requests[call.number]
         link = self._children[worker].link
+        if changes := self._children[worker].environment.take_changes():
+            link.send(protocol.ENVIRONMENT, *changes)
         link.send(protocol.CALL, call.number, tuple(request.target), request.arguments)
 
     def ping(self, worker: Worker) -> None:
@@ -210,16 +214,18 @@ class Driver:
     async def _run(self, worker: Worker) -> None:
         """Start a worker, and wait for its exit."""
         try:
-            directory = os.getcwd()
             connection = await self._fork()
         except (WorkerExited, OSError, trio.TooSlowError) as error:
             cause = f"could not start: {str(error) or 'its fork server has failed'}"
             self._report_exit(worker, "crash", cause)
             return
         try:
+            environment = Environment()
             link = Link(connection, partial(self._receive, worker))
-            child = self._children[worker] = _Child(link)
-            link.send(protocol.START, directory, dict(os.environ), [*map(str, sys.path)])
+            child = self._children[worker] = _Child(link, environment)
+            link.send(
+                protocol.START, environment.directory, dict(os.environ), [*map(str, sys.path)]
+            )
             with link.deadline:
                 await connection.wait()
             connection.kill()

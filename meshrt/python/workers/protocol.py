@@ -12,6 +12,9 @@ from typing import Final, NamedTuple
 START: Final = "start"
 """`(directory, environment, module path)`. This is the first message."""
 
+ENVIRONMENT: Final = "environment"
+"""The arguments of `environment.apply_changes`."""
+
 CALL: Final = "call"
 """`(number, target, arguments)`. `target` has the fields of a `Target`."""
 

@@ -31,10 +31,12 @@ from meshrt.python.django_support import release_connections
 from meshrt.python.exception_mapping import export_failure
 from meshrt.python.name_lookup import import_packages, run_setup
 from meshrt.python.workers import protocol
+from meshrt.python.workers.environment import apply_changes
 from meshrt.python.workers.protocol import Target
 from meshrt.system.forking import close_on_fork
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
+from meshrt.system.settings import PYTHONBREAKPOINT, WORKERS
 from meshrt.values.panic import Panic
 
 # The recursion limit, and a stack on which a thread reaches it without a segmentation fault.
@@ -61,7 +63,7 @@ def prepare() -> None:
 def work(connection: socket.socket) -> None:
     """Serve calls until the node closes the connection."""
     _, directory, environment, sys.path[:] = read_message(connection)
-    os.chdir(directory)
+    apply_changes(directory, {})
     os.environ.clear()
     os.environ.update(environment)
     close_on_fork(connection)
@@ -73,6 +75,8 @@ def _configure() -> None:
     gc.set_threshold(*_GC_THRESHOLDS)
     allow_recursion(_DEPTH)
     threading.stack_size(_STACK_BYTES)
+    if not PYTHONBREAKPOINT.is_set():
+        sys.breakpointhook = _reject_breakpoint
     with suppress(OSError):
         os.nice(_NICENESS)
     with suppress(OSError), open("/proc/self/oom_score_adj", "w") as file:
@@ -88,6 +92,10 @@ def _configure() -> None:
         after_in_parent=partial(signal.pthread_sigmask, signal.SIG_UNBLOCK, _STOP_SIGNALS),
         after_in_child=_reset_signals,
     )
+
+
+def _reject_breakpoint(*_arguments: object, **_options: object) -> None:
+    raise Panic(f"`breakpoint()` needs a terminal, but a worker has none. Set {WORKERS}=never")
 
 
 def _ignore(_number: int, _frame: object) -> None:
@@ -162,6 +170,8 @@ class Server:
                     self._start(call)
                 else:
                     self._main.put(partial(self._start, call))
+            case protocol.ENVIRONMENT:
+                apply_changes(*fields)
             case protocol.CANCEL if cancelled := self._calls.get(fields[0]):
                 cancelled.is_cancelled = True
                 self._loop.call_soon_threadsafe(self._cancel, cancelled)

@@ -1,0 +1,53 @@
+"""The node's current directory and environment variables, which its workers follow."""
+
+from __future__ import annotations
+
+import os
+from contextlib import suppress
+
+Variables = dict[bytes, bytes | None]
+"""Changed variables. None means that the variable was removed."""
+
+
+class Environment:
+    """The state that a worker has received. It gets only changes, so that it keeps its own."""
+
+    def __init__(self) -> None:
+        self.directory = _directory()
+        self._variables = _variables()
+
+    def take_changes(self) -> tuple[str, Variables] | None:
+        """Return the arguments for `apply_changes`, or None if nothing has changed."""
+        directory = _directory()
+        new = _variables()
+        old = self._variables
+        if directory == self.directory and new == old:
+            return None
+        variables = {name: new.get(name) for name, _ in old.items() ^ new.items()}
+        changes = "" if directory == self.directory else directory, variables
+        self.directory = directory
+        self._variables = new
+        return changes
+
+
+def apply_changes(directory: str, variables: Variables) -> None:
+    """Change the variables of this OS process, and its directory unless that does not exist."""
+    with suppress(FileNotFoundError):
+        os.chdir(directory)
+    for name, value in variables.items():
+        if value is None:
+            os.environb.pop(name, None)
+        else:
+            os.environb[name] = value
+
+
+def _directory() -> str:
+    try:
+        return os.getcwd()
+    except OSError:
+        return ""
+
+
+def _variables() -> dict[bytes, bytes]:
+    # A copy through the public mapping would cost each call a microsecond for each variable.
+    return dict(vars(os.environ)["_data"])
