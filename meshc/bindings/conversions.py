@@ -120,7 +120,11 @@ class InboundConversions(Conversions):
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         arguments = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
-        convert = f"lambda {result}: {self.received(type_.result, result)}"
+        wait = self.runtime("awaited", "meshrt.python.awaitables")
+        awaited = f"{wait}({result}, {self.kept_class(type_.result)})"
+        convert = (
+            f"lambda {result}: {bind_early(result, awaited, self.received(type_.result, result))}"
+        )
         checked = f"{self.runtime('to_function')}({value})"
         if self.crosses_threads:
             aside = self.runtime("aside", "meshrt.python.thread")

@@ -1,13 +1,8 @@
-"""Calls to asyncio-based Python libraries.
-
-The whole program shares one event loop in a dedicated thread. State that a library retains between
-calls, such as connections, therefore stays usable.
-"""
+"""Calls with the option `:asyncio`, which run on the asyncio loop and need no thread."""
 
 from __future__ import annotations
 
 import asyncio
-import threading
 from collections.abc import Awaitable, Callable, Generator
 from contextlib import suppress
 from typing import Any, Final
@@ -19,36 +14,10 @@ from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, w
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_thread_work
 from meshrt.python.errors import exception_to_raise
-from meshrt.system.forking import after_fork
+from meshrt.python.event_loop import loop
 
 # The time that a cancelled task has to clean up before it is abandoned, in seconds.
 _GRACE: Final = 0.25
-
-_loop: asyncio.AbstractEventLoop | None = None
-
-
-def loop() -> asyncio.AbstractEventLoop:
-    """Return the program's asyncio loop, starting it on first use."""
-    global _loop
-    if _loop is None:
-        _loop = asyncio.new_event_loop()
-        threading.Thread(target=_run, args=(_loop,), name="mesh-asyncio", daemon=True).start()
-    return _loop
-
-
-def _forget_loop() -> None:
-    global _loop
-    _loop = None
-
-
-after_fork(_forget_loop)
-
-
-def _run(loop: asyncio.AbstractEventLoop) -> None:
-    while True:
-        # These exceptions also stop the loop. The task's caller has been notified, so restart it.
-        with suppress(SystemExit, KeyboardInterrupt):
-            loop.run_forever()
 
 
 def by_asyncio(me: Process, call: Callable[[], Awaitable[Any]]) -> Generator[Any, Any, Any]:

@@ -8,6 +8,7 @@ return.
 
 from __future__ import annotations
 
+from meshrt.python.awaitables import to_manager
 from meshrt.python.exception_mapping import own_panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -24,7 +25,7 @@ def managed_here(
 ) -> Any:
     """Enter `manager`, and return the result of calling `body` with its converted value."""
     failure: Exception | None = None
-    with manager as value:
+    with to_manager(manager) as value:
         try:
             return body(convert(value))
         except Exception as error:

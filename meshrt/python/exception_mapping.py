@@ -35,6 +35,12 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+# The messages with which each library reports that its code runs outside its loop.
+_LOOP_ERRORS = {
+    "trio": ("must be called from async context", "Task got bad yield"),
+    "asyncio": ("no running event loop", "There is no current event loop"),
+}
+
 
 def text_of(failure: BaseException) -> str:
     """Format an exception as `TYPE: MESSAGE`. For a `Mismatch`, return only the message."""
@@ -44,6 +50,10 @@ def text_of(failure: BaseException) -> str:
         message = "<exception str() failed>"
     if isinstance(failure, Mismatch | ExportedException):
         return message
+    if isinstance(failure, RuntimeError):
+        for option, starts in _LOOP_ERRORS.items():
+            if message.startswith(starts):
+                message = f"{message.removesuffix('.')}; declare the function with `:{option}`"
     name = failure.__class__.__name__
     return f"{name}: {message}" if message else name
 

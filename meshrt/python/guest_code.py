@@ -12,7 +12,7 @@ from traceback import walk_stack
 from meshrt.system.run_mode import RUN_MODE
 
 # The modules that import or call Python code without a frame of Mesh code on the stack.
-_CALLERS = ("meshrt.python.name_lookup", "meshrt.python.thread")
+_CALLERS = ("meshrt.python.name_lookup", "meshrt.python.thread", "meshrt.python.event_loop")
 
 
 def is_guest_code() -> bool:

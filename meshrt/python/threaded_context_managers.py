@@ -15,6 +15,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_thread_work
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.suspending import call
+from meshrt.python.awaitables import to_manager
 from meshrt.python.exception_mapping import own_panic
 from meshrt.python.thread import CallSite, in_thread, worker_of
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -34,7 +35,7 @@ def run_with_manager(
     entered: list[AbstractContextManager[Any]] = []
 
     def enter() -> Any:
-        manager = make()
+        manager = to_manager(make())
         value = manager.__enter__()
         entered.append(manager)
         return value

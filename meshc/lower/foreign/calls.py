@@ -8,6 +8,9 @@ becomes
     def mean(values):
         try:
             value = statistics.fmean(values.items[values.start:values.stop])
+            if value.__class__ is float:
+                return value
+            value = awaited(value, ())
             return value if value.__class__ is float else to_float(value)
         except BaseException as failure:
             raise panic_of(failure, 'mean')
@@ -30,7 +33,7 @@ from meshc.lower.pyast.names import mangle
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.types.foreign.expressions import expression_of, owner_of
-from meshc.types.terms.term import UNIT, TCon, TFun, Type
+from meshc.types.terms.term import TCon, TFun, Type
 
 
 @into_rule(tree.PythonCode)
@@ -110,23 +113,39 @@ class _Call:
 
     # ------------------------------------------------------------------ the result
 
-    def emit_checked_return(self, expression: ast.expr, out: Statements) -> None:
-        """Emit code that checks, converts and returns the value of `expression`."""
+    def emit_checked_return(
+        self, expression: ast.expr, out: Statements, *, is_awaited: bool = False
+    ) -> None:
+        """Emit code that awaits, checks, converts and returns the value of `expression`."""
         f, py = self.f, self.f.py
-        if self.result == UNIT:
-            out.append(py.expression(expression))
-            converted = "None"
-        else:
-            value = f.names.claim("value")
-            converted = self.conversions.received(self.result, value)
-            if converted == value:
-                result = expression if self.error is None else py.call(self.ok(), [expression])
-                out.append(py.return_(result))
-                return
-            out.append(py.assign(value, expression))
-        if self.error is not None:
-            converted = f"{self.ok()}({converted})"
-        out.append(py.return_(parse_expression(f, converted)))
+
+        def returning(result: ast.expr) -> ast.stmt:
+            return py.return_(result if self.error is None else py.call(self.ok(), [result]))
+
+        value = f.names.claim("value")
+        text = self.conversions.received(self.result, value)
+        if text == value:
+            out.append(returning(expression))
+            return
+        out.append(py.assign(value, expression))
+        if not is_awaited and (kept := self.conversions.kept_class(self.result)) != "object":
+            awaited = parse_expression(
+                f, f"{self.runtime('awaitables', 'awaited')}({value}, {kept})"
+            )
+            awaiting: ast.stmt = py.assign(value, awaited)
+            # The usual result must not pay for the call of `awaited`.
+            match parse_expression(f, text):
+                case ast.IfExp(test, ast.Name() | ast.Constant() as usual) if ast.unparse(
+                    usual
+                ) in (value, "None"):
+                    out.append(ast.If(test, [returning(usual)], [], **py.place))
+                case _:
+                    is_other = (
+                        f"{value}.__class__ not in {self.runtime('awaitables', 'DATA_CLASSES')}"
+                    )
+                    awaiting = ast.If(parse_expression(f, is_other), [awaiting], [], **py.place)
+            out.append(awaiting)
+        out.append(returning(parse_expression(f, text)))
 
     def ok(self) -> str:
         return self.f.runtime("meshrt.values", "Ok")
@@ -144,7 +163,9 @@ class _Call:
             entry = self.runtime("thread", "in_thread")
             arguments.insert(1, self.site())
         else:
-            self.emit_checked_return(ast.Await(expression, **py.place), body)
+            kept = parse_expression(f, self.conversions.kept_class(self.result))
+            resolved = py.call(self.runtime("awaitables", "resolve"), [expression, kept])
+            self.emit_checked_return(ast.Await(resolved, **py.place), body, is_awaited=True)
             out.append(py.async_function(call, body))
             entry = self.runtime(place, f"by_{place}")
         attempt.append(py.return_(py.yield_from(py.call(entry, arguments))))
@@ -158,14 +179,13 @@ class _Call:
         expression = self.expression(body)
         if "asyncio" in self.node.options:
             awaiting = f.names.claim("call")
-            awaited = py.return_(ast.Await(expression, **py.place))
-            body.append(py.async_function(awaiting, [awaited]))
+            body.append(py.async_function(awaiting, [py.return_(expression)]))
             expression = py.call(awaiting, [])
         body.append(py.return_(expression))
         convert = f.module.names.claim(f"{mangle(self.function)}_convert")
         result = f.names.claim("result")
         conversion: Statements = []
-        self.emit_checked_return(py.name(result), conversion)
+        self.emit_checked_return(py.name(result), conversion, is_awaited=True)
         f.module.worker_functions += [
             py.function(call, py.arguments(parameters), body),
             py.function(convert, py.arguments([result]), conversion),
@@ -190,6 +210,9 @@ class _Call:
             f, f"lambda {name}: {self.conversions.received(type_.params[0], name)}"
         )
         arguments = [converted, f.env[body].value]
+        if "asyncio" in self.node.options:
+            on_loop = py.lambda_(py.arguments([]), expression)
+            expression = py.call(self.runtime("awaitables", "BlockingManager"), [on_loop])
         if self.crosses_threads:
             make = py.lambda_(py.arguments([]), expression)
             entry = self.runtime("threaded_context_managers", "run_with_manager")

@@ -201,7 +201,7 @@ class Conversions:
         if isinstance(type_, TVar):
             return value
         if isinstance(type_, TTuple):
-            return self._tuple(type_, value) if type_.items else "None"
+            return self._tuple(type_, value) if type_.items else self._unit(value)
         assert isinstance(type_, TCon), "the type checker rejects function results"
         if type_.module is not None:
             return self._from_user_type(type_, value)
@@ -236,6 +236,21 @@ class Conversions:
             case "Result" | "Ordering":
                 return f"{self.runtime('to_own')}({value}, {type_.name!r})"
         return f"{self.runtime(f'to_{type_.name.lower()}')}({value})"
+
+    def kept_class(self, result: Type) -> str:
+        """Return the source of the class whose instances are results even if they are awaitable."""
+        result = prune(result)
+        if isinstance(result, TCon) and result.built_in == "Option":
+            result = prune(result.args[0])
+        if isinstance(result, TVar) or (isinstance(result, TCon) and result.built_in == "Python"):
+            return "object"
+        python = class_of(self.f.module, result) if isinstance(result, TCon) else None
+        return "()" if python is None else resolve_dotted(self.f, python)
+
+    def _unit(self, value: str) -> str:
+        scalars = self.runtime("SCALAR_CLASSES", "meshrt.python.awaitables")
+        is_scalar = f"{value} is None or {value}.__class__ in {scalars}"
+        return f"(None if {is_scalar} else {self.runtime('to_unit')}({value}))"
 
     def _items(self, type_: TCon, value: str) -> str:
         """Return source that builds a new Python list of the converted items of a list or set."""

@@ -45,7 +45,7 @@ FUNCTION_OPTIONS = {
 """The options of a `@python` function, with their documentation."""
 
 _COMPATIBLE_OPTIONS = (
-    *({"with", place} for place in ("here", "thread")),
+    *({"with", place} for place in ("here", "thread", "asyncio")),
     *({"asyncio", place} for place in ("thread", "worker", "process")),
 )
 
@@ -205,6 +205,9 @@ def _check_types(
         if isinstance(variable := prune(type_), TVar)
     }
     for type_, to_python in (*((param, True) for param in params), (value_type, False)):
+        # The process runs the body of `:with`, and its thread advances an iterator.
+        if "trio" not in node.options and ("with" in node.options or not to_python):
+            crossing.is_async = False
         problem = crossing.find_unmarshallable(type_, to_python=to_python)
         if problem is not None:
             _report(cx, node, Unmarshallable(substitute(problem.type, names), problem.reason))

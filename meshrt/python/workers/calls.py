@@ -9,6 +9,7 @@ from typing import Any
 from meshrt.process.behaviours.running_step import WorkerUse, step_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.python.awaitables import awaited
 from meshrt.python.thread import CallSite, in_thread
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.workers.protocol import Target
@@ -73,4 +74,4 @@ def _in_node(me: Process, site: WorkerSite, arguments: tuple[Any, ...]) -> Gener
     call = site.names[site.target.call]
     convert = site.names[site.target.convert]
     copies = copy_for_thread(arguments)
-    return in_thread(me, site, lambda: convert(call(*copies)))
+    return in_thread(me, site, lambda: convert(awaited(call(*copies))))

@@ -18,7 +18,6 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from inspect import isawaitable
 from math import inf
 from queue import SimpleQueue
 from time import monotonic
@@ -26,8 +25,9 @@ from typing import Any, Final
 
 from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.multicore.serialization import NotPortable, decode, encode
-from meshrt.python.asyncio import loop
+from meshrt.python.awaitables import is_awaitable, resolve
 from meshrt.python.django_support import release_connections
+from meshrt.python.event_loop import loop
 from meshrt.python.exception_mapping import export_failure
 from meshrt.python.name_lookup import import_packages, run_setup
 from meshrt.python.workers import protocol
@@ -222,7 +222,7 @@ class Server:
             if call.is_cancelled:
                 raise asyncio.CancelledError
             value = call.names[call.target.call](*decode(call.arguments))
-            if not isawaitable(value):
+            if not is_awaitable(value):
                 return _returned(call, value)
             self._loop.call_soon_threadsafe(self._start_task, call, value)
             return None
@@ -246,9 +246,7 @@ class Server:
 
     async def _await(self, call: _Call, value: Any) -> None:
         try:
-            while isawaitable(value):
-                value = await value
-            reply = _returned(call, value)
+            reply = _returned(call, await resolve(value))
         except BaseException as failure:
             reply = _raised(failure)
         del self._tasks[call]

@@ -60,6 +60,7 @@ _FUNCTIONS: Final = {
     "meshrt.sql.postgres.lazy_open": {"_open": "PostgreSQL"},
     "meshrt.store.opening": {"PostgresStore": "PostgreSQL, which MESH_STORE selects"},
     "meshrt.python.asyncio": {"by_asyncio": "asyncio"},
+    "meshrt.python.awaitables": {"_open_portal": "asyncio"},
     "meshrt.python.embedding": {"check_can_wait": "a Python thread that waits for Mesh"},
 }
 

@@ -61,7 +61,7 @@ PROCESS_WIDE = {
     "observe.interception": {"_debugging", "_observer"},
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
-    "python.asyncio": {"_loop"},
+    "python.event_loop": {"_loop", "_starting", "_tasks"},
     "python.embedding": {
         *("_forked", "_idle_hook_count", "_started", "_starting", "_thread", "_ticker")
     },

@@ -141,13 +141,13 @@ def test_converted_collections_are_copies() -> None:
     assert len(found) == 1
 
 
-def test_unexpected_coroutine_suggests_an_async_declaration() -> None:
+def test_unexpected_coroutine_suggests_awaiting_it() -> None:
     async def fetch() -> int:
         return 1
 
     with pytest.raises(Mismatch) as failure:
         convert.to_int(fetch())
-    expected = "expected Int, found coroutine; declare the function :trio or :asyncio"
+    expected = "expected Int, found coroutine; await it in the Python function"
     assert str(failure.value) == expected
 
 
