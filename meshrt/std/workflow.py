@@ -204,13 +204,29 @@ def idempotency_key() -> str:
     """Return a key with which another system can recognize a repeated request of this step.
 
     All attempts of one call of a step have the same key. Every other call and every other run has a
-    different key, even if the run's id is reused. Only a step can call this function.
+    different key, even if the run's id is reused. Only a step can call this function. A step that
+    another step has called has no key, and blocks its run if it asks for one.
 
     Example: Workflow.idempotency_key() == Workflow.idempotency_key()
     """
     from meshrt.workflows import api
 
     return api.idempotency_key()
+
+
+@mesh("Workflow.idempotency_key/1", "(String) -> String", process=True)
+def idempotency_key_for(name: str) -> str:
+    """Return a key for one of several effects of this step.
+
+    `name` identifies the effect, as the number of an invoice does. It must not depend on the order
+    of the effects. The key consists of letters, digits, `-` and `_`. It has at most 64 characters
+    for a name of any length, unless the run has performed 100 million operations.
+
+    Example: Workflow.idempotency_key("invoice 1") != Workflow.idempotency_key("invoice 2")
+    """
+    from meshrt.workflows import api
+
+    return api.idempotency_key(name)
 
 
 @mesh("Workflow.retry", "(String) -> Never", process=True)

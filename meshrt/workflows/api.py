@@ -18,6 +18,7 @@ from meshrt.entities.interface.turns import turn_of
 from meshrt.node.client.current import Client, current_client
 from meshrt.node.wire.statuses import INCOMPATIBLE, MATCH_BUILDS
 from meshrt.process.behaviours.call_failure import catch_failed_call
+from meshrt.process.behaviours.step_key import KeyRefused
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.test_mode import TEST_MODE
@@ -56,7 +57,10 @@ def start(
     if (execution := EXECUTIONS.get(me)) is not None:
         yield from execution.start(me, workflow, id, data)
     else:
-        yield from _send(me, address, StartRun(workflow.parameters, run.type, data), seconds)
+        request = StartRun(workflow.parameters, run.type, data)
+        if (context := steps.current_context()) is not None:
+            request.starter = context.starter
+        yield from _send(me, address, request, seconds)
     return run
 
 
@@ -247,12 +251,16 @@ def run_id() -> str:
     return id_
 
 
-def idempotency_key() -> str:
+def idempotency_key(name: str | None = None) -> str:
     """Implement `Workflow.idempotency_key`."""
     context = steps.current_context()
     if context is None:
         raise Panic("`Workflow.idempotency_key` can be used only in a step")
-    return context.idempotency_key
+    try:
+        return context.key.read(name)
+    except KeyRefused as refusal:
+        context.block(refusal.message)
+        raise
 
 
 def retry(reason: str) -> NoReturn:

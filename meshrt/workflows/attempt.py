@@ -21,6 +21,7 @@ from meshrt.observe.runtime_metrics import (
     WORKFLOW_STEPS,
 )
 from meshrt.process.behaviours import job
+from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import await_quiescence
 from meshrt.process.core.reason import KILLED, Reason
@@ -50,10 +51,12 @@ from meshrt.workflows.rules.commands import (
     Verdict,
 )
 from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
+from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
 from meshrt.workflows.rules.record import (
     FINISHED,
     SETTLED,
     Address,
+    Parent,
     Record,
     short_name,
     signal_name,
@@ -132,6 +135,7 @@ class Attempt:
         # The record's description of the pending operation.
         self._reached = self._failures = self._earlier_attempts = 0
         self._error = self._traceback = ""
+        self._has_old_keys = False
         self._adopt(assignment)
 
     def _adopt(self, assignment: Assignment) -> None:
@@ -170,6 +174,7 @@ class Attempt:
         self._earlier_attempts = reply.failures + reply.crashes + reply.excused
         self._error = reply.error
         self._traceback = reply.traceback
+        self._has_old_keys = reply.has_old_keys
         if reply.trace != record.trace:
             record.trace = reply.trace
             for instrument in INSTRUMENTS:
@@ -298,13 +303,25 @@ class Attempt:
             yield from self._retry(me, error)
         return self._conclude(operation, journal.CANCELLED)
 
+    def _context_of(self, step: Step, number: int) -> StepContext:
+        record = self.record
+        name_refusal = CHANGED_KEYS if self._has_old_keys else ""
+        key = StepKey(f"{record.uid}-{self._position}", name_refusal=name_refusal)
+        context = StepContext(self._address, key, number)
+        context.has_old_keys = self._has_old_keys
+        # Clustered work may never return, so its ids and runs would never expire.
+        if step.failover is None:
+            context.holder = key.text
+            context.starter = Parent(*self._address, record.uid, record.base)
+        return context
+
     def _run_step(
         self, me: Process, step: Step, arguments: tuple[object, ...]
     ) -> Generator[Any, Any, Any]:
         """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
         record = self.record
         number = self._earlier_attempts + 1
-        context = StepContext(self._address, f"{record.uid}-{self._position}", number)
+        context = self._context_of(step, number)
         context.workers.is_alone = record.isolated_position == self._position
         title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments
@@ -337,6 +354,8 @@ class Attempt:
         self.step_process = None
         if step.failover is not None:
             yield from await_quiescence(me, process)
+        if context.blocking_error:
+            raise Blocked(context.blocking_error)
         if outcome.__class__ is Ok:
             has_result = outcome._0.__class__ is Ok
             for instrument in INSTRUMENTS:

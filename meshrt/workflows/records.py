@@ -295,6 +295,7 @@ def _advance(turn: _Turn, request: Advance) -> Term:
         record.trace,
         record.excused,
         record.traceback,
+        has_old_keys=record.has_old_keys,
     ).to_term()
 
 

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections import Counter
 
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
+from meshrt.process.behaviours.step_key import StepKey
+from meshrt.process.core.reason import Reason
 from meshrt.workflows.registry import Step
-from meshrt.workflows.rules.record import Address
+from meshrt.workflows.rules.record import Address, Parent, source_name
 from meshrt.workflows.step_tracebacks import StepTracebacks
 
 
@@ -18,21 +20,45 @@ class StepContext(RunningStep):
         tracebacks: The Python tracebacks of the attempt, if this is its outermost step.
         attempt: The number of the attempt, from 1. It is 0 unless a body has made the call.
         outermost: For a nested call, the context of the outermost step. Otherwise None.
+        starter: The `Record.starter` of the runs that it starts.
+        has_old_keys: As in `Record`.
+        blocking_error: The error with which the run must be blocked, or "".
     """
 
-    def __init__(self, run: Address | None, idempotency_key: str, attempt: int = 0) -> None:
+    def __init__(self, run: Address | None, key: StepKey, attempt: int = 0) -> None:
         self.workers = WorkerUse()
         self.run = run
         self.tracebacks = StepTracebacks()
-        self.idempotency_key = idempotency_key
+        self.key = key
         self.attempt = attempt
         self.outermost: StepContext | None = None
+        self.starter: Parent | None = None
+        self.has_old_keys = False
+        self.blocking_error = ""
         self._calls: Counter[str] = Counter()
 
     def nested(self, step: Step) -> StepContext:
-        """Return the context of a step that this one calls. Two calls must not share a key."""
-        self._calls[step.name] += 1
-        key = f"{self.idempotency_key}-{step.name}-{self._calls[step.name]}"
+        """Return the context of a step that this one calls."""
+        if self.has_old_keys:
+            # Another system may already have seen these keys, which depend on the order of calls.
+            self._calls[step.name] += 1
+            key = self.key._replace(text=f"{self.key.text}-{step.name}-{self._calls[step.name]}")
+        else:
+            name = source_name(step.name)
+            key = self.key._replace(
+                refusal=f"the step `{name}` has no idempotency key, because another step or "
+                f"clustered work has called it. Call `{name}` from the body of a workflow, or "
+                "remove its `@step` and use `Workflow.idempotency_key(name)` with a name for each "
+                "effect"
+            )
         context = StepContext(self.run, key)
         context.outermost = self.outermost or self
+        context.holder = self.holder
+        context.starter = self.starter
+        context.has_old_keys = self.has_old_keys
         return context
+
+    def block(self, error: str) -> None:
+        if (process := self.workers.process) is not None:
+            (self.outermost or self).blocking_error = error
+            process.interrupt(Reason("killed", error))

@@ -10,6 +10,7 @@ from typing import Any, Protocol, cast
 from meshrt.crash.python_traceback import python_traceback
 from meshrt.crash.report import hooks, message_of
 from meshrt.process.behaviours.running_step import RUNNING_STEPS, step_of
+from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import call
@@ -89,8 +90,10 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         result = step.function(me, *arguments)
         return (yield from result) if result.__class__ is GeneratorType else result
     finally:
-        if enclosing is None and context.workers.on_finish is not None:
-            context.workers.on_finish(context.workers)
+        if enclosing is None:
+            context.workers.is_over = True
+            if context.workers.on_finish is not None:
+                context.workers.on_finish(context.workers)
         if outer is None:
             RUNNING_STEPS.pop(me, None)
         else:
@@ -99,8 +102,10 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
 
 def call_plainly(me: Process, step: Step, arguments: Arguments) -> StepCall:
     """Call a step outside of a body: once, in the calling process, and without its options."""
-    outer = current_context()
-    context = StepContext(None, secrets.token_hex(16)) if outer is None else outer.nested(step)
+    if (outer := current_context()) is None:
+        context = StepContext(None, StepKey(secrets.token_hex(16)))
+    else:
+        context = outer.nested(step)
     return _invoke(me, step, context, arguments)
 
 

@@ -13,6 +13,7 @@ stopping         `Service.stop`, `terminate` blocks and shutdown timeouts
 shutdown_order   the order in which trees and services stop at the end of the program
 job              jobs and their results
 running_step     the step of a workflow that a process executes
+step_key         the idempotency key of a step, and the keys that are derived from it
 call_worker      the role of a process that runs one call for another process
 definitions      the name of the actor, service or function that a process runs
 event_counts     the counts of crashes, restarts and call timeouts

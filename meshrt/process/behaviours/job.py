@@ -18,6 +18,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_work, end_work, is_quiescent, when_quiescent
 from meshrt.process.core.reason import KILLED, PROGRAM_END, ExitSignal, Reason
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
@@ -30,6 +31,9 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 MAX_CONCURRENT: Final = 1000
 
 _OWNER: Final = 0
+
+STEPS: Final[dict[Process, Any]] = per_run({})
+"""The `running_step.RUNNING_STEPS`. A job keeps the entry that its owner had at its start."""
 
 
 class Job(Pid):
@@ -64,6 +68,8 @@ class Job(Pid):
         reason = process.exit_reason
         assert reason is not None
         self.process = None
+        if STEPS:
+            STEPS.pop(process, None)
         if self.outcome is None:
             self.outcome = Err(reason.text)
         self.owner.demonitor(_OWNER, self)
@@ -84,6 +90,8 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
         # An owner that still runs, such as a terminate clause, needs the result.
         process.pending_exit = owner.pending_exit
     process.role = job
+    if owner in STEPS:
+        STEPS[process] = STEPS[owner]
     process.at_exit(job.on_exit)
     begin_work(owner)
     owner.monitor(_OWNER, job)

@@ -7,10 +7,10 @@ from math import ceil, inf
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.process.behaviours.job import owners, wait
+from meshrt.process.behaviours.job import STEPS, wait
+from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal, Reason
-from meshrt.process.core.run_state import per_run
 from meshrt.values import Ok
 
 # The shortest extension of a timeout, in milliseconds.
@@ -26,6 +26,7 @@ class WorkerUse:
         process: The process of the attempt, or None if no workflow has called the step.
         is_lost: Whether the exit or the obstruction of its worker has stopped the attempt.
         is_obstructed: Whether its worker is unresponsive, possibly because of another attempt.
+        is_over: Whether the step has returned. Its jobs may still run.
         on_finish: A function to call when the attempt is over, or None.
     """
 
@@ -35,6 +36,7 @@ class WorkerUse:
         self.process: Process | None = None
         self.is_lost = False
         self.is_obstructed = False
+        self.is_over = False
         self.on_finish: Callable[[WorkerUse], None] | None = None
         self._rates: dict[object, float] = {}
         self._delay = 0.0
@@ -85,17 +87,25 @@ class RunningStep:
     """A call of a step. `meshrt.workflows.step_context` extends it.
 
     Nested steps share the `workers` of the outermost one.
+
+    Attributes:
+        holder: The `RequestRow.holder` of its entity calls.
     """
 
     workers: WorkerUse
+    key: StepKey
+    holder = ""
+
+    def block(self, error: str) -> None:
+        """Kill the attempt and block its run without a retry, if a workflow has called the step."""
+        raise NotImplementedError
 
 
-RUNNING_STEPS: Final[dict[Process, RunningStep]] = per_run({})
+RUNNING_STEPS: Final[dict[Process, RunningStep]] = STEPS
 """The innermost step of each process that executes one."""
 
 
 def step_of(process: Process) -> RunningStep | None:
     """Return the step that `process` executes, or that has started it as a job."""
-    if not RUNNING_STEPS:
-        return None
-    return next((RUNNING_STEPS[p] for p in (process, *owners(process)) if p in RUNNING_STEPS), None)
+    step = RUNNING_STEPS.get(process)
+    return None if step is None or step.workers.is_over else step

@@ -53,7 +53,7 @@ def _trace_step(
     run = run_text(context.run) or current_subject()
     title = f"{name}({show(arguments)})"
     attempt = f"attempt {context.attempt}, " if context.attempt else ""
-    text = f"step {title} [{attempt}idempotency key {context.idempotency_key}]"
+    text = f"step {title} [{attempt}idempotency key {context.key.text}]"
     start = sim.record_start(machine.name, "step", f"{text} starts", subject=run)
     try:
         result = yield from call

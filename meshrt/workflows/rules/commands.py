@@ -147,6 +147,7 @@ class AdvanceReply(Positional, required=6):
     trace: str = ""
     excused: int = 0
     traceback: str = ""
+    has_old_keys: bool = False
 
 
 class Advance(Request[AdvanceReply], tag="advance"):

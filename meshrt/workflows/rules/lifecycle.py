@@ -64,6 +64,13 @@ from meshrt.workflows.rules.slots import MAX_RUN_CRASHES, is_culprit, lane_of
 NOT_FOUND: Final = "the run does not exist"
 """The reason why a request to an unknown run is refused."""
 
+CHANGED_KEYS: Final = (
+    "its step began under Mesh 0.3.0 and now uses `Workflow.idempotency_key(name)`, so it could "
+    "repeat an effect under another key. Check the effects of the earlier attempts. A resumption "
+    "continues with the new keys"
+)
+"""The error of a run whose step has been rewritten since an attempt with `Record.has_old_keys`."""
+
 # The characters that the names of the unread signals, and those of the watchers, may each take.
 _MAX_NAMES_SIZE: Final = 60_000
 
@@ -153,7 +160,7 @@ def start(
         return stored
     uid = context.new_uid()
     now = context.now
-    record = Record(uid, *types, digest, parent, trace, now, since=now)
+    record = Record(uid, *types, digest, parent, trace, now, since=now, starter=request.starter)
     _begin_journal(context, record, request.arguments)
     Lifecycle(record, context).activate()
     return record
@@ -344,7 +351,9 @@ class Lifecycle:
 
     def _begin(self, command: commands.Begin) -> Verdict:
         record = self._record
-        self._reach(command.operation)
+        # An unprotected step has only waited for a permit or a slot, unless it is interruptible.
+        if self._reach(command.operation) or not (record.is_protected or command.is_interruptible):
+            record.has_current_keys = True
         if record.must_cancel:
             return CANCEL
         if (command.concurrency or command.rate) and not record.is_granted:
@@ -585,6 +594,7 @@ class Lifecycle:
             record.failures = 0
             record.crashes = min(record.crashes, MAX_RUN_CRASHES - 1)
             record.cancellation = min(record.cancellation, REQUESTED)
+            record.has_current_keys |= record.error == CHANGED_KEYS
             self.activate()
 
     def subscribe(self, watcher: Address) -> None:
@@ -634,7 +644,7 @@ class Lifecycle:
         elif record.state in FINISHED and record.stored_pages:
             # Its deletion would leave these watchers waiting.
             context.set_timer(max(context.retention, _PAGE_DELAY))
-        elif record.state in FINISHED and (parent := record.parent):
+        elif record.state in FINISHED and (parent := record.parent or record.starter):
             # The parent may still await the result, so it decides.
             request = requests.Disown(parent.uid, parent.base, context.address, record.uid)
             context.cast(parent.address, request)

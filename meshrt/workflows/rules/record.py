@@ -13,7 +13,7 @@ from meshrt.schema.source_names import type_title
 from meshrt.store.interface import INTERNAL_PREFIX
 from meshrt.store.shards import WORKFLOW_PREFIX
 from meshrt.terms.stored import UnreadableState
-from meshrt.workflows.rules.journal import Operation
+from meshrt.workflows.rules.journal import STEP, Operation
 from meshrt.workflows.rules.positional import Positional, Term
 
 TYPE_PREFIX: Final = WORKFLOW_PREFIX
@@ -139,6 +139,9 @@ class Record(Positional, required=36):
             interrupted through no fault of their own, or precede a resumption.
         isolated_position: The position of the last step that has lost a shared Python worker.
         traceback: The Python traceback of the last of the operation's `failures`, or "".
+        starter: The run whose step has started this one, or None. It is not a parent, but also
+            delays the deletion, because the step may repeat the start.
+        has_current_keys: Whether any step that Mesh 0.3.0 began is over. See `has_old_keys`.
     """
 
     uid: str
@@ -181,6 +184,8 @@ class Record(Positional, required=36):
     excused: int = 0
     isolated_position: int | None = None
     traceback: str = ""
+    starter: Parent | None = None
+    has_current_keys: bool = False
 
     @staticmethod
     def from_stored(state: object) -> Record:
@@ -210,6 +215,12 @@ class Record(Positional, required=36):
         """The number of attempts of the pending operation that have begun."""
         is_running = self.state == RUNNING and bool(self.operation)
         return self.failures + self.crashes + self.excused + is_running
+
+    @property
+    def has_old_keys(self) -> bool:
+        """Whether Mesh 0.3.0 reached the pending step, so that its nested steps have keys."""
+        operation = self.operation
+        return not self.has_current_keys and operation is not None and operation.kind == STEP
 
     @property
     def must_cancel(self) -> bool:

@@ -33,13 +33,14 @@ class RecordRequest(Request[Record | None]):
 # Requests of programs and operators.
 
 
-class StartRun(Request[None], tag="start"):
+class StartRun(Request[None], tag="start", required=4):
     """Create the run, with the printed types of its workflow and serialized arguments."""
 
     parameters: str
     result_type: str
     arguments: bytes
     parent: Parent | None = None
+    starter: Parent | None = None
 
 
 class SignalRun(Request[None], tag="signal"):

@@ -25,7 +25,7 @@ IN_WORKFLOW = [
     f"Workflow.{name}"
     for name in ("attempt", "id", "now", "on_failure", "patched", "receive", "sleep")
 ]
-IN_STEP = ["Workflow.idempotency_key", "Workflow.retry"]
+IN_STEP = ["Workflow.idempotency_key", "Workflow.idempotency_key/1", "Workflow.retry"]
 WITH_WORKFLOWS = [
     *(f"Workflow.{name}" for name in ("await", "cancel", "handle", "signal", "start", "status")),
     "Test.stub",

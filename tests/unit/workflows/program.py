@@ -105,7 +105,7 @@ class FakeStep:
 
     def _run(self, me: Process, *arguments: Any) -> Steps:
         self._program.effects.append(" ".join(map(str, (self._name, *arguments))))
-        self.keys.append(api.idempotency_key())
+        self.keys.append(steps.RUNNING_STEPS[me].key.text)
         self.processes.append(me)
         if self.is_slow:
             yield from me.receive()

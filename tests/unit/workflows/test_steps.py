@@ -39,17 +39,6 @@ def test_each_call_of_a_step_has_its_own_key(program: Program) -> None:
     assert len(set(pay.keys)) == 8
 
 
-def test_nested_steps_have_distinct_keys_that_a_retry_repeats(program: Program) -> None:
-    pay = program.step("pay", api.run_id)
-    ship = program.step("ship", failures=1)
-    order = program.step("order", lambda: (pay(), pay(), ship(), api.idempotency_key()))
-    run = program.run(order, order)
-    program.advance(1000)
-    assert run.result == Ok(("a", "a", None, order.keys[-1]))
-    assert pay.keys[:2] == pay.keys[2:4]
-    assert len({*pay.keys, *ship.keys, *order.keys}) == 8
-
-
 def test_job_of_a_step_has_its_key(program: Program) -> None:
     pay = program.step(
         "pay", lambda: Suspending(job.wait)(job.start(current(), api.idempotency_key))

@@ -1,0 +1,47 @@
+"""The idempotency key of a step, as data that a Python worker can receive."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from meshrt.values.panic import Panic
+
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("base64", "hashlib")
+
+# These characters have 132 bits, and keep a key within the 64 that many providers accept.
+_HASH_LENGTH: Final = 22
+
+
+class KeyRefused(Panic):
+    """The panic for a key that could differ from that of an earlier attempt."""
+
+
+class StepKey(NamedTuple):
+    """The key of one call of a step.
+
+    Attributes:
+        refusal: The reason why no key may be read, or "".
+        name_refusal: The reason why no key may be derived, or "".
+    """
+
+    text: str
+    refusal: str = ""
+    name_refusal: str = ""
+
+    def read(self, name: str | None = None) -> str:
+        """Return the key, or derive one for the effect `name`.
+
+        Raises `KeyRefused`, whose message the caller must pass to `RunningStep.block`.
+        """
+        if self.refusal:
+            raise KeyRefused(self.refusal)
+        if name is None:
+            return self.text
+        if self.name_refusal:
+            raise KeyRefused(self.name_refusal)
+        from base64 import urlsafe_b64encode
+        from hashlib import sha256
+
+        digest = sha256(name.encode(errors="surrogatepass")).digest()
+        return f"{self.text}-{urlsafe_b64encode(digest)[:_HASH_LENGTH].decode()}"

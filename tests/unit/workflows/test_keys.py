@@ -1,0 +1,118 @@
+"""Idempotency keys: nested steps, derived keys, and the time for which they are remembered."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from typing import Any
+
+import pytest
+
+from meshrt.process.behaviours import job
+from meshrt.process.behaviours.step_key import StepKey
+from meshrt.process.core.process import current
+from meshrt.process.core.suspending import Suspending
+from meshrt.values import Ok, Panic
+from meshrt.workflows import api
+from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
+from meshrt.workflows.rules.record import Record
+from tests.unit.workflows.program import NOT_FOUND, WEEK, Program, RunHandle, attempt, pause, start
+
+await_job = Suspending(job.wait)
+
+
+def directly(function: Callable[[], Any]) -> Any:
+    return function()
+
+
+def in_job(function: Callable[[], Any]) -> Any:
+    return await_job(job.start(current(), function))
+
+
+def ignoring_panics(function: Callable[[], Any]) -> None:
+    with suppress(Panic):
+        function()
+
+
+def as_previous_release(begin: Callable[[], RunHandle]) -> RunHandle:
+    """Call `begin` while records are stored without the fields that Mesh 0.3.0 lacks."""
+    to_term = Record.to_term
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Record, "to_term", lambda record: to_term(record)[:37])
+        return begin()
+
+
+@pytest.mark.parametrize("call", [directly, in_job, ignoring_panics])
+def test_nested_step_that_reads_its_key_blocks_the_run_at_once(program: Program, call: Any) -> None:
+    pay = program.step("pay", api.idempotency_key)
+    order = program.step("order", lambda: [call(pay), pause(1), program.effects.append("paid")][-1])
+    run = program.run(lambda: attempt(order))
+    assert run.state == "blocked" and program.effects == ["order", "pay"]
+    assert run.record.error.startswith("the step `pay` has no idempotency key")
+
+
+def test_nested_step_outside_of_a_run_has_no_key(program: Program) -> None:
+    order = program.step("order", program.step("pay", partial(api.idempotency_key, "a")))
+    with pytest.raises(Panic, match="`pay` has no idempotency key"):
+        program.call(order)
+
+
+def test_job_keeps_its_key_while_its_owner_is_in_a_nested_step(program: Program) -> None:
+    wait = program.step("wait", partial(pause, 5))
+    order = program.step(
+        "order", lambda: await_job([job.start(current(), api.idempotency_key), wait()][0])
+    )
+    assert program.run(order).result == Ok(Ok(order.keys[0]))
+
+
+def test_job_that_outlives_a_nested_step_does_not_get_the_outer_key(program: Program) -> None:
+    pay = program.step("pay", lambda: job.start(current(), api.idempotency_key))
+    assert program.run(program.step("order", lambda: await_job(pay()))).state == "blocked"
+
+
+def test_derived_keys_are_stable_distinct_and_short() -> None:
+    assert StepKey("k").read("abc") == "k-ungWv48Bz-pBQUDeXa4iI7"
+    names = [None, "", "1", "?", "\ud800", "é\r\n", "x" * 999, "x" * 1000]
+    keys = {StepKey(f"{'f' * 32}-{n}").read(name) for n in (1, 11, 10**8 - 1) for name in names}
+    assert len(keys) == 24 and all(re.fullmatch(r"[a-zA-Z0-9_-]{,64}", key) for key in keys)
+
+
+def test_call_of_the_previous_release_keeps_its_nested_keys(program: Program) -> None:
+    pay = program.step("pay", api.idempotency_key)
+    order = program.step("order", lambda: (pay(), pay()), failures=2, interruptible=True)
+    run = as_previous_release(lambda: program.run(order, order))
+    program.advance(1000)
+    program.advance(2000)
+    assert pay.keys[:2] == [f"{order.keys[0]}-Main.pay-{number}" for number in (1, 2)]
+    assert run.journal == ["step order returned"] and run.state == "blocked"
+
+
+def test_call_of_the_previous_release_gets_new_keys_only_by_a_resumption(program: Program) -> None:
+    pay = program.step("pay", partial(api.idempotency_key, "a"), failures=1)
+    run = as_previous_release(lambda: program.run(pay))
+    program.advance(1000)
+    assert (run.state, run.record.error) == ("blocked", CHANGED_KEYS)
+    run.resume()
+    assert run.result == Ok(StepKey(pay.keys[0]).read("a"))
+
+
+def test_call_that_the_previous_release_only_queued_gets_new_keys(program: Program) -> None:
+    pay = program.step("pay", partial(api.idempotency_key, "a"), concurrency=1)
+    with program.holding_casts():
+        run = as_previous_release(lambda: program.run(pay))
+        assert run.state == "queued"
+    program.wait(2000)
+    assert run.state == "completed"
+
+
+def test_run_is_kept_while_the_step_that_started_it_can_run_again(program: Program) -> None:
+    child = program.workflow(program.step("ship"), name="child")
+    notify = program.step("notify", failures=1)
+    run = program.run(program.step("order", lambda: (start("a", child), notify()), retries=0))
+    program.advance(3 * WEEK)
+    run.resume()
+    assert run.state == "completed" and program.effects.count("ship") == 1
+    program.advance(WEEK)
+    assert program.handle(child).result == NOT_FOUND
