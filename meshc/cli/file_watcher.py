@@ -1,66 +1,165 @@
-"""Polling file watcher for the `--watch` options."""
+"""Polling file watcher for the `--watch` options.
+
+It watches all sources in a project and its packages. Any other directory with Python modules may be
+huge, such as the home directory around a single file. An entry of such a directory, or a link to a
+directory, counts only if a watched file mentions its name or it belongs to a watched package.
+"""
 
 from __future__ import annotations
 
 import os
-from time import sleep
+import re
+from collections.abc import Callable
+from contextlib import suppress
+from importlib.util import cache_from_source
+from pathlib import Path
+from tempfile import TemporaryFile
+from time import process_time, sleep
+from typing import Final, NamedTuple
+from weakref import finalize
 
 from meshc import ProjectError
-from meshc.discovery import MANIFEST
+from meshc.discovery import MANIFEST, discover, project_root
+from meshc.manifest.graph import manifest_in
+from meshc.manifest.installed import package_roots
+from meshrt.loading.source_snapshot import SOURCE_SUFFIXES, SourceSnapshot, canonical, written
 
 SECONDS = 0.3
-"""The polling interval."""
+"""The shortest polling interval."""
 
-Stamps = dict[str, tuple[int, int]]
+WAITING: Final = "Waiting for changes; press Ctrl-C to stop."
 
-
-def changes(root: str, before: Stamps) -> tuple[set[str], Stamps]:
-    """Block until the files in `root` differ from `before`.
-
-    Return the absolute paths of the changed files, and the new stamps of all files.
-    """
-    while (now := stamps(root)) == before:
-        sleep(SECONDS)
-    # Debounce, because editors save a file in several steps.
-    seen: Stamps = {}
-    while seen != now:
-        seen = now
-        sleep(SECONDS / 6)
-        now = stamps(root)
-    return {path for path in before.keys() | now.keys() if before.get(path) != now.get(path)}, now
+_MANIFESTS: Final = (MANIFEST, "mesh.lock")
+_SKIPPED: Final = ("__pycache__", "node_modules", "site-packages", "target")
+_ENVIRONMENT_MARKERS: Final = ("pyvenv.cfg", "conda-meta")
 
 
-def stamps(root: str) -> Stamps:
-    """Return the modification time and size of each source file and manifest, by absolute path.
-
-    `root` is a single file or a project directory, in which case its packages are included.
-    """
-    file_stamps: Stamps = {}
-    if os.path.isfile(root):
-        _add(file_stamps, os.path.abspath(root))
-        return file_stamps
-    for top in (root, *_packages(root)):
-        for directory, inner, names in os.walk(os.path.abspath(top)):
-            inner[:] = [name for name in inner if name != "target" and not name.startswith(".")]
-            for name in names:
-                if name.endswith(".mpl") or name == MANIFEST:
-                    _add(file_stamps, os.path.join(directory, name))
-    return file_stamps
+class _File(NamedTuple):
+    stamp: tuple[int, ...]
+    data: bytes
+    words: frozenset[str]
 
 
-def _add(file_stamps: Stamps, path: str) -> None:
-    try:
+class FileWatcher:
+    """A watcher of the program at `path`, a file or a directory. `report` prints a line."""
+
+    def __init__(self, path: str, report: Callable[[str], object]) -> None:
+        self._path = path
+        self._report = report
+        self._log = TemporaryFile("a+b")  # noqa: SIM115
+        finalize(self, self._log.close).atexit = False
+        self._ignored: set[str] = set()
+        self._cache: dict[str, _File] = {}
+        self._imported: list[str] = []
+        self._python_path: list[str] = []
+        self._files = self._scan()
+
+    def wait(self, pause: Callable[[float], None] = sleep) -> set[str]:
+        """Block until contents have changed, report that, and return the `canonical` paths."""
+        last: dict[str, bytes | None] = {}
+        while True:
+            started = process_time()
+            files = self._scan()
+            edits = self._edits(files)
+            # Debounce, because editors save in several steps.
+            if edits and edits == last:
+                break
+            last = edits
+            pause(SECONDS / 3 if edits else max(SECONDS, 5 * (process_time() - started)))
+        self._files = files
+        for path in edits:
+            # Python trusts its bytecode after an edit of the same size within the same second.
+            with suppress(OSError):
+                os.remove(cache_from_source(path))
+        self._report("")
+        self._report(f"Changed: {', '.join(sorted(map(os.path.relpath, edits)))}")
+        return set(edits)
+
+    def snapshot(self) -> SourceSnapshot:
+        """Return the Python sources as of the last change that `wait` has reported."""
+        sources = {path: data for path, data in self._files.items() if path.endswith(".py")}
+        return SourceSnapshot(sources, self._log.fileno())
+
+    def forget_writes(self) -> None:
+        """Watch the files again that the program has written. It must have exited."""
+        self._edits(self._scan())
+        self._log.truncate(0)
+
+    def _edits(self, files: dict[str, bytes]) -> dict[str, bytes | None]:
+        """Accept the program's own changes, and return the new contents of the other files."""
+        edits = {path: files.get(path) for path, _ in self._files.items() ^ files.items()}
+        for path in sorted(edits.keys() & written(self._log.fileno())):
+            if (data := edits.pop(path)) is None:
+                del self._files[path]
+            else:
+                self._files[path] = data
+            if path not in self._ignored:
+                self._ignored.add(path)
+                self._report(f"Ignoring {os.path.relpath(path)} while the program writes it.")
+        return edits
+
+    def _roots(self) -> tuple[list[str], list[str]]:
+        """Return the paths to watch entirely, and the other directories with Python modules."""
+        is_project = os.path.isdir(self._path)
+        directory = os.path.abspath(self._path if is_project else os.path.dirname(self._path))
+        root = directory if is_project else project_root(directory) or directory
+        # The command reports such an error. The last valid paths stay until it is fixed.
+        with suppress(ProjectError):
+            manifest = manifest_in(root)
+            packages = package_roots(root) if manifest else []
+            self._python_path = [*packages]
+            self._python_path += [f"{root}/{p}" for p in (manifest.python_path if manifest else ())]
+            files = [] if is_project else discover(self._path).files
+            self._imported = [file.display_path for file in files] or packages
+        manifests = [os.path.join(root, name) for name in _MANIFESTS]
+        return [self._path, *manifests, *self._imported], [directory, root, *self._python_path]
+
+    def _scan(self) -> dict[str, bytes]:
+        files: dict[str, _File] = {}
+        seen: set[str] = set()
+        unnamed: dict[str, list[str]] = {}
+
+        def visit(path: str, *, is_own: bool, is_entire: bool = False) -> None:
+            if os.path.isfile(path):
+                with suppress(OSError):
+                    files[path] = self._read(path)
+            elif (path := os.path.realpath(path)) not in seen:
+                seen.add(path)
+                is_entire |= is_own or os.path.exists(f"{path}/__init__.py")
+                for entry in _entries(path, (*SOURCE_SUFFIXES, MANIFEST) if is_own else (".py",)):
+                    if is_entire and not (entry.is_symlink() and os.path.isdir(entry)):
+                        visit(entry.path, is_own=is_own, is_entire=True)
+                    else:
+                        unnamed.setdefault(entry.name.removesuffix(".py"), []).append(entry.path)
+
+        own, others = self._roots()
+        for path in (*own, *others):
+            visit(canonical(path), is_own=path in own)
+        while names := {name for file in files.values() for name in file.words & unnamed.keys()}:
+            for path in [path for name in names for path in unnamed.pop(name)]:
+                visit(path, is_own=False)
+        self._cache = files
+        return {path: file.data for path, file in files.items()}
+
+    def _read(self, path: str) -> _File:
         status = os.stat(path)
-    except OSError:
-        return
-    file_stamps[path] = status.st_mtime_ns, status.st_size
+        stamp = status.st_ino, status.st_ctime_ns, status.st_mtime_ns, status.st_size
+        if (file := self._cache.get(path)) is None or file.stamp != stamp:
+            data = Path(path).read_bytes()
+            file = _File(stamp, data, frozenset(re.findall(r"\w+", data.decode(errors="replace"))))
+        return file
 
 
-def _packages(root: str) -> list[str]:
-    from meshc.manifest.installed import package_roots
-
+def _entries(directory: str, suffixes: tuple[str, ...]) -> list[os.DirEntry[str]]:
+    """Return the source files and the subdirectories that may have some."""
     try:
-        return package_roots(root)
-    except ProjectError:
-        # The command reports this error on its next run.
+        entries = [e for e in os.scandir(directory) if e.name[0] != "." and e.name not in _SKIPPED]
+    except OSError:
         return []
+    return [entry for entry in entries if entry.name.endswith(suffixes) or _may_have_sources(entry)]
+
+
+def _may_have_sources(entry: os.DirEntry[str]) -> bool:
+    is_directory = os.path.isdir(entry) if entry.is_symlink() else entry.is_dir()
+    markers = (os.path.join(entry, name) for name in _ENVIRONMENT_MARKERS)
+    return is_directory and not any(map(os.path.exists, markers))

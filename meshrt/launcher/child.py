@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import faulthandler
-import fcntl
 import os
 import signal
-import sys
-import threading
 from dataclasses import replace
 
 from meshrt.launcher.node import FORBIDS_RESTART, IS_UNWATCHED, Node
@@ -18,6 +15,7 @@ from meshrt.node.bootstrap import LAUNCHED
 from meshrt.sockets.listener import SHARED_LISTEN
 from meshrt.sockets.sharing import PortClient
 from meshrt.system.forking import close_on_fork
+from meshrt.system.lifeline import kill_group_at_eof
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.stdio import ERROR, write_now
 
@@ -28,7 +26,7 @@ def become_node(
     """Turn a forked child into `node`, whose `index` counts from 0. It will wait for `peers`."""
     # In its own session, the node receives Ctrl-C only through the launcher.
     os.setsid()
-    _kill_group_at_eof(os.dup(node.lifeline))
+    kill_group_at_eof(os.dup(node.lifeline))
     signal.set_wakeup_fd(-1)
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
@@ -67,19 +65,3 @@ def _connect(run: Run, number: int) -> None:
     # default action, so a paused node does not accept another request before it dies.
     signal.signal(DUMP_SIGNAL, signal.SIG_DFL)
     faulthandler.register(DUMP_SIGNAL, os.dup(run.node_dumps.fileno()), chain=True)
-
-
-def _kill_group_at_eof(lifeline: int) -> None:
-    """Arrange for this process group to be killed when the pipe `lifeline` has no writer."""
-
-    def watch() -> None:
-        os.read(lifeline, 1)
-        os.killpg(0, signal.SIGKILL)
-
-    if sys.platform == "linux":
-        # The kernel's signal also reaches a node that is paused or is inside a C call.
-        fcntl.fcntl(lifeline, fcntl.F_SETOWN, -os.getpid())
-        fcntl.fcntl(lifeline, fcntl.F_SETSIG, signal.SIGKILL)
-        fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
-    else:
-        threading.Thread(target=watch, daemon=True).start()

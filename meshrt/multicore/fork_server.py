@@ -26,6 +26,7 @@ import trio
 import meshrt
 from meshrt.loading.lazy_globals import LazyLet
 from meshrt.loading.loader import LAZY_GLOBALS, PYTHON_ATTRIBUTE
+from meshrt.loading.source_snapshot import installed_snapshots
 from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
 from meshrt.multicore.serialization import NotPortable, encode
@@ -165,7 +166,7 @@ class ForkServer:
             # Without -P, Python 3.13 imports `linecache` from the current directory.
             [sys.executable, "-P", *(["-B"] * sys.dont_write_bytecode), "-c", command],
             stdin=connection.life.fileno(),
-            pass_fds=[descriptor],
+            pass_fds=[descriptor, *(snapshot.log for snapshot in installed_snapshots())],
             # Use a separate process group, so that Ctrl-C reaches only the parent.
             process_group=0,
         )
@@ -173,6 +174,7 @@ class ForkServer:
 
     async def load(self) -> None:
         """Send the program to the fork server and wait until it is ready. Raises `WorkerExited`."""
+        await self._connection.send([*map(tuple, installed_snapshots())])
         await self._connection.send(_program())
         await self._connection.receive()
 

@@ -21,6 +21,7 @@ from typing import Any, NoReturn
 
 from meshrt.loading.lazy_globals import LazyLet
 from meshrt.loading.loader import LAZY_GLOBALS, install, start_logging
+from meshrt.loading.source_snapshot import SourceSnapshot
 from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.multicore.serialization import decode
 from meshrt.system.gc_tuning import set_collector
@@ -47,6 +48,8 @@ def main(descriptor: int, depth: int, work: Callable[[socket.socket], None]) -> 
     allow_recursion(depth)
     with suppress(WorkerExited, ConnectionError):
         with socket.socket(fileno=descriptor) as connection:
+            for snapshot in read_message(connection):
+                SourceSnapshot(*snapshot).install()
             _load(*read_message(connection))
             # Freeze the heap, so that garbage collection does not dirty the copy-on-write pages.
             gc.collect()

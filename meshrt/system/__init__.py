@@ -16,6 +16,7 @@ terminal           escapes untrusted text for terminals and logs; ANSI styles
 redaction          hides the credentials in URLs
 offload            the hook that runs blocking calls in a thread
 forking            closes sockets and forgets threads in forked children
+lifeline           kills a child when its parent exits
 threads            whether a thread of the runtime can start, and a caller can wait for it
 init_process       reaps orphans and forwards signals as process 1 of a container
 descriptors        file descriptor exhaustion, and the connection limit

@@ -15,7 +15,6 @@ from meshc.discovery import (
     add_library_entry,
     discover,
     is_module,
-    project_root,
 )
 from meshc.reporting.reporter import Reporter
 
@@ -72,15 +71,12 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
     import gc
     import os
 
-    from meshc.cli.file_watcher import changes, stamps
+    from meshc.cli.file_watcher import WAITING, FileWatcher
 
     reporter = Reporter(no_color=no_color)
     if not os.path.exists(path):
         return reporter.failure(f"'{path}' does not exist")
-    root = path
-    if os.path.isfile(path):
-        root = project_root(os.path.dirname(os.path.abspath(path))) or path
-    now = stamps(root)
+    watcher = FileWatcher(path, reporter.status)
     while True:
         try:
             status = check(discover(path), reporter, hints=hints, python=python)
@@ -89,13 +85,9 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
         # A check creates reference cycles and disables the garbage collector.
         gc.collect()
         reporter.status("")
-        reporter.status(
-            f"{'' if status else 'No errors. '}Waiting for changes; press Ctrl-C to stop."
-        )
-        changed, now = changes(root, now)
+        reporter.status(WAITING if status else f"No errors. {WAITING}")
+        watcher.wait()
         reporter = Reporter(no_color=no_color)
-        reporter.status("")
-        reporter.status(f"Changed: {', '.join(sorted(map(os.path.relpath, changed)))}")
 
 
 def _findings(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 
 import trio
 
@@ -25,6 +25,7 @@ from meshrt.store.interface import StoreError
 from meshrt.store.opening import existing_store
 from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
+from meshrt.system.settings import STORE
 from meshrt.workflows.evidence import add_sources
 
 
@@ -40,6 +41,30 @@ def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool)
     except StoreError as error:
         return failure("compat", str(error))
     return print_differences(changes, build, new, strict=strict)
+
+
+def stored_conflicts(path: str) -> list[str]:
+    """Describe the stored data that would stop the program at `path` once all nodes have left.
+
+    The result is empty if the store cannot be read, which the program reports itself.
+    """
+
+    async def search(build: Schema) -> list[str]:
+        add_sources()
+        async with aclosing(await existing_store(STORE.get(), read_only=True)) as store:
+            check = await complete(start_check(store, build, lambda _type, _rows: None))
+            findings = (await complete(check.run())).findings
+        return [
+            line
+            for finding in findings
+            if finding.example is not None
+            for line in (f"  {finding.text}", f"    help: {finding.difference.advice}")
+        ]
+
+    with suppress(StoreError):
+        if (build := load_contract(path, Reporter(), only_stored=True)) is not None:
+            return trio.run(search, build)
+    return []
 
 
 async def _compare(setting: str | None, build: Schema, package: str) -> list[Difference]:

@@ -26,12 +26,21 @@ def run(
 
     `disabled` names the optimizer passes to skip.
     """
+    program = load_program(path, json=json, no_color=no_color, disabled=disabled)
+    return 1 if program is None else start_program(program, path, program_arguments, halt)
+
+
+def load_program(
+    path: str, *, json: bool = False, no_color: bool, disabled: frozenset[str]
+) -> Program | None:
+    """Report the diagnostics of the program at `path`, and return it unless it has errors."""
     try:
         inputs = discover(path)
     except ProjectError as error:
         from meshc.reporting.reporter import Reporter
 
-        return Reporter(json=json, no_color=no_color).project_error(error)
+        Reporter(json=json, no_color=no_color).project_error(error)
+        return None
     key = key_of(inputs, disabled=disabled)
     program = fetch(key)
     if program is None or (json and program.warnings[0]):
@@ -43,7 +52,7 @@ def run(
 
         program = compile_or_report(inputs, reporter, disabled)
         if program is None:
-            return 1
+            return None
         store(key, program)
     elif program.warnings[0] or inputs.manifest is not None:
         from meshc.cli.dependency_check import missing_packages
@@ -52,7 +61,7 @@ def run(
         reporter = Reporter(json=json, no_color=no_color)
         reporter.stored_warnings(program.warnings)
         reporter.diagnostics(missing_packages(inputs))
-    return start_program(program, path, program_arguments, halt)
+    return program
 
 
 def start_program(program: Program, path: str, program_arguments: list[str], halt: bool) -> int:

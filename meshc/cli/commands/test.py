@@ -30,19 +30,20 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
         reporter = Reporter(json=options.json, no_color=options.no_color)
     if not options.watch:
         return _run(path, options, reporter, None)
-    from meshc.cli.file_watcher import changes, stamps
+    from meshc.cli.file_watcher import WAITING, FileWatcher
 
     try:
         root = select(path).root
     except ProjectError as error:
         return reporter.failure(str(error))
-    now = stamps(root)
+    watcher = FileWatcher(root, lambda line: write_stdout(f"{escape_controls(line)}\n"))
+    # The tests import the current files, and need only the log of their writes.
+    watcher.snapshot()._replace(sources={}).install()
     _run(path, options, reporter, None)
     while True:
-        write_stdout("\nWaiting for changes; press Ctrl-C to stop.\n")
-        changed, now = changes(root, now)
-        names = ", ".join(sorted(map(os.path.relpath, changed)))
-        write_stdout(f"\nChanged: {escape_controls(names)}\n")
+        watcher.forget_writes()
+        write_stdout(f"\n{WAITING}\n")
+        changed = watcher.wait()
         _run(path, options, Reporter(no_color=options.no_color), changed)
 
 

@@ -20,8 +20,9 @@ DESCRIPTION = (
 
 def add_options(parser: Parser) -> None:
     parser.usage = (
-        "meshc run [--halt] [--nodes N | --pdb | --debug [PORT] | --profile FILE] [--json] "
-        "[--no-color] [--no-optimize] [--disable-pass NAME] [--checked] PATH [-- ARGS...]"
+        "meshc run [--halt] [--watch] [--nodes N | --pdb | --debug [PORT] | --profile FILE] "
+        "[--json] [--no-color] [--no-optimize] [--disable-pass NAME] [--checked] "
+        "PATH [-- ARGS...]"
     )
     parser.epilog = "Arguments after -- are passed to the program."
     add_diagnostics(parser)
@@ -31,6 +32,11 @@ def add_options(parser: Parser) -> None:
         action="store_true",
         help="exit once main has returned and all actors are idle, even if the program has "
         "started a node",
+    )
+    parser.add_argument(
+        "--watch",
+        action="store_true",
+        help="restart the program after each change to its Mesh or Python files that has no errors",
     )
     instrument = parser.add_mutually_exclusive_group()
     instrument.add_argument(
@@ -68,6 +74,13 @@ def execute(options: argparse.Namespace) -> int:
     disabled = disabled_passes(options)
     if options.nodes:
         settings.NODES.set(options.nodes)
+    if options.watch:
+        for name in ("json", "pdb", "debug", "profile"):
+            if getattr(options, name):
+                raise UsageError(f"--{name} cannot be used with --watch")
+        from meshc.cli.commands.run_watch import Restarter
+
+        return Restarter(options, disabled).run()
     if options.pdb or options.debug or options.profile:
         if settings.NODES.is_set():
             raise UsageError("--pdb, --debug and --profile need a single node. Unset MESH_NODES")

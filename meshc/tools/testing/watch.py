@@ -2,25 +2,25 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 
-from meshc.discovery import MANIFEST, Inputs, ProjectError
+from meshc.discovery import Inputs, ProjectError
 from meshc.modules import load
 from meshc.modules.import_paths import ImportPaths
 from meshc.modules.project import Parsed, ProjectModule, imported_modules
 from meshc.tools.testing.targets import program_of
+from meshrt.loading.source_snapshot import canonical
 
 
 def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:
     """Return a predicate for whether a test file is affected by the changed files.
 
-    A test file depends on itself, on its transitive imports and on the manifest.
+    A test file depends on itself, its transitive imports, the manifest and all Python files.
     """
     parsed: Parsed = {}
 
     def depends(file: str) -> bool:
-        if any(os.path.basename(path) == MANIFEST for path in changed):
+        if not all(path.endswith(".mpl") for path in changed):
             return True
         try:
             modules = load(program_of(project, file), parsed)
@@ -31,7 +31,7 @@ def depending(project: Inputs, changed: set[str]) -> Callable[[str], bool]:
         seen: set[ProjectModule] = set()
         while waiting:
             module = waiting.pop()
-            if os.path.abspath(module.source.path) in changed:
+            if canonical(module.source.path) in changed:
                 return True
             for _, imported in imported_modules(module, paths):
                 if imported not in seen:

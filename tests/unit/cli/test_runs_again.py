@@ -2,20 +2,14 @@
 
 from __future__ import annotations
 
-import os
 import re
-import signal
-import subprocess
-import sys
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
-from tests.support import forking
 from tests.support.project_files import write_files
 from tests.unit.cli.commands import meshc, meshc_test
+from tests.unit.cli.watching import read_until, save, watching
 
 A = """from Prices import price
 
@@ -76,20 +70,20 @@ def test_slowest_option_lists_tests_by_duration(project: Path, cache: dict[str, 
 @pytest.mark.slow
 def test_watch_reruns_only_the_affected_tests(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "test", cache) as running:
-        assert names(_read_until_idle(running)) == ["alone", "first", "price"]
+        assert names(read_until(running)) == ["alone", "first", "price"]
         save(project / "taxes.mpl", "pub fn tax() = 1 + 1\n")
-        out = _read_until_idle(running)
+        out = read_until(running)
         assert "Changed: taxes.mpl\n" in out
         assert names(out) == ["price", "first"]
         assert "2 passed" in out
         save(project / "b.test.mpl", B.replace("30", "3"))
-        assert names(_read_until_idle(running)) == ["alone"]
+        assert names(read_until(running)) == ["alone"]
         save(project / "main.mpl", "fn main() = nothing\n")
-        assert "No tests are affected.\n" in _read_until_idle(running)
+        assert "No tests are affected.\n" in read_until(running)
         save(project / "prices.mpl", "pub fn price() = nonsense\n")
-        _read_until_idle(running)
+        read_until(running)
         save(project / "prices.mpl", "pub fn price() = 1 + 2\n")
-        assert "first" in names(_read_until_idle(running))
+        assert "first" in names(read_until(running))
 
 
 @pytest.mark.slow
@@ -101,9 +95,9 @@ def test_watch_detects_changes_in_path_dependencies(project: Path, cache: dict[s
     test = 'from Euros import euro\n\ntest("euro") do\n  assert_eq(euro(), 1)\nend\n'
     files = {"mesh.toml": package.format("app") + depends, "a.test.mpl": test, "b.test.mpl": B}
     with watching(write_files(app, files), "test", cache) as running:
-        assert names(_read_until_idle(running)) == ["euro", "alone"]
+        assert names(read_until(running)) == ["euro", "alone"]
         save(money / "euros.mpl", "pub fn euro() = 2\n")
-        out = _read_until_idle(running)
+        out = read_until(running)
         assert "Changed: ../money/euros.mpl\n" in out
         assert names(out) == ["euro"]
 
@@ -111,70 +105,26 @@ def test_watch_detects_changes_in_path_dependencies(project: Path, cache: dict[s
 @pytest.mark.slow
 def test_check_watch_rechecks_after_each_change(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "check", cache, ".") as running:
-        assert (
-            _read_until_idle(running) == "\nNo errors. Waiting for changes; press Ctrl-C to stop.\n"
-        )
+        assert read_until(running) == "\nNo errors. Waiting for changes; press Ctrl-C to stop.\n"
         save(project / "taxes.mpl", "pub fn tax() = nonsense\n")
-        out = _read_until_idle(running)
+        out = read_until(running)
         assert out.startswith("\nChanged: taxes.mpl\n[E0004] Error: undefined variable: nonsense")
         assert out.endswith("\nWaiting for changes; press Ctrl-C to stop.\n")
         save(project / "mesh.toml", "nonsense")
-        assert "[CFG0002]" in _read_until_idle(running)
+        assert "[CFG0002]" in read_until(running)
         (project / "mesh.toml").unlink()
-        assert "[E0004]" in _read_until_idle(running)
+        assert "[E0004]" in read_until(running)
         save(project / "taxes.mpl", "pub fn tax() = 2\n")
-        assert "No errors." in _read_until_idle(running)
+        assert "No errors." in read_until(running)
 
 
 def test_check_watch_accepts_a_single_file(tmp_path: Path, cache: dict[str, str]) -> None:
     file = tmp_path / "alone.mpl"
     file.write_text("fn main() = nonsense\n")
     with watching(tmp_path, "check", cache, "alone.mpl") as running:
-        assert "[E0004]" in _read_until_idle(running)
+        assert "[E0004]" in read_until(running)
         save(file, "fn main() = ()\n")
-        assert "No errors." in _read_until_idle(running)
+        assert "No errors." in read_until(running)
     done = meshc("check", "--watch", "nowhere.mpl", cwd=tmp_path)
     assert (done.returncode, done.stderr) == (1, "error: 'nowhere.mpl' does not exist\n")
     assert meshc("check", "--watch", "--json", "alone.mpl", cwd=tmp_path).returncode == 2
-
-
-def save(path: Path, text: str) -> None:
-    """Replace a file atomically, so that the watcher never sees it empty."""
-    temporary = path.with_suffix(".new")
-    temporary.write_text(text)
-    temporary.replace(path)
-
-
-@contextmanager
-def watching(
-    directory: Path, command: str, cache: dict[str, str], *arguments: str
-) -> Iterator[subprocess.Popen[str]]:
-    """Run a command with `--watch`. Afterwards, interrupt it and check that it exits cleanly."""
-    running = forking.Popen(
-        [sys.executable, "-m", "meshc", command, "--watch", *arguments],
-        cwd=directory,
-        env={**os.environ, **cache},
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-    )
-    try:
-        yield running
-        running.send_signal(signal.SIGINT)
-        rest, _ = running.communicate(timeout=60)
-        assert (running.returncode, rest) == (130, "")
-    finally:
-        running.kill()
-        running.communicate()
-
-
-def _read_until_idle(running: subprocess.Popen[str]) -> str:
-    assert running.stdout is not None
-    read: Callable[[], str] = running.stdout.readline
-    out = ""
-    while line := read():
-        out += line
-        if "Waiting for changes" in line:
-            return out
-    raise AssertionError(out)

@@ -1,0 +1,85 @@
+"""The check that a build of `meshc run --watch` would start, before the old one is stopped."""
+
+from __future__ import annotations
+
+import errno
+import os
+import sys
+from argparse import Namespace
+from typing import NoReturn
+
+from meshc.build.program import ENTRY_MODULE, Program
+from meshc.reporting.reporter import Reporter
+from meshrt.crash.python_traceback import python_traceback
+from meshrt.loading.loader import LAZY_GLOBALS, install, start_logging
+from meshrt.system.settings import SCHEMA_CHECK
+from meshrt.values.panic import Panic
+
+
+def preflight(program: Program, options: Namespace, edited: dict[str, bytes]) -> NoReturn:
+    """Exit this fork with status 0, or report the build's problem and exit with status 1.
+
+    `edited` has the Python files that differ from those of the running program.
+    """
+    # The program will show what its imports print.
+    stderr = os.dup(2)
+    for stream in range(3):
+        os.dup2(os.open(os.devnull, os.O_RDWR), stream)
+    sys.argv = [options.path, *options.program_arguments]
+    lines = _syntax_error(edited) or _import_error(program) or _store_error(options.path)
+    os.dup2(stderr, 2)
+    reporter = Reporter(no_color=options.no_color)
+    for at, line in enumerate(lines):
+        (reporter.status if at else reporter.failure)(line)
+    # An import may have started threads.
+    os._exit(bool(lines))
+
+
+def _syntax_error(sources: dict[str, bytes]) -> list[str]:
+    for path, source in sorted(sources.items()):
+        try:
+            compile(source, path, "exec", dont_inherit=True)
+        except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+            return [f"{os.path.relpath(path)}: {type(error).__name__}: {error}"]
+    return []
+
+
+def _import_error(program: Program) -> list[str]:
+    from meshrt.python.exception_mapping import text_of
+
+    try:
+        install(program.codes)
+        start_logging()
+        __import__(ENTRY_MODULE)
+        _import_packages()
+    except BaseException as failure:
+        # The running program may have a port or a lock that the import needs.
+        if getattr(failure.__cause__, "errno", None) not in (errno.EADDRINUSE, errno.EAGAIN):
+            text = failure.message if isinstance(failure, Panic) else text_of(failure)
+            return [text, *python_traceback(failure).splitlines()]
+    return []
+
+
+def _import_packages() -> None:
+    """Import the Python packages that the loaded program imports only on first use."""
+    from meshrt.loading.lazy_globals import LazyLet
+    from meshrt.python.name_lookup import import_packages, run_setup
+    from meshrt.python.workers.calls import WorkerSite
+
+    run_setup()
+    for lazy in LAZY_GLOBALS:
+        if not isinstance(lazy, LazyLet):
+            lazy.initializer()
+    for name, module in list(sys.modules.items()):
+        for site in list(vars(module).values()) if name.startswith("mesh.") else ():
+            if isinstance(site, WorkerSite):
+                import_packages(site.names, site.target.packages)
+
+
+def _store_error(path: str) -> list[str]:
+    if "meshrt.entities.definition" not in sys.modules or SCHEMA_CHECK.text() == "warn":
+        return []
+    from meshc.cli.commands.compat_store import stored_conflicts
+
+    conflicts = stored_conflicts(path)
+    return conflicts and ["the store would refuse the new program", *conflicts]
