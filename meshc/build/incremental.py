@@ -160,8 +160,8 @@ class Build:
         with self._building():
             warnings = self._check_all(needs_main)
             deep = [module for module in self._modules.values() if module.is_deep]
-            if deep:
-                self._analyse()
+            if deep or any(module.summary.steps for module in self._modules.values()):
+                warnings += self._analyse().warnings
             for module in deep:
                 self._code(module, frozenset(), False)
             return warnings
@@ -173,6 +173,7 @@ class Build:
         with self._building():
             warnings = self._check_all(True)
             effects = self._analyse()
+            warnings += effects.warnings
             codes = {
                 name: self._code(module, disabled, measured and not module.scope.entry)
                 for name, module in self._modules.items()

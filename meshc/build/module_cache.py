@@ -53,6 +53,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         frozenset(effects.value_arities),
         effects.uses_processes,
         effects.has_lazy_globals,
+        effects.defers_imports,
         frozenset(effects.needing_process),
         frozenset(effects.using_processes),
         effects.uses_system_messages,

@@ -225,6 +225,7 @@ def analyse_program(
         if needs_main:
             require_main(project, modules)
         effects = analyse(modules, is_hosted=is_hosted)
+        diagnostics += effects.warnings
         return Analysis(modules, effects, diagnostics, package_name(inputs), python_setup(inputs))
 
 

@@ -1,7 +1,8 @@
 """Effect analysis: function colouring, which decides whether a function becomes a generator.
 
-facts      collects the direct effects and the callees of each body of code
-analysis   propagates these facts over the call graph
+facts              collects the direct effects and the callees of each body of code
+analysis           propagates these facts over the call graph
+python_placement   decides which Python calls run in worker processes
 """
 
 from meshc.effects.analysis import Effects, analyse, bound_to_processes

@@ -22,7 +22,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.effects.facts import ProgramFacts, Unit, facts_of
+from meshc.effects.python_placement import Imports, place_python
 from meshc.syntax import tree
 from meshc.types.constraints.traits import BUILT_IN
 from meshc.types.environment.refs import (
@@ -67,6 +69,9 @@ class Effects:
             first use (`meshrt.loading.lazy_globals`). The next two sets are empty otherwise.
         needing_process: The units that must run in a process, counting the `let`s that they read.
         using_processes: The subset that uses process operations, and does not merely wait.
+        defers_imports: Whether the program can have Python workers. Loading a module then imports
+            no Python package.
+        worker_calls, python_startup, warnings: The fields of `python_placement.Placement`.
     """
 
     suspending: set[Unit] = field(default_factory=set)
@@ -88,6 +93,10 @@ class Effects:
     has_lazy_globals: bool = False
     needing_process: set[Unit] = field(default_factory=set)
     using_processes: set[Unit] = field(default_factory=set)
+    defers_imports: bool = False
+    worker_calls: set[tuple[str, int]] = field(default_factory=set)
+    python_startup: dict[str, Imports | bool] = field(default_factory=dict)
+    warnings: list[Diagnostic] = field(default_factory=list)
 
     def trait_suspends(self, ref: TraitRef) -> bool:
         return ("trait", ref.trait, ref.method) in self.suspending
@@ -121,6 +130,8 @@ def analyse(
         is_hosted: Whether a Python program imports the program.
     """
     program = _collect(modules, facts)
+    placement = place_python(program, modules)
+    program.join_impls(modules)
     effects = Effects(
         uses_processes=program.uses_processes,
         decodes_terms=program.uses_processes,
@@ -135,6 +146,10 @@ def analyse(
             slot: impl for module in modules for slot, impl in module.interface.selected.items()
         },
         traits=_declaring_modules(modules),
+        defers_imports=bool(placement.startup),
+        worker_calls=placement.worker_calls,
+        python_startup=placement.startup,
+        warnings=placement.warnings,
     )
     for ref in program.library_values:
         if effects.library_suspends(ref.function):
@@ -172,7 +187,9 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
     These units may suspend, spawn or send, directly or through a callee. All other units can be
     called from any thread.
     """
-    return _bound(_collect(modules), modules, effects.suspending)
+    program = _collect(modules)
+    program.join_impls(modules)
+    return _bound(program, modules, effects.suspending)
 
 
 def _bound(program: ProgramFacts, modules: list[TypedModule], others: Iterable[Unit]) -> set[Unit]:
@@ -212,7 +229,6 @@ def _collect(
     program = ProgramFacts()
     for module_facts in map(facts_of, modules) if facts is None else facts:
         program.merge(module_facts)
-    program.join_impls(modules)
     return program
 
 

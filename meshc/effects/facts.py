@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, fields
 from typing import Literal
 
 from meshc.syntax import tree
+from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names
@@ -32,7 +33,7 @@ from meshc.types.environment.refs import (
     target_of,
 )
 from meshc.types.terms.term import TCon, prune
-from meshc.types.typed import Service, TypedModule
+from meshc.types.typed import PythonCall, Service, TypedModule
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 
@@ -71,6 +72,8 @@ class Facts:
         values: The units that it references as values.
         value_calls: The argument counts of its indirect calls.
         lets: The units of the top-level `let`s that it reads.
+        spawned: The units among `values` that it starts in other processes.
+        python: Its Python call, if it is a `@python` function.
     """
 
     suspends: bool = False
@@ -83,6 +86,8 @@ class Facts:
     values: set[Unit] = field(default_factory=set)
     value_calls: set[int] = field(default_factory=set)
     lets: set[Unit] = field(default_factory=set)
+    spawned: set[Unit] = field(default_factory=set)
+    python: tuple[PythonCall, ...] = ()
 
 
 @dataclass(slots=True)
@@ -99,6 +104,8 @@ class ProgramFacts:
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
+        lets: The units of the top-level `let`s.
+        node_roots: A description of each unit that starts outside of any step, except in a test.
     """
 
     facts: dict[Unit, Facts] = field(default_factory=dict)
@@ -112,6 +119,8 @@ class ProgramFacts:
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
     after_terminate: set[ActorRef] = field(default_factory=set)
+    lets: set[Unit] = field(default_factory=set)
+    node_roots: dict[Unit, str] = field(default_factory=dict)
 
     def merge(self, other: ProgramFacts) -> None:
         """Add the facts of another module."""
@@ -182,7 +191,9 @@ class Collector:
         """Add the facts of this module to the program's facts."""
         module = self.module
         for function in (*module.functions, *module.methods):
-            facts = self.facts((module.name, function.name, function.arity))
+            unit = module.name, function.name, function.arity
+            is_root = unit == ("Main", "main", 0) or function.clauses[0].cluster is not None
+            facts = self.root(unit, f"`{function.name}`") if is_root else self.facts(unit)
             for definition in function.clauses:
                 self.visit_all(children(definition.clause), facts, {})
             if function.kind:
@@ -196,17 +207,19 @@ class Collector:
             for passed in impl.passed.values():
                 self.add_values(passed, Facts())
         for actor in module.actors:
-            facts = self.facts((module.name, actor.definition.name))
+            name = actor.definition.name
+            facts = self.root((module.name, name), f"`{name}`")
             self.visit(actor.definition.body, facts, {})
             if actor.definition.terminate is not None:
-                self.visit(actor.definition.terminate, Facts(), {})
+                cleanup = self.root((module.name, f"terminate of {name}", 0), f"`{name}`")
+                self.visit(actor.definition.terminate, cleanup, {})
                 callees = map(module.refs.get, tail_callees(actor.definition.body))
                 self.program.after_terminate.update(c for c in callees if isinstance(c, ActorRef))
             self.needs_processes(facts)
         for service in module.services:
             self.service(service)
         for supervisor in module.supervisors:
-            facts = self.facts((module.name, supervisor.name))
+            facts = self.root((module.name, supervisor.name), f"`{supervisor.name}`")
             facts.suspends = True
             for child in supervisor.children:
                 if child.start is not None:
@@ -217,6 +230,8 @@ class Collector:
             self.visit(let.value, facts, {})
             for name in pattern_names(let.pattern):
                 self.program.facts[let_unit(module.name, name)] = facts
+                self.program.lets.add(let_unit(module.name, name))
+                self.root(let_unit(module.name, name), f"`let {name}`")
         self.program.remote_targets.update(start.target for start in module.remote_starts.values())
         self.program.library_names.update(
             ref.function.name
@@ -226,7 +241,9 @@ class Collector:
 
     def service(self, service: Service) -> None:
         # The functions of an entity are never generators.
-        facts = Facts() if service.start is None else self.facts(service.start.unit)
+        title = f"`{service.definition.name}`"
+        init = self.module.name, f"init of {service.definition.name}", 0
+        facts = self.root(init if service.start is None else service.start.unit, title)
         view = view_unit(self.module.name, service.definition.name)
         for definition in service.definition.functions:
             owner = self.facts(view) if definition.name == "view" else facts
@@ -241,21 +258,32 @@ class Collector:
             elif client.handler is not None:
                 self.facts(client.ref.unit)
         for handler in service.handlers:
-            self.visit(handler.definition.body, self.facts(handler.definition), {})
+            self.visit(handler.definition.body, self.root(handler.definition, title), {})
             self.program.handlers.append(handler.definition)
         messages = service.definition.messages
         if messages is not None:
             # The runtime always drives a service's `receive` as a generator.
-            facts = self.facts(messages)
+            facts = self.root(messages, title)
             facts.suspends = True
             self.visit_all(children(messages), facts, {})
         terminate = service.definition.terminate
         if terminate is not None:
-            self.visit(terminate.body, self.facts(terminate), {})
+            self.visit(terminate.body, self.root(terminate, title), {})
         self.program.uses_processes = True
 
     def facts(self, unit: Unit) -> Facts:
         return self.program.facts.setdefault(unit, Facts())
+
+    def root(self, unit: Unit, title: str) -> Facts:
+        """Record that a unit of this module starts outside of any step, and return its facts."""
+        self.add_root(unit, title)
+        return self.facts(unit)
+
+    def add_root(self, target: Unit | FunctionRef, title: str) -> None:
+        if isinstance(target, FunctionRef):
+            target = target.module, target.name, target.arity
+        if not is_test_file(self.module.source.path):
+            self.program.node_roots[target] = title
 
     def needs_processes(self, facts: Facts) -> None:
         """Record that this unit, and therefore the program, uses processes."""
@@ -326,6 +354,7 @@ class Collector:
         declaration has the option `:here`.
         """
         facts.is_slow = facts.is_local = True
+        facts.python = (self.module.python_calls[code],)
         if not {"trio", "asyncio", "process"}.isdisjoint(code.options):
             facts.suspends = True
             self.needs_processes(facts)
@@ -350,6 +379,11 @@ class Collector:
         facts.suspends |= isinstance(self.module.refs.get(spawn.target), SupervisorRef)
         self.pass_dictionaries(spawn.target, facts)
         stack.extend(spawn.args)
+        if isinstance(spawn.target, tree.Closure):
+            facts.spawned.add(spawn.target)
+            self.add_root(spawn.target, "a spawned process")
+        elif isinstance(ref := self.module.name_target(spawn.target), FunctionRef):
+            self.add_root(ref, "a spawned process")
         if not isinstance(spawn.target, tree.Name | tree.Field):
             stack.append(spawn.target)
 
@@ -390,6 +424,9 @@ class Collector:
         ref, arguments = self.module.application(call)
         stack.extend(arguments)
         if call in self.module.remote_starts:
+            if isinstance(target := self.module.remote_starts[call].target, FunctionRef):
+                self.add_root(target, "a remote call")
+                facts.spawned.add((target.module, target.name, target.arity))
             facts.suspends = facts.is_local = True
             self.needs_processes(facts)
             return

@@ -147,7 +147,7 @@ def lower(
     if effects.uses_processes:
         body += _registration(module) + _cluster_declarations(module) + _role_declarations(module)
     if typed.name == "Main":
-        body += _start(module)
+        body += _python_imports(module) + _start(module)
     body = _without_unused(module, body)
     for run in passes:
         run(module, [*_constants(module), *body])
@@ -403,6 +403,22 @@ def _role_declarations(module: ModuleContext) -> list[ast.stmt]:
         for declaration, functions in _ROLES.items()
         if not names.isdisjoint(functions)
     ]
+
+
+def _python_imports(module: ModuleContext) -> list[ast.stmt]:
+    """Return `__mesh_imports__`, which imports or checks the deferred packages before `main`."""
+    effects, py = module.effects, module.python
+    if not effects.defers_imports or effects.has_lazy_globals or effects.replayed_lets is not None:
+        return []
+    keywords = [
+        ast.keyword(name, py.constant(value), **py.place)
+        for name, value in effects.python_startup.items()
+    ]
+    body: Statements = [
+        py.import_from("meshrt.python.workers.imports", "prepare", "prepare"),
+        py.expression(ast.Call(py.name("prepare"), [], keywords, **py.place)),
+    ]
+    return [py.function("__mesh_imports__", py.arguments([]), body)]
 
 
 def _start(module: ModuleContext) -> list[ast.stmt]:

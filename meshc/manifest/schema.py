@@ -63,8 +63,8 @@ class Manifest(NamedTuple):
     """A validated manifest.
 
     `entrypoint` is a normalized path, `requires` holds pip requirement specifiers, and `warnings`
-    reports unknown keys. `python_path` holds further directories of Python modules, and `django`
-    is the name of a settings module, or "".
+    reports unknown keys. `python_path` holds further directories of Python modules. `django` is the
+    name of a settings module, and `setup` that of a function. Each may be "".
     """
 
     text: Source
@@ -75,6 +75,7 @@ class Manifest(NamedTuple):
     requires: tuple[str, ...]
     python_path: tuple[str, ...]
     django: str
+    setup: str
     warnings: tuple[Diagnostic, ...]
 
     def dependency_error(self, name: str, message: str, label: str, *helps: str) -> ManifestError:
@@ -175,7 +176,7 @@ class _Reader:
         name, version, *_ = (self._string(package, key) for key in PACKAGE if key != "authors")
         self._strings("package", package, "authors")
         python = self._section("python")
-        self._unknown(("python",), python, ("requires", "path", "django"))
+        self._unknown(("python",), python, ("requires", "path", "django", "setup"))
         read = Manifest(
             self.text,
             name or "",
@@ -185,6 +186,7 @@ class _Reader:
             tuple(self._strings("python", python, "requires")),
             self._python_path(python),
             self._django(python),
+            self._setup(python),
             tuple(sorted(self.warnings, key=lambda diagnostic: diagnostic.span)),
         )
         if self.errors:
@@ -277,6 +279,16 @@ class _Reader:
             message = "[python].django must be the name of a settings module"
             help_ = 'write `django = "mysite.settings"`'
             self._report(("python", "django"), message, "not a module name", help_, value=True)
+        return ""
+
+    def _setup(self, python: dict[str, Any]) -> str:
+        name = python.get("setup")
+        if isinstance(name, str) and "." in name and all(map(str.isidentifier, name.split("."))):
+            return name
+        if name is not None:
+            message = "[python].setup must be the dotted name of a Python function"
+            help_ = 'write `setup = "tasks.set_up"`'
+            self._report(("python", "setup"), message, "not a function name", help_, value=True)
         return ""
 
     def _entrypoint(self, package: dict[str, Any]) -> str | None:

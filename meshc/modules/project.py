@@ -33,7 +33,7 @@ from meshc.syntax.unknown_escapes import unknown_escapes
 if TYPE_CHECKING:
     from meshc.manifest.schema import Manifest
 
-PythonSetup = tuple[str, tuple[str, ...], str]
+PythonSetup = tuple[str, tuple[str, ...], str, str]
 """The value that `meshrt.loading.loader.python_setup` returns."""
 
 
@@ -183,14 +183,14 @@ def package_name(inputs: Inputs) -> str:
 def python_setup(inputs: Inputs) -> PythonSetup | None:
     """Return the settings that the program needs to import its Python modules, if there are any."""
     manifest = _valid_manifest(inputs)
-    if manifest is None or not (manifest.python_path or manifest.django):
+    if manifest is None or not (manifest.python_path or manifest.django or manifest.setup):
         return None
     root = inputs.root
     if inputs.manifest is None:
         # Like the paths of the source files, the result is relative if `inputs.root` is.
         directory = dirname(abspath(root))
         root = join(dirname(root), relpath(project_root(directory) or directory, directory))
-    return root, manifest.python_path, manifest.django
+    return root, manifest.python_path, manifest.django, manifest.setup
 
 
 def _valid_manifest(inputs: Inputs) -> Manifest | None:

@@ -42,7 +42,7 @@ _TABLES = (
         "dictionaries",
     ),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
-    "coercions",
+    *("coercions", "foreign"),
 )
 _SETS = ("open_sends", "timed_calls", "durable_names")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)

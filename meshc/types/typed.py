@@ -308,18 +308,23 @@ class PythonCall:
     """The facts that decide whether a `@python` function runs in the node or in a worker process.
 
     Attributes:
+        module: The module that declares it.
         span: The position of its Python expression.
-        names: The dotted names that the expression imports.
-        classes: The dotted names of the Python classes in its parameter and result types.
+        imports: The dotted names that it resolves for its expression and for its types.
         obstacle: The reason why it cannot run in a worker, or "".
         demand: Its option "worker" or "process", or "".
     """
 
+    module: str
     span: syntax.Span
-    names: tuple[str, ...]
-    classes: tuple[str, ...]
+    imports: tuple[str, ...]
     obstacle: str
     demand: str
+
+    @property
+    def key(self) -> tuple[str, int]:
+        """The identity of the function within its program."""
+        return self.module, self.span.start
 
 
 RemoteOperation = Literal["spawn", "spawn_link", "call", "call_within"]

@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from types import CodeType, ModuleType
     from typing import Any
 
-    PythonSetup = tuple[str, tuple[str, ...], str]
-    """A project's directory, or "" in a build, and the `[python]` keys `path` and `django`."""
+    PythonSetup = tuple[str, tuple[str, ...], str, str]
+    """A project's directory, or "" in a build, and `[python] path`, `django` and `setup`."""
 
 PACKAGE = "mesh"
 

@@ -58,6 +58,8 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
                 return status
         __import__(entry)
         main = sys.modules[entry].__dict__["__mesh_main__"]
+        if import_python := sys.modules[entry].__dict__.get("__mesh_imports__"):
+            import_python()
         if uses_processes:
             return run(main, halt=halt, admin=admin)
         result = main()

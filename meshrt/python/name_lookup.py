@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import os
 import sys
+from _thread import RLock
 from importlib import import_module
 from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
 
-from meshrt.loading.loader import ProgramFinder, python_setup
+from meshrt.loading.loader import PACKAGE, ProgramFinder, python_setup
 from meshrt.python.exception_mapping import text_with_advice
 from meshrt.python.module_path import add_project
 from meshrt.system.ownership import is_trusted_owner
@@ -24,7 +25,13 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from types import ModuleType
-    from typing import Any
+    from typing import Any, Final
+
+CALLED_NAMES: Final[set[str]] = set()
+"""The deferred names that declarations use in this OS process."""
+
+_setting_up: Final = RLock()
+_finished_setups: Final[set[str]] = set()
 
 
 def package(dotted: str) -> Any:
@@ -35,7 +42,7 @@ def package(dotted: str) -> Any:
     """
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
-    # A worker imports only the packages of its calls, which use `lazy_package`.
+    # A worker imports only the packages of its calls, which use `deferred_package`.
     return placeholder(dotted) if RUN_MODE.is_python_worker else _resolve(importer, dotted)
 
 
@@ -54,23 +61,61 @@ def import_packages(importer: dict[str, Any], packages: Sequence[str]) -> None:
         _resolve(importer, dotted)
 
 
-def run_setup() -> None:
-    """Call the function that `[python] setup` names, if any. Panics if that fails."""
-    for dotted in filter(None, [*(python_setup() or ())][3:]):
-        try:
-            _resolve({}, str(dotted))()
-        except BaseException as failure:
-            text = failure.message if isinstance(failure, Panic) else text_with_advice(failure)
-            raise Panic(f"`{dotted}`, the `[python] setup` of mesh.toml, failed: {text}") from None
-
-
 def deferred_package(dotted: str) -> Callable[[], Any]:
     """Return a function like that of `lazy_package`, for a package that a node may never need."""
     from functools import cache
 
     importer = sys._getframe(1).f_globals
     _find_project(importer, dotted.partition(".")[0])
-    return cache(lambda: _resolve(importer, dotted))
+
+    @cache
+    def read() -> Any:
+        CALLED_NAMES.add(dotted)
+        return _resolve(importer, dotted)
+
+    # An import in the middle of a simulation would use its clock and its random numbers.
+    if RUN_MODE.is_simulated and not setup_name():
+        read()
+    return read
+
+
+def setup_name() -> str:
+    """Return the value of `[python] setup`, or ""."""
+    setup = python_setup()
+    return "" if setup is None else setup[3]
+
+
+def find_setup() -> Callable[[], object] | None:
+    """Import the function that `[python] setup` names, if there is one. Panics if that fails."""
+    if not (dotted := setup_name()):
+        return None
+    importer = vars(sys.modules[PACKAGE])
+    _find_project(importer, dotted.partition(".")[0])
+    try:
+        function: Callable[[], object] = _resolve(importer, dotted)
+    except Panic as failure:
+        raise _setup_failure(failure.message) from failure.__cause__
+    if not callable(function):
+        raise _setup_failure("it is not a function")
+    return function
+
+
+def run_setup() -> None:
+    """Call the function of `[python] setup`, unless a call has succeeded. Panics if it fails."""
+    with _setting_up:
+        if setup_name() in _finished_setups or (function := find_setup()) is None:
+            return
+        from meshrt.python.awaitables import awaited
+
+        try:
+            awaited(function())
+        except (Exception, SystemExit) as failure:
+            raise _setup_failure(text_with_advice(failure)) from failure
+        _finished_setups.add(setup_name())
+
+
+def _setup_failure(text: str) -> Panic:
+    return Panic(f"`{setup_name()}`, the `[python] setup` of mesh.toml, failed: {text}")
 
 
 def _resolve(importer: dict[str, Any], dotted: str) -> Any:
@@ -109,10 +154,14 @@ def load_program(modules: Sequence[str]) -> None:
     """Import a program for a Python host, without evaluating its top-level `let`s.
 
     `modules` are Python names, with dependencies first."""
-    from meshrt.loading.lazy_globals import LazyLet
+    from meshrt.loading.lazy_globals import LazyGlobal, LazyLet
 
     RUN_MODE.is_hosted = True
     LazyLet.run_in_process = _run_in_process
+    __import__(PACKAGE)
+    if setup_name():
+        # A host that executes steps evaluates all globals first, and a client does not.
+        LazyGlobal(lambda: (run_setup(),))  # type: ignore[func-returns-value]
     for name in modules:
         __import__(name)
 

@@ -136,7 +136,7 @@ def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:
         return library_classes(f, type_.name)
     python = class_of(f.module, type_)
     if python is not None:
-        return [parse_expression(f, resolve_dotted(f, python))]
+        return [parse_expression(f, resolve_dotted(f, python, is_deferred=False))]
     typed = f.module.effects.modules[type_.module]
     for struct in typed.structs:
         if struct.ref.name == type_.name:

@@ -16,14 +16,13 @@ becomes
             raise panic_of(failure, 'mean')
 
 If the call must not block other processes, the call and the check move into a nested function,
-`call`, which the runtime offloads: `in_thread(me, site, call)`. For a worker process, they become two
-module-level functions, which the site names: `in_worker(me, site, (values,))`.
+`call`, which the runtime offloads: `in_thread(me, site, call)`. For a worker process, they become
+two module-level functions, which the site names: `in_worker(me, site, (values,))`.
 """
 
 from __future__ import annotations
 
 import ast
-from functools import partial
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
@@ -32,7 +31,7 @@ from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
 from meshc.lower.pyast.names import mangle
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
-from meshc.types.foreign.expressions import expression_of, owner_of
+from meshc.types.foreign.expressions import expression_of
 from meshc.types.terms.term import TCon, TFun, Type
 
 
@@ -56,9 +55,7 @@ class _Call:
         self.crosses_threads = f.suspends
         self.conversions = Conversions(f, self.function, crosses_threads=self.crosses_threads)
         self.call = f.module.typed.python_calls[node]
-        self.is_in_worker = not self.call.obstacle and (
-            f.module.effects.uses_store or self.call.demand == "process"
-        )
+        self.is_in_worker = self.call.key in f.module.effects.worker_calls
         self.result = self.signature.result
         self.error: Type | None = None
         if isinstance(self.result, TCon) and self.result.built_in == "Result":
@@ -109,7 +106,7 @@ class _Call:
                 out.append(self.f.py.assign(converted, parse_expression(self.f, text)))
                 text = converted
             substitutions[name] = text
-        return relocate(self.f, _Names(self.f, substitutions, self.is_in_worker).visit(expression))
+        return relocate(self.f, _Names(self.f, substitutions).visit(expression))
 
     # ------------------------------------------------------------------ the result
 
@@ -190,8 +187,7 @@ class _Call:
             py.function(call, py.arguments(parameters), body),
             py.function(convert, py.arguments([result]), conversion),
         ]
-        packages = tuple(dict.fromkeys(map(owner_of, self.call.names + self.call.classes)))
-        fields = self.function, call, convert, self.call.demand == "process", packages
+        fields = self.function, call, convert, self.call.demand, self.call.imports
         listed = ", ".join(map(repr, fields))
         text = f"{self.runtime('workers.calls', 'WorkerSite')}(globals(), {listed})"
         site = module_constant(f, f"site of {call}", f"{call}s", parse_expression(f, text))
@@ -261,19 +257,20 @@ class _Call:
 class _Names(ast.NodeTransformer):
     """A transformer that substitutes arguments and packages in a declaration's expression."""
 
-    def __init__(self, f: Lowerer, arguments: dict[str, str], is_deferred: bool) -> None:
+    def __init__(self, f: Lowerer, arguments: dict[str, str]) -> None:
         self.f = f
         self.arguments = arguments
-        self.resolve = partial(resolve_dotted, f, is_deferred=is_deferred)
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
-        return parse_expression(self.f, self.arguments.get(node.id) or self.resolve(node.id))
+        return parse_expression(
+            self.f, self.arguments.get(node.id) or resolve_dotted(self.f, node.id)
+        )
 
     def visit_Attribute(self, node: ast.Attribute) -> ast.expr:
         first: ast.expr = node
         while isinstance(first, ast.Attribute):
             first = first.value
         if isinstance(first, ast.Name) and first.id not in self.arguments:
-            return parse_expression(self.f, self.resolve(ast.unparse(node)))
+            return parse_expression(self.f, resolve_dotted(self.f, ast.unparse(node)))
         self.generic_visit(node)
         return node

@@ -6,12 +6,11 @@ Conversion code is assembled as Python source from these names and then parsed.
 from __future__ import annotations
 
 import ast
-import builtins
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer
 from meshc.lower.pyast.walking import walk
-from meshc.types.foreign.expressions import owner_of
+from meshc.types.foreign.expressions import imported_part
 
 
 def parse_expression(f: Lowerer, text: str) -> ast.expr:
@@ -28,16 +27,17 @@ def relocate(f: Lowerer, expression: ast.expr) -> ast.expr:
     return expression
 
 
-def resolve_dotted(f: Lowerer, dotted: str, *, is_deferred: bool = False) -> str:
+def resolve_dotted(f: Lowerer, dotted: str, *, is_deferred: bool | None = None) -> str:
     """Return source that evaluates a dotted Python name.
 
     The name is a built-in or belongs to a package, which is imported when the module is loaded. If
-    `is_deferred` is true, or in a build with lazy globals, it is imported on first use. As in
-    Python, the last component is looked up on each use.
+    `is_deferred`, which defaults to `Effects.defers_imports`, or in a build with lazy globals, it
+    is imported on first use. As in Python, the last component is looked up on each use.
     """
-    if hasattr(builtins, dotted.partition(".")[0]):
+    if not (package := imported_part(dotted)):
         return dotted
-    package = owner_of(dotted)
+    if is_deferred is None:
+        is_deferred = f.module.effects.defers_imports
     if f.module.effects.has_lazy_globals:
         finder = "lazy_package"
     elif f.module.effects.replayed_lets is not None:

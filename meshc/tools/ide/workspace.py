@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
 from meshc.discovery import InputFile, Inputs, ProjectError, module_name
+from meshc.effects.python_placement import placement_warnings
 from meshc.modules import Project, ProjectModule, resolve
 from meshc.modules.project import (
     dependency_order,
@@ -353,6 +354,17 @@ class Workspace:
         for analysis in analyses:
             analysis.set_modules(typed)
         self._typed[only] = typed
+        if only is None and all(d.severity != "error" for a in analyses for d in a.diagnostics):
+            self._add_placement_warnings(analyses)
+
+    def _add_placement_warnings(self, analyses: list[Analysis]) -> None:
+        """Add the warnings that depend on the whole program, and that no module may cache."""
+        with recursion_limit(TREE_LIMIT):
+            warnings = placement_warnings([analysis.typed for analysis in analyses])
+        for analysis in analyses:
+            if own := [w for w in warnings if w.source.path == analysis.source.path]:
+                extended = replace(analysis, diagnostics=analysis.diagnostics + own)
+                self._analyses[analysis.module.relative] = extended
 
     def _cached_scan(self, module: ProjectModule) -> Scan | None:
         """Return the cached tokens of a module, if any."""

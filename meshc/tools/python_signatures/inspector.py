@@ -194,7 +194,7 @@ def main() -> None:
     RUN_MODE.is_standalone = True
     add_project(sys.argv[1])
     if setup := json.loads(sys.argv[2]):
-        root, path, _django_settings = setup
+        root, path, _django_settings, _ = setup
         add_directories(os.path.abspath(root), path)
     for line in sys.stdin:
         kind, *question = json.loads(line)

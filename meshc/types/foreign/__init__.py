@@ -3,5 +3,4 @@
 declarations   the rules for declarations
 expressions    parses their Python expressions
 marshalling    the types that can be converted to and from Python
-workers        the declarations that can run in a worker process
 """

@@ -68,8 +68,8 @@ def expression_of(code: tree.PythonCode) -> ast.expr:
     return ast.Call(expression, [ast.Name(name, ast.Load()) for name in arguments], [])
 
 
-def imported_names(code: tree.PythonCode) -> tuple[str, ...]:
-    """Return the dotted names in a valid declaration that start with a package."""
+def free_names(code: tree.PythonCode) -> tuple[str, ...]:
+    """Return the dotted names in a valid declaration that do not start with a parameter."""
     names: set[str] = set()
     stack: list[ast.AST] = [parse_python_expression(code.text)]
     while stack:
@@ -77,11 +77,13 @@ def imported_names(code: tree.PythonCode) -> tuple[str, ...]:
         first = first_name(part) if isinstance(part, ast.expr) else None
         if first is None:
             stack += ast.iter_child_nodes(part)
-        elif first not in (code.parameters or ()) and not hasattr(builtins, first):
+        elif first not in (code.parameters or ()):
             names.add(ast.unparse(part))
     return tuple(sorted(names))
 
 
-def owner_of(dotted: str) -> str:
-    """Return the part of a dotted name that is resolved once: all but its last attribute."""
+def imported_part(dotted: str) -> str:
+    """Return a dotted name without its last attribute, or "" for a built-in."""
+    if hasattr(builtins, dotted.partition(".")[0]):
+        return ""
     return dotted.rpartition(".")[0] or dotted

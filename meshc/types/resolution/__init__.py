@@ -18,4 +18,5 @@ typed_monitors                monitors that deliver a message of the caller's me
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
 sendable                      the types that can be sent to other processes and nodes
 stored_types                  the types that entities and workflows can store
+worker_calls                  the `@python` functions that can run in a worker process
 """

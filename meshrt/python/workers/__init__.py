@@ -6,5 +6,8 @@ policy       the placement of calls and the life cycle of workers, without I/O o
 serving      the code that runs in a worker
 link         the node's sockets to one worker
 driver       the execution of the policy's decisions
+import_graph the imports of a project's Python files
+shared_state the rule that keeps a package in the node
 calls        the entry point for emitted code, which chooses between a worker and a thread
+imports      the imports and their check at the start of a program
 """

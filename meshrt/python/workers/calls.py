@@ -10,9 +10,11 @@ from meshrt.process.behaviours.running_step import WorkerUse, step_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.awaitables import awaited
+from meshrt.python.name_lookup import run_setup
 from meshrt.python.thread import CallSite, in_thread
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.workers.protocol import Target
+from meshrt.python.workers.shared_state import stays_in_node
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import WORKERS
 
@@ -26,10 +28,11 @@ class WorkerSite(CallSite):
     Attributes:
         names: The globals of its module.
         function: Its name in messages.
+        option: "worker", "process" or "".
         target: Its functions, from the other arguments of the constructor.
     """
 
-    __slots__ = ("function", "names", "target")
+    __slots__ = ("function", "names", "option", "target")
 
     def __init__(
         self,
@@ -37,13 +40,14 @@ class WorkerSite(CallSite):
         function: str,
         call: str,
         convert: str,
-        is_exclusive: bool,
+        option: str,
         packages: tuple[str, ...] = (),
     ) -> None:
         super().__init__(pins=False)
         self.names = names
         self.function = function
-        self.target = Target(names["__name__"], call, convert, is_exclusive, packages)
+        self.target = Target(names["__name__"], call, convert, option == "process", packages)
+        self.option = option
 
 
 def in_worker(
@@ -53,8 +57,14 @@ def in_worker(
     step = step_of(me)
     # A worker does not have the code that the REPL has loaded since its fork server started.
     is_of_repl = getattr(site.names.get("__loader__"), "is_of_repl", False)
-    if is_of_repl or not ((step or site.target.is_exclusive) and uses_workers()):
-        return _in_node(me, site, arguments)
+    if not (step or site.target.is_exclusive):
+        return _in_node(me, site, arguments, needs_setup=False)
+    if (
+        is_of_repl
+        or not uses_workers()
+        or (not site.option and stays_in_node(site.target.packages))
+    ):
+        return _in_node(me, site, arguments, needs_setup=True)
     from meshrt.python.workers.driver import current_driver
 
     use = step.workers if step else WorkerUse()
@@ -70,8 +80,16 @@ def uses_workers() -> bool:
     return RUN_MODE.is_standalone and not (TEST_MODE.is_active or RUN_MODE.is_debugged)
 
 
-def _in_node(me: Process, site: WorkerSite, arguments: tuple[Any, ...]) -> Generator[Any, Any, Any]:
+def _in_node(
+    me: Process, site: WorkerSite, arguments: tuple[Any, ...], *, needs_setup: bool
+) -> Generator[Any, Any, Any]:
     call = site.names[site.target.call]
     convert = site.names[site.target.convert]
     copies = copy_for_thread(arguments)
-    return in_thread(me, site, lambda: convert(awaited(call(*copies))))
+
+    def run() -> Any:
+        if needs_setup:
+            run_setup()
+        return convert(awaited(call(*copies)))
+
+    return in_thread(me, site, run)

@@ -47,6 +47,7 @@ def test_invalid_entrypoint_is_rejected(path: str, rule: str) -> None:
         (PACKAGE.encode() + b"entrypoint = 3", "[package].entrypoint must be a string"),
         (PACKAGE.encode() + b"[python]\npath = '..'", "[python].path must be a list of strings"),
         (PACKAGE.encode() + b"[python]\ndjango = 'a/b.py'", "must be the name of a settings"),
+        (PACKAGE.encode() + b"[python]\nsetup = 'tasks'", "name of a Python function"),
         (PACKAGE.encode() + b"[cluster]\n", "the [cluster] section is no longer supported"),
         (b"[package", "Expected ']'"),
         (b"\xff", "the file is not valid UTF-8"),

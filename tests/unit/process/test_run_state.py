@@ -72,6 +72,9 @@ PROCESS_WIDE = {
     "sockets.listener": {"SHARED_LISTEN"},
     # Django is set up once for each OS process.
     "python.django_support": {"_redirected"},
+    # The state of Python modules lasts as long as the OS process.
+    "python.name_lookup": {"CALLED_NAMES", "_finished_setups"},
+    "python.workers.shared_state": {"_checked"},
 }
 
 LEAKY_PROGRAM = """

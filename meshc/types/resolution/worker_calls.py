@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
-from meshc.types.foreign.expressions import imported_names
+from meshc.types.foreign.expressions import free_names, imported_part
 from meshc.types.resolution.sendable import declared_classes, find_unstorable
 from meshc.types.terms.term import TFun, free_variables
 from meshc.types.typed import PythonCall
@@ -15,7 +15,6 @@ _NODE_OPTIONS = frozenset({"here", "thread", "trio", "with"})
 def record_call(cx: Context, node: tree.PythonCode) -> None:
     """Add a function to `TypedModule.python_calls`, and check its `:worker` or `:process`."""
     signature = cx.typed.foreign[node]
-    names = imported_names(node)
     option = next((option for option in node.options if option in _NODE_OPTIONS), None)
     obstacle = f"it has the option `:{option}`" if option else _find_object(cx, node, signature)
     demand = next((option for option in node.options if option in ("worker", "process")), "")
@@ -27,8 +26,9 @@ def record_call(cx: Context, node: tree.PythonCode) -> None:
             label=obstacle,
             helps=[f"declare a Python function that takes and returns data, or remove `:{demand}`"],
         )
-    classes = declared_classes(cx.world, signature)
-    cx.typed.python_calls[node] = PythonCall(node.span, names, classes, obstacle, demand)
+    names = (*free_names(node), *declared_classes(cx.world, signature))
+    imports = tuple(dict.fromkeys(filter(None, map(imported_part, names))))
+    cx.typed.python_calls[node] = PythonCall(cx.typed.name, node.span, imports, obstacle, demand)
 
 
 def _find_object(cx: Context, node: tree.PythonCode, signature: TFun) -> str:

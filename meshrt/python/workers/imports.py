@@ -1,0 +1,158 @@
+"""The Python imports of a program with workers, before its `main` starts.
+
+The node imports the packages that it calls. A short-lived child imports the others, so that a
+faulty deployment fails at its start and not in a step.
+"""
+
+from __future__ import annotations
+
+import os
+import signal
+import socket
+import sys
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from importlib import import_module
+from select import select
+from typing import Any, Final, NoReturn
+
+from meshrt.multicore.protocol import WorkerExited, frame, read_message
+from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.python.exception_mapping import export_failure, import_failure, text_of
+from meshrt.python.name_lookup import (
+    CALLED_NAMES,
+    find_setup,
+    import_packages,
+    run_setup,
+    setup_name,
+)
+from meshrt.python.workers.calls import uses_workers
+from meshrt.python.workers.shared_state import stays_in_node
+from meshrt.values.panic import Panic
+
+# The time for the import of one package, in seconds.
+_IMPORT_TIMEOUT: Final = 300.0
+
+Imports = tuple[tuple[str, tuple[str, ...]], ...]
+"""The module and the dotted names of each of some declarations."""
+
+_Import = tuple[dict[str, Any], str]
+
+
+def prepare(*, in_node: Imports, movable: Imports, elsewhere: Imports, needs_setup: bool) -> None:
+    """Import or check the packages of a program. Panics if an import or the set-up fails.
+
+    Args:
+        in_node: The declarations that the node calls.
+        movable: Those that steps call in a worker, unless they share state with the node.
+        elsewhere: All declarations that are not in `in_node`.
+        needs_setup: Whether steps call a package in the node.
+    """
+    local = _flatten(in_node)
+    remote = _flatten(elsewhere)
+    if not uses_workers():
+        # The imports may depend on the set-up, which a test with stubbed steps does not need.
+        if not (TEST_MODE.is_active and setup_name()):
+            local += remote
+            needs_setup = True
+        _import_here(local, needs_setup)
+        return
+    CALLED_NAMES.update(name for _, name in local)
+    while kept := tuple(entry for entry in movable if stays_in_node(entry[1])):
+        movable = tuple(entry for entry in movable if entry not in kept)
+        local += _flatten(kept)
+        needs_setup = True
+    if setup_name() or not all(_is_harmless(name) for _, name in remote):
+        # The fork precedes the node's own imports, which may start threads.
+        with _checking(remote):
+            _import_here(local, needs_setup)
+    else:
+        _import_here(local + remote, needs_setup)
+
+
+def _flatten(imports: Imports) -> list[_Import]:
+    return [(vars(import_module(module)), name) for module, names in imports for name in names]
+
+
+def _is_harmless(name: str) -> bool:
+    """Return whether the node can import a name without loading a package of the workers."""
+    return name in CALLED_NAMES or name.partition(".")[0] in sys.stdlib_module_names
+
+
+def _import_here(imports: list[_Import], needs_setup: bool) -> None:
+    if needs_setup:
+        run_setup()
+    for importer, name in imports:
+        import_packages(importer, [name])
+
+
+@contextmanager
+def _checking(imports: list[_Import]) -> Iterator[None]:
+    """Try imports in a child while the block runs, and then raise the child's failure."""
+    near, far = socket.socketpair()
+    if not (pid := os.fork()):
+        near.close()
+        _run_child(far, imports)
+    far.close()
+    try:
+        yield
+        _await_verdict(near)
+    finally:
+        for kill in (os.kill, os.killpg):
+            with suppress(OSError):
+                kill(pid, signal.SIGKILL)
+        near.close()
+        with suppress(ChildProcessError):
+            os.waitpid(pid, 0)
+
+
+def _await_verdict(connection: socket.socket) -> None:
+    """Read the name of each import when it starts, and then None or an exported failure."""
+    message: Any = ""
+    while isinstance(message, str):
+        problem = f"cannot import `{message}`: the import"
+        if not select([connection], [], [], _IMPORT_TIMEOUT)[0]:
+            raise Panic(f"{problem} did not finish within {_IMPORT_TIMEOUT:g} seconds")
+        try:
+            message = read_message(connection)
+        except WorkerExited:
+            raise Panic(f"{problem} crashed or exited the Python process") from None
+    if message is not None:
+        raise import_failure(*message)
+
+
+def _run_child(connection: socket.socket, imports: list[_Import]) -> NoReturn:
+    name = setup_name()
+    try:
+        os.setpgid(0, 0)
+        threading.Thread(target=_exit_with_node, args=(connection,), daemon=True).start()
+        # A worker repeats the output of these imports.
+        for descriptor in range(3):
+            os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
+        connection.sendall(frame(name))
+        find_setup()
+        for importer, name in imports:
+            connection.sendall(frame(name))
+            try:
+                import_packages(importer, [name])
+            except Panic:
+                # The set-up may be slow or have effects, so it runs only if an import needs it.
+                if not setup_name():
+                    raise
+                run_setup()
+                import_packages(importer, [name])
+        connection.sendall(frame(None))
+    except Panic as failure:
+        connection.sendall(frame(export_failure(failure)))
+    except BaseException as failure:
+        panic = Panic(f"cannot import `{name}`: {text_of(failure)}")
+        connection.sendall(frame(export_failure(panic)))
+    finally:
+        os._exit(0)
+
+
+def _exit_with_node(connection: socket.socket) -> None:
+    with suppress(WorkerExited):
+        read_message(connection)
+    os.killpg(0, signal.SIGKILL)

@@ -1,0 +1,60 @@
+"""The run-time rule that keeps a step's call in the node if it shares state with the node's calls.
+
+The compiler applies the rule to the calls that it can see (W0012). It cannot see the imports of
+Python files, a function value that another process calls, or a call from another program.
+"""
+
+from __future__ import annotations
+
+import sys
+from typing import Final
+
+from meshrt import log
+from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.python.name_lookup import CALLED_NAMES
+
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.python.workers.import_graph",)
+
+# For the dotted names of a declaration: the size of `CALLED_NAMES` at their last check, or None if
+# they stay in the node.
+_checked: Final[dict[tuple[str, ...], int | None]] = {}
+
+
+def stays_in_node(names: tuple[str, ...]) -> bool:
+    """Return whether a declaration with these dotted names must not use a worker. Warns once."""
+    size = _checked.get(names, 0)
+    # The calls of a test are not those of its program.
+    if size is None or size == len(CALLED_NAMES) or TEST_MODE.is_active:
+        return size is None
+    called = sorted(CALLED_NAMES)
+    _checked[names] = len(called)
+    for name in names:
+        for other in called:
+            if shared := _shared_package(name, other):
+                _checked[names] = None
+                CALLED_NAMES.update(names)
+                _warn(name, other, shared)
+                return True
+    return False
+
+
+def _shared_package(first: str, second: str) -> str:
+    """Return a package that both names use, or "". A library counts only if a name is in it."""
+    named = {name.partition(".")[0] for name in (first, second)}
+    if not named.isdisjoint(sys.stdlib_module_names):
+        return ""
+    from meshrt.python.workers.import_graph import own_locations, reached_packages
+
+    common = reached_packages(first) & reached_packages(second)
+    return min(common & named or filter(own_locations, common), default="")
+
+
+def _warn(name: str, other: str, shared: str) -> None:
+    link = "" if name == other else f", and both use `{shared}`"
+    text = (
+        f"steps run `{name}` in the node instead of a worker process, because the node calls "
+        f"`{other}`{link}. Add `:worker` to their declarations if they need no state from the "
+        "node, or else `:thread` (see `meshc explain W0012`)"
+    )
+    log.report("warning", "mesh.python", text, prefix="Mesh warning: ")

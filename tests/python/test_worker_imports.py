@@ -1,0 +1,166 @@
+"""The imports of programs with workers, the state of their modules, and `[python] setup`."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.support import forking
+
+MANIFEST = '[package]\nname = "post"\nversion = "0.1.0"\n[python]\n'
+SETTINGS = "count = 0\ndef configure():\n    global count\n    count += 1\n"
+MAILER = "def send():\n    import settings\n    return settings.count\n"
+SEND = '@step @python("mailer.send") pub fn mail() -> Int\n'
+MAIN = 'fn main() = println("${mail()} ${mail()}")\n'
+
+
+def create(root: Path, main: str, setup: str = "", **modules: str) -> None:
+    """Write a project whose Python modules are `settings`, `mailer` and `modules`."""
+    (root / "mesh.toml").write_text(MANIFEST + (setup and f'setup = "{setup}"'))
+    (root / "main.mpl").write_text(main)
+    for name, text in {"settings": SETTINGS, "mailer": MAILER, **modules}.items():
+        (root / f"{name}.py").parent.mkdir(exist_ok=True)
+        (root / f"{name}.py").write_text(text)
+
+
+def python(root: Path, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
+    """Run Python in a project. Without arguments, run the project."""
+    return forking.run(
+        [sys.executable, *(arguments or ("-m", "meshc", "run", "."))],
+        cwd=root,
+        env=os.environ | variables,
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
+
+
+@pytest.mark.slow
+def test_module_is_imported_only_where_it_is_called(tmp_path: Path) -> None:
+    module = """
+import sys, trio, typing
+if typing.TYPE_CHECKING:
+    import settings
+class Thing: ...
+def loaded():
+    return [name for name in ("near", "far") if name in sys.modules]
+"""
+    main = """
+@python("near.Thing") type Thing
+interface Named do
+  fn name(self) -> String
+end
+fn name_of<T>(x :: T) -> String where T: Named = x.name()
+impl Named for Int do
+  fn name(self) -> String = "number"
+end
+impl Named for Thing do
+  fn name(self) -> String = "thing"
+end
+@python("near.loaded") fn near() -> List<String>
+@step @python("far.loaded") fn far() -> List<String>
+fn main() = println("${far()} ${near()}")
+"""
+    create(tmp_path, main, near=module, far=module)
+    done = python(tmp_path)
+    assert (done.stdout, done.stderr) == ("[far] [near]\n", "")
+
+
+@pytest.mark.parametrize(
+    ("mailer", "message"),
+    [
+        ("import no_such_package", "there is no Python package `no_such_package`"),
+        pytest.param("def send(:", "cannot import `mailer`: SyntaxError", marks=pytest.mark.slow),
+        pytest.param("raise SystemExit(0)", "`mailer`: SystemExit: 0", marks=pytest.mark.slow),
+        pytest.param("import os; os._exit(0)", "the import crashed", marks=pytest.mark.slow),
+    ],
+)
+def test_faulty_import_of_a_worker_prevents_main(tmp_path: Path, mailer: str, message: str) -> None:
+    create(tmp_path, SEND + 'fn main() = println("started")', mailer=mailer)
+    done = python(tmp_path)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert message in done.stderr and "meshrt" not in done.stderr
+
+
+@pytest.mark.slow
+def test_import_check_has_a_deadline(tmp_path: Path) -> None:
+    create(tmp_path, SEND + MAIN, mailer="import signal\nsignal.pause()")
+    code = (
+        "import runpy, meshrt.python.workers.imports as m\n"
+        "m._IMPORT_TIMEOUT = 0.1\nrunpy.run_module('meshc', run_name='__main__')"
+    )
+    assert "did not finish within 0.1 seconds" in python(tmp_path, "-c", code, "run", ".").stderr
+
+
+def test_step_sees_the_state_of_a_module_that_both_sides_import(tmp_path: Path) -> None:
+    main = '@python("boot.start.configure") fn configure()\nlet ready = configure()\n'
+    boot = {"boot/start": "from .base import *", "boot/base": "from settings import configure"}
+    create(tmp_path, main + SEND + MAIN, **boot)
+    done = python(tmp_path)
+    assert done.stdout == "1 1\n"
+    assert done.stderr.count("the node calls `boot.start`, and both use `settings`") == 1
+
+
+def test_call_that_the_compiler_cannot_see_keeps_a_package_in_the_node(tmp_path: Path) -> None:
+    main = """
+@python("settings.configure") fn configure()
+service Runner do
+  fn init() = 0
+  call Run(action :: Fun() -> ()) :: () do |n|
+    (n, action())
+  end
+end
+@step fn boot() -> () = Runner.run(Runner.start(), configure)
+let ready = boot()
+"""
+    create(tmp_path, main + SEND + MAIN)
+    done = python(tmp_path)
+    assert done.stdout == "1 1\n"
+    assert done.stderr.count("steps run `mailer` in the node") == 1
+
+
+@pytest.mark.parametrize(
+    ("option", "workers"),
+    [(", :thread", "auto"), ("", "never"), pytest.param("", "auto", marks=pytest.mark.slow)],
+)
+def test_setup_runs_once_before_the_imports(tmp_path: Path, option: str, workers: str) -> None:
+    mailer = f"import settings\nassert settings.count\n{MAILER}"
+    main = SEND.replace('")', f'"{option})') + MAIN
+    create(tmp_path, main, "settings.configure", mailer=mailer)
+    done = python(tmp_path, MESH_WORKERS=workers)
+    assert (done.stdout, done.stderr) == ("1 1\n", "")
+
+
+@pytest.mark.slow
+def test_setup_runs_in_builds_tests_and_hosts(tmp_path: Path) -> None:
+    flow = "@workflow pub fn deliver() -> Int = mail()\n"
+    create(tmp_path, f"from Mail import mail\n{MAIN}{flow}", "settings.configure")
+    (tmp_path / "mail.mpl").write_text(SEND)
+    test = 'import Mail\ntest("mail") do\nassert_eq(Mail.mail() + Mail.mail(), 2)\nend'
+    (tmp_path / "mail.test.mpl").write_text(test)
+    assert python(tmp_path, "-m", "meshc", "test").returncode == 0
+    python(tmp_path, "-m", "meshc", "build", ".", "-o", "built")
+    assert python(tmp_path, "built").stdout == "1 1\n"
+    (tmp_path / "mail.mpl").write_text(SEND.replace('")', '", :thread)'))
+    host = (
+        "import meshc.importer as m; m.install('.')\nimport post; print(post.deliver())"
+    )
+    done = python(tmp_path, "-c", host, MESH_STORE="sqlite:store.db")
+    assert done.stdout == "1\n", done.stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("setup", "message"),
+    [("settings.typo", "`settings` has no `typo`"), ("settings.count", "it is not a function")],
+)
+def test_invalid_setup_prevents_main(tmp_path: Path, setup: str, message: str) -> None:
+    create(tmp_path, SEND + 'fn main() = println("started")', setup)
+    done = python(tmp_path)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert f"`[python] setup` of mesh.toml, failed: {message}" in done.stderr
