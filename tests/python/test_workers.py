@@ -13,7 +13,10 @@ from time import monotonic, sleep
 
 import pytest
 
+from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.python.workers.calls import uses_workers
 from meshrt.system.os_processes import read_text
+from meshrt.system.run_mode import RUN_MODE
 from tests.support import forking
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the tests read /proc")
@@ -240,3 +243,38 @@ def test_running_worker_follows_the_environment_of_its_node(project: Project) ->
         """,
     )
     assert lines == [str(project.root), "yes/"]
+
+
+@pytest.mark.slow
+def test_retry_waits_until_the_overdue_call_is_gone(project: Project) -> None:
+    lines = project.run(
+        'start("plain", "neighbour")\nshow(Workflow.start("a", retried))',
+        """
+        @step(retries: 1, timeout: 500) fn twice() -> String = text(python("overlap"))
+        @workflow fn retried() -> String = twice()
+        """,
+    )
+    assert lines == ["False"] and project.notes().count("neighbour") == 1
+
+
+@pytest.mark.parametrize(
+    ("flag", "mode", "expected"),
+    [
+        ("", "auto", True),
+        ("", "never", False),
+        ("test", "auto", False),
+        ("test", "always", True),
+        ("host", "auto", False),
+        ("debugger", "auto", False),
+        ("simulation", "always", False),
+    ],
+)
+def test_only_a_standalone_program_uses_workers_by_default(
+    monkeypatch: pytest.MonkeyPatch, flag: str, mode: str, expected: bool
+) -> None:
+    monkeypatch.setenv("MESH_WORKERS", mode)
+    monkeypatch.setattr(TEST_MODE, "is_active", flag == "test")
+    monkeypatch.setattr(RUN_MODE, "is_standalone", flag != "host")
+    monkeypatch.setattr(RUN_MODE, "is_debugged", flag == "debugger")
+    monkeypatch.setattr(RUN_MODE, "is_simulated", flag == "simulation")
+    assert uses_workers() == expected

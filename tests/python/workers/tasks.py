@@ -143,3 +143,17 @@ def kill_fork_server():
         os.kill(os.getppid(), signal.SIGKILL)
         os._exit(1)
     return "survived"
+
+
+def neighbour():
+    wait_for("overlap")
+    # This keeps the worker alive beyond the timeout and the backoff of the other step.
+    time.sleep(2)
+    return ""
+
+
+def overlap():
+    if count("overlap") == 1:
+        Path("first").write_text(pid())
+        time.sleep(600)
+    return str(Path("/proc", Path("first").read_text()).exists())
