@@ -114,15 +114,6 @@ def _duration(name: str, help: str, *labels: str) -> Metric:
 PROCESSES = _gauge("mesh_processes", "Live processes.", "definition")
 MAILBOX_MESSAGES = _gauge("mesh_mailbox_messages", "Unread messages.", "definition")
 MAILBOX_LONGEST = _gauge("mesh_mailbox_longest", "Length of the longest mailbox.", "definition")
-PYTHON_WORKERS = _gauge("mesh_python_workers", "Python workers.", "kind")
-PYTHON_WORKER_MEMORY = _gauge(
-    "mesh_python_worker_memory_bytes", "Resident memory of Python workers.", "kind"
-)
-PYTHON_WORKER_EXITS = _counter(
-    "mesh_python_worker_exits_total", "Python workers that have exited.", "reason"
-)
-PYTHON_CALLS_RUNNING = _gauge("mesh_python_calls_running", "Calls in Python workers.", "kind")
-PYTHON_CALLS_WAITING = _gauge("mesh_python_calls_waiting", "Calls that wait for a worker.", "kind")
 SPAWNED = _counter("mesh_spawned_total", "Processes spawned.")
 CRASHES = _counter("mesh_crashes_total", "Panics that were not caught.", "definition")
 RESTARTS = _counter("mesh_restarts_total", "Children restarted by a supervisor.", "definition")
@@ -244,6 +235,15 @@ WORKFLOW_STEP_DURATION = _declare(
 WORKFLOW_MISMATCHES = _counter(
     "mesh_workflow_mismatches_total", "Times that this node could not replay a run.", "workflow"
 )
+PYTHON_WORKERS = _gauge("mesh_python_workers", "Python workers.", "kind")
+PYTHON_WORKER_MEMORY = _gauge(
+    "mesh_python_worker_memory_bytes", "Resident memory of Python workers.", "kind"
+)
+PYTHON_WORKER_EXITS = _counter(
+    "mesh_python_worker_exits_total", "Python workers that have exited.", "reason"
+)
+PYTHON_CALLS_RUNNING = _gauge("mesh_python_calls_running", "Calls in Python workers.", "kind")
+PYTHON_CALLS_WAITING = _gauge("mesh_python_calls_waiting", "Calls that wait for a worker.", "kind")
 ENTITY_BACKLOG = _gauge(
     "mesh_entity_backlog_messages", "Stored casts and due timers that are not handled.", "entity"
 )

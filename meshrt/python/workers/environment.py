@@ -23,7 +23,7 @@ class Environment:
         old = self._variables
         if directory == self.directory and new == old:
             return None
-        variables = {name: new.get(name) for name, _ in old.items() ^ new.items()}
+        variables = {name: new.get(name) for name in old | new if old.get(name) != new.get(name)}
         changes = "" if directory == self.directory else directory, variables
         self.directory = directory
         self._variables = new
