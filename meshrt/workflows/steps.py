@@ -91,9 +91,7 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         return (yield from result) if result.__class__ is GeneratorType else result
     finally:
         if enclosing is None:
-            context.workers.is_over = True
-            if context.workers.on_finish is not None:
-                context.workers.on_finish(context.workers)
+            context.workers.finish()
         if outer is None:
             RUNNING_STEPS.pop(me, None)
         else:

@@ -24,7 +24,6 @@ class WorkerUse:
         is_alone: Whether the attempt needs a worker to itself.
         timeout: The step's timeout.
         process: The process of the attempt, or None if no workflow has called the step.
-        is_finished: Whether the step has returned. One of its jobs may still make calls.
         is_lost: Whether the exit or the obstruction of its worker has stopped the attempt.
         is_obstructed: Whether its worker is unresponsive, possibly because of another attempt.
         is_over: Whether the step has returned. Its jobs may still run.
@@ -35,7 +34,6 @@ class WorkerUse:
         self.is_alone = False
         self.timeout = inf
         self.process: Process | None = None
-        self.is_finished = False
         self.is_lost = False
         self.is_obstructed = False
         self.is_over = False
@@ -74,7 +72,7 @@ class WorkerUse:
 
     def finish(self) -> None:
         """Record that the outermost step is over."""
-        self.is_finished = True
+        self.is_over = True
         if self.on_finish is not None:
             self.on_finish(self)
 
