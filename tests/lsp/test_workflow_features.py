@@ -70,6 +70,12 @@ def test_hover_describes_workflows_and_steps(shared: Editor, word: str, expected
     assert expected in hover_text(shared.request_at("Hover", "text_document_hover", cursor))
 
 
+def test_python_options_have_completion_and_hover(shared: Editor) -> None:
+    assert labels(shared, '@python("f(a, b)", :asyncio, :wo¦\n') == ["worker"]
+    cursor = shared.open('@python("os.getpid", :pro¦cess) fn f() -> Int\n')
+    assert "of its own" in hover_text(shared.request_at("Hover", "text_document_hover", cursor))
+
+
 START = "Workflow.start(id: String, workflow: checkout, order: String, cents: Int) -> Run<String>"
 
 

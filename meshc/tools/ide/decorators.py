@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import CODE
@@ -11,6 +12,8 @@ from meshc.types.durable.options import OPTIONS
 from meshc.types.typed import DurableFunction, OptionValue, TypedModule
 
 _OPEN, _CLOSE, _COLON, _NL = CODE["("], CODE[")"], CODE[":"], CODE["NL"]
+_BEFORE_PYTHON_OPTION = re.compile(r'@python\(\s*"(?:[^"\\]|\\.)*"(?:(\s*,\s*:)\w*)+')
+_WORD = re.compile(r"\w*")
 
 
 def durable_function(module: TypedModule, name: str, arity: int) -> DurableFunction | None:
@@ -62,3 +65,10 @@ def describe_option(kind: str, name: str) -> tuple[str, str]:
     """Return an example of an option in Mesh source, and its documentation."""
     option = OPTIONS[kind][name]
     return f"@{kind}({name}: {option.example})", option.doc
+
+
+def python_option_at(text: str, offset: int) -> tree.Span | None:
+    """Return the span of the name of the `@python` option at `offset`, which may be incomplete."""
+    before = _BEFORE_PYTHON_OPTION.fullmatch(text, text.rfind("@python", 0, offset), offset)
+    name = before and _WORD.match(text, before.end(1))
+    return tree.Span(*name.span()) if name else None

@@ -16,7 +16,7 @@ from meshc.syntax.builder.decorators import DECORATORS
 from meshc.syntax.soft_keywords import TEST_WORDS, is_test_file
 from meshc.syntax.token_kinds import CODE, KEYWORDS, kind_set
 from meshc.syntax.walk import children
-from meshc.tools.ide.decorators import describe_option, options_at
+from meshc.tools.ide.decorators import describe_option, options_at, python_option_at
 from meshc.tools.ide.entity_views import entity_at, indexed_before
 from meshc.tools.ide.members import Member, members_of_module, members_of_value
 from meshc.tools.ide.symbol_info import Signature, header_of, library_signature, signatures
@@ -27,6 +27,7 @@ from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
 from meshc.types.durable.options import OPTIONS
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
+from meshc.types.foreign.declarations import FUNCTION_OPTIONS
 from meshc.types.terms.print import show
 from meshrt.library.functions import LIBRARY
 from meshrt.library.types import LIBRARY_TYPES
@@ -95,6 +96,11 @@ def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]
         return
     if line.strip() == "@":
         yield from (_item(word, _KEYWORD, 0) for word in DECORATORS)
+        return
+    if python_option_at(view.text, start) is not None:
+        yield from (
+            _item(name, _FIELD, 0, f":{name}", doc) for name, doc in FUNCTION_OPTIONS.items()
+        )
         return
     if (decorator := options_at(words, start)) is not None:
         yield from _options(*decorator)

@@ -6,13 +6,14 @@ from typing import Any
 
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.tools.ide.decorators import describe_option
+from meshc.tools.ide.decorators import describe_option, python_option_at
 from meshc.tools.ide.entity_views import entity_at, view_lines
 from meshc.tools.ide.supervision import render_tree
 from meshc.tools.ide.symbol_info import describe
 from meshc.tools.lsp.markup import code_block, safe_markdown
 from meshc.tools.lsp.projects import View
 from meshc.types.durable.options import OPTIONS
+from meshc.types.foreign.declarations import FUNCTION_OPTIONS
 
 
 def hover(view: View, offset: int) -> dict[str, Any] | None:
@@ -37,7 +38,10 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
 
 
 def _option_hover(view: View, offset: int) -> dict[str, Any] | None:
-    """Return the documentation of the option of `@workflow` or `@step` at `offset`."""
+    """Return the documentation of the option of a decorator at `offset`."""
+    word = python_option_at(view.text, offset)
+    if word is not None and (doc := FUNCTION_OPTIONS.get(view.text[word.start : word.end])):
+        return _hover(view, word, doc)
     for item in view.analysis.module.tree.items:
         if isinstance(item, tree.FunctionDef) and item.durable is not None:
             for option in item.durable.options:
