@@ -43,11 +43,14 @@ def python(root: Path, *arguments: str, **variables: str) -> subprocess.Complete
 @pytest.mark.slow
 def test_module_is_imported_only_where_it_is_called(tmp_path: Path) -> None:
     module = """
-import sys, trio, typing
+import dataclasses, sys, trio, typing
 if typing.TYPE_CHECKING:
     import settings
 class Thing: ...
-def loaded():
+@dataclasses.dataclass
+class Size:
+    n: int
+def loaded(*_):
     return [name for name in ("near", "far") if name in sys.modules]
 """
     main = """
@@ -63,8 +66,11 @@ impl Named for Thing do
   fn name(self) -> String = "thing"
 end
 @python("near.loaded") fn near() -> List<String>
-@step @python("far.loaded") fn far() -> List<String>
-fn main() = println("${far()} ${near()}")
+@python("far.Size") struct Size do
+  n :: Int
+end
+@step @python("far.loaded") fn far(size :: Size) -> List<String>
+fn main() = println("${far(Size { n: 1 })} ${near()}")
 """
     create(tmp_path, main, near=module, far=module)
     done = python(tmp_path)
@@ -104,6 +110,20 @@ def test_step_sees_the_state_of_a_module_that_both_sides_import(tmp_path: Path) 
     done = python(tmp_path)
     assert done.stdout == "1 1\n"
     assert done.stderr.count("the node calls `boot.start`, and both use `settings`") == 1
+
+
+@pytest.mark.parametrize(
+    "change",
+    ["library.key = 7", pytest.param("library.__setattr__('key', 7)", marks=pytest.mark.slow)],
+)
+def test_step_sees_the_state_of_a_library_that_the_node_changes(
+    tmp_path: Path, change: str
+) -> None:
+    main = '@python("settings.configure") fn configure()\nlet ready = configure()\n'
+    settings = f"import h11 as library\ndef configure():\n    {change}"
+    mailer = "import h11\ndef send():\n    return h11.key"
+    create(tmp_path, main + SEND + MAIN, settings=settings, mailer=mailer)
+    assert python(tmp_path).stdout == "7 7\n"
 
 
 def test_call_that_the_compiler_cannot_see_keeps_a_package_in_the_node(tmp_path: Path) -> None:
@@ -147,9 +167,7 @@ def test_setup_runs_in_builds_tests_and_hosts(tmp_path: Path) -> None:
     python(tmp_path, "-m", "meshc", "build", ".", "-o", "built")
     assert python(tmp_path, "built").stdout == "1 1\n"
     (tmp_path / "mail.mpl").write_text(SEND.replace('")', '", :thread)'))
-    host = (
-        "import meshc.importer as m; m.install('.')\nimport post; print(post.deliver())"
-    )
+    host = "import meshc.importer as m; m.install('.', 'post')\nimport post; print(post.deliver())"
     done = python(tmp_path, "-c", host, MESH_STORE="sqlite:store.db")
     assert done.stdout == "1\n", done.stderr
 

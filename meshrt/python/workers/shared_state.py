@@ -39,15 +39,17 @@ def stays_in_node(names: tuple[str, ...]) -> bool:
     return False
 
 
-def _shared_package(first: str, second: str) -> str:
-    """Return a package that both names use, or "". A library counts only if a name is in it."""
-    named = {name.partition(".")[0] for name in (first, second)}
+def _shared_package(of_step: str, of_node: str) -> str:
+    """Return a package whose state two dotted names may share, or ""."""
+    named = {name.partition(".")[0] for name in (of_step, of_node)}
     if not named.isdisjoint(sys.stdlib_module_names):
         return ""
-    from meshrt.python.workers.import_graph import own_locations, reached_packages
+    from meshrt.python.workers.import_graph import own_locations, packages_of
 
-    common = reached_packages(first) & reached_packages(second)
-    return min(common & named or filter(own_locations, common), default="")
+    node = packages_of(of_node)
+    common = packages_of(of_step).imported & node.imported
+    # Most files import the same few libraries, so that alone is no sign of shared state.
+    return min(common & (named | node.changed) or filter(own_locations, common), default="")
 
 
 def _warn(name: str, other: str, shared: str) -> None:
