@@ -53,7 +53,7 @@ RESTARTED = """\
   end
 end
 
-@python("os._exit") fn crash(status :: Int)
+@python("os._exit", :here) fn crash(status :: Int)
 
 @workflow fn job() do
   crash_once()
