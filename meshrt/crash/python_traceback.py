@@ -15,6 +15,9 @@ from meshrt.values.panic import Panic
 MAX_BYTES: Final = 6000
 """The size of a traceback, which must fit into a request beside the largest result of a step."""
 
+UNRELATED: Final = "The attempt handled this exception, which may not be the cause of its error:"
+"""The heading of a traceback that the error of a step does not quote."""
+
 # The characters of one message or frame.
 _MAX_PART: Final = 1000
 _CUT: Final = "… (the start is omitted)\n"
@@ -85,5 +88,6 @@ def _is_internal(file: str) -> bool:
 
 def positions_only(traceback: str) -> str:
     """Return the positions of a traceback, without the messages and source lines."""
-    pattern = r'(?m)^[ |+]*(?:File ".*", line \d+.*|[\w ]*Traceback \(most.*:|… \(.* omitted\))$'
+    marks = rf"[\w ]*Traceback \(most.*:|… \(.* omitted\)|{UNRELATED}"
+    pattern = rf'(?m)^[ |+]*+(?:File ".*", line \d+.*|{marks})$'
     return "\n".join(re.findall(pattern, traceback))

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from typing import Final
 
+from meshrt.crash.python_traceback import UNRELATED
+
 _MAX_COUNT: Final = 32
 _MAX_TEXT: Final = 500
-_UNRELATED: Final = "The attempt handled this exception, which may not be the cause of its error:"
 
 
 class StepTracebacks:
@@ -31,4 +32,4 @@ class StepTracebacks:
         """Return the traceback whose text `error` quotes, or the last one with a caveat, or ""."""
         if quoted := [text for text in self._by_text if text in error]:
             return self._by_text[max(quoted, key=len)]
-        return f"{_UNRELATED}\n{[*self._by_text.values()][-1]}" if self._by_text else ""
+        return f"{UNRELATED}\n{[*self._by_text.values()][-1]}" if self._by_text else ""

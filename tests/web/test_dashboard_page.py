@@ -368,7 +368,12 @@ def test_page_shows_errors_routes_leases_and_clients(
 
 
 WORKFLOWS = f"""\
-@step(retries: 0) fn parse(text :: String) -> Int = panic(text)
+@python("marked.fail") fn fail(text :: String) -> Int ! String
+
+@step(retries: 0) fn parse(text :: String) -> Int do
+  let _ = fail(text)
+  panic(text)
+end
 
 @workflow fn child(text :: String) = parse(text)
 
@@ -392,6 +397,7 @@ end
 def test_page_lists_runs_and_draws_their_timelines(browser: Browser, tmp_path: Path) -> None:
     path = tmp_path / "main.mpl"
     path.write_text(WORKFLOWS)
+    (tmp_path / "marked.py").write_text("def fail(file): exec(compile('1 / 0', file, 'exec'))")
     with reserved_ports(1) as ports, killing_programs():
         name = f"a@127.0.0.1:{ports[0]}"
         Program(path, name, MESH_STORE=f"sqlite:{tmp_path}/store.db").expect("ready")
@@ -402,6 +408,7 @@ def test_page_lists_runs_and_draws_their_timelines(browser: Browser, tmp_path: P
             click(page, "tbody .pid", MARKUP)
             wait_for_text(page, ".failure", f"failed after 1 attempt: {MARKUP}")
             wait_for_text(page, ".operation.blocked:has(rect)", "step parse")
+            wait_for_text(page, ".traceback[open] pre", f'File "{MARKUP}", line 1')
             assert page.value("document.querySelectorAll('main img').length") == 0
 
             click(page, "dd a", "parent first")

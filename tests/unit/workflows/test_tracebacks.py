@@ -12,7 +12,7 @@ import pytest
 
 from meshc.cli.output.reports import as_text
 from meshc.cli.workflows import inspection
-from meshrt.crash.python_traceback import MAX_BYTES, python_traceback
+from meshrt.crash.python_traceback import MAX_BYTES, positions_only, python_traceback
 from meshrt.crash.report import WorkerPanic, export_panic
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process, current
@@ -126,7 +126,7 @@ def test_handled_exception_is_not_presented_as_the_cause(program: Program) -> No
     lookup = partial(charge_or_err, "no cache")
     run = program.run(program.step("find", lookup), program.step("pay", lambda: lookup() + panic()))
     assert run.entries[0].traceback == ""
-    assert "may not be the cause" in run.record.traceback.splitlines()[0]
+    assert "may not be the cause" in positions_only(run.record.traceback)
 
 
 def test_body_sees_no_traceback(program: Program) -> None:
