@@ -71,8 +71,13 @@ def deferred_package(dotted: str) -> Callable[[], Any]:
     @cache
     def read() -> Any:
         CALLED_NAMES.add(dotted)
+        if RUN_MODE.is_simulated and dotted.partition(".")[0] not in sys.stdlib_module_names:
+            # A machine starts without `__mesh_imports__`.
+            run_setup()
         return _resolve(importer, dotted)
 
+    # `meshrt.sim.code.linking` resolves the name again for another build.
+    vars(read)["mesh_python_name"] = dotted
     # An import in the middle of a simulation would use its clock and its random numbers.
     if RUN_MODE.is_simulated and not setup_name():
         read()

@@ -167,6 +167,10 @@ def test_setup_runs_in_builds_tests_and_hosts(tmp_path: Path) -> None:
     python(tmp_path, "-m", "meshc", "build", ".", "-o", "built")
     assert python(tmp_path, "built").stdout == "1 1\n"
     (tmp_path / "mail.mpl").write_text(SEND.replace('")', '", :thread)'))
+    test = 'import Mail\ntest("mail") do\nSim.run(1, fn -> assert(Mail.mail() > 0) end)\nend'
+    (tmp_path / "mail.test.mpl").write_text(test)
+    simulated = python(tmp_path, "-m", "meshc", "test")
+    assert simulated.returncode == 0, simulated.stdout
     host = "import meshc.importer as m; print(m.install('.').deliver.start('a').result(60_000))"
     done = python(tmp_path, "-c", host, MESH_STORE="sqlite:store.db")
     assert done.stdout == "1\n", done.stderr

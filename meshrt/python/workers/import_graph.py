@@ -47,7 +47,7 @@ def packages_of(dotted: str) -> Uses:
             uses = _read_module(name)
             names.imported.add(name)
             names.changed.update(uses.changed)
-            stack += [name.rpartition(".")[0], *uses.imported]
+            stack += [name.rpartition(".")[0], *sorted(uses.imported)]
     return Uses(*({name.partition(".")[0] for name in part} - _EXEMPT for part in names))
 
 

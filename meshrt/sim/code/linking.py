@@ -18,6 +18,7 @@ import pickle
 from collections.abc import Callable, Generator, Iterator
 from functools import cache, partial
 from importlib import import_module
+from pkgutil import resolve_name
 from types import CellType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any, Final, NamedTuple, NoReturn
 
@@ -208,6 +209,13 @@ class _Linker:
         if type(value).__module__ == "meshrt.python.thread":
             # An `@python` declaration keeps the state of its calls in a global.
             return import_module("meshrt.python.thread").CallSite(value.pins)
+        if type(value).__module__ == "meshrt.python.workers.calls":
+            functions = value.function, value.target.call, value.target.convert
+            site = import_module("meshrt.python.workers.calls").WorkerSite
+            return site(self._namespaces[module], *functions, value.option)
+        if dotted := getattr(value, "mesh_python_name", None):
+            self._python_module(dotted.partition(".")[0])
+            return partial(resolve_name, dotted)
         is_function = isinstance(value, FunctionType) and "__mesh__" in value.__globals__
         # The source's code contains the declared default of a field, so it also evaluates it.
         if is_function and (self._is_test_module(module) or self._is_default(value)):
