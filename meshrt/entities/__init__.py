@@ -11,6 +11,7 @@
     runtime        starts and stops the program's driver
     driver         runs the rules on Trio and the scheduler
     lease_driver   runs the bodies of leases
+    member_jobs    runs the jobs that outlast stalls and outages
     writer         the sequence of store operations
     admission      the steps that a member passes before it hosts its types
     database       `Entity.database()`, the read-only pool for queries

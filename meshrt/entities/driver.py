@@ -594,6 +594,8 @@ class Driver:
             return
         self.is_stopped = True
         self._scope.cancel()
+        if not self.writer.has_left:
+            self.host.announce_stop()
         self._flush()
         self.writer.discard(_STOPPED)
         self.host.fail_calls(protocol.UNAVAILABLE, _STOPPED)

@@ -78,6 +78,10 @@ class _Watchdog:
         is_stopping = driver.is_draining and not is_spared
         return is_confirmed and not (is_stopping or driver.host.store_conflict)
 
+    def is_certain(self, member: int, *, is_spared: bool) -> bool:
+        """Return whether a job may start for `member`."""
+        return member == self.driver.membership.me.id and self._may_run(is_spared=is_spared)
+
     def _grant(self) -> None:
         host = self.driver.host
         if host.store_conflict:
@@ -103,7 +107,7 @@ class _Watchdog:
 
         `name` is the name of the lease, and `title` describes the lease or the work in the log.
         """
-        if member != self.driver.host.membership.me.id or not self._may_run(is_spared=is_spared):
+        if not self.is_certain(member, is_spared=is_spared):
             return None
         body = job.start(me, *call)
         self.bodies[body] = name
@@ -216,6 +220,11 @@ def hold(
 
 def _report_release(instrument: EntityInstrument, name: str, token: int, body: Process) -> None:
     instrument.lease_released(name, token, body.exit_reason is LOST)
+
+
+def is_certain(member: int) -> bool:
+    """Return whether this program has the id `member`, and has committed within its lease."""
+    return _current_watchdog().is_certain(member, is_spared=True)
 
 
 def start_while_member(

@@ -13,6 +13,7 @@
     steps        the process of a running step, and the fakes of tests
     step_context the run and the idempotency key of a running step
     step_tracebacks  the Python tracebacks of a running step
+    live_steps   the attempts that execute on this node, also after their processes have exited
     executor     the process that runs the attempts of one run
     dispatcher   the choice of the runs that this node executes
     records      the entity types that store runs

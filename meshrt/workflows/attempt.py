@@ -12,7 +12,7 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.interface.leases import LOST, start_while_member
+from meshrt.entities.interface.leases import LOSSES, LOST, start_until_evicted, start_while_member
 from meshrt.entities.interface.runtime import Call, CallFields, Driver, EntityCallFailed
 from meshrt.node.wire import statuses
 from meshrt.observe.runtime_metrics import (
@@ -23,7 +23,7 @@ from meshrt.observe.runtime_metrics import (
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
-from meshrt.process.core.quiescence import await_quiescence
+from meshrt.process.core.quiescence import await_quiescence, is_quiescent
 from meshrt.process.core.reason import KILLED, Reason
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
@@ -39,6 +39,7 @@ from meshrt.values.structs.workflows import Run
 from meshrt.workflows import client, logs, outcomes, queries
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS, Launch
+from meshrt.workflows.live_steps import LiveStep, postponement
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules import commands, journal
 from meshrt.workflows.rules.commands import (
@@ -54,6 +55,7 @@ from meshrt.workflows.rules.journal import MAX_VALUE, Entry, Operation, Outcome
 from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
 from meshrt.workflows.rules.record import (
     FINISHED,
+    ISOLATED,
     SETTLED,
     Address,
     Parent,
@@ -61,8 +63,8 @@ from meshrt.workflows.rules.record import (
     short_name,
     signal_name,
 )
-from meshrt.workflows.rules.requests import AwaitCancellation, ReadResult, ReadStatus
-from meshrt.workflows.rules.slots import Slot
+from meshrt.workflows.rules.requests import AwaitCancellation, Excuse, ReadResult, ReadStatus
+from meshrt.workflows.rules.slots import Slot, lane_of
 from meshrt.workflows.step_context import StepContext
 from meshrt.workflows.steps import run_attempt
 
@@ -78,6 +80,9 @@ _MAX_ERROR: Final = 2000
 
 # The seconds for which a stopped step keeps its permit while one of its threads still runs.
 _THREAD_GRACE: Final = 60.0
+
+# The seconds after which the work of a stopped step is reported as impossible to stop.
+_STOP_TIME: Final = 1.0
 
 _INTERRUPTED: Final = Reason("killed", "cancelled")
 
@@ -136,11 +141,13 @@ class Attempt:
         self._reached = self._failures = self._earlier_attempts = 0
         self._error = self._traceback = ""
         self._has_old_keys = False
+        self._was_interrupted = False
         self._adopt(assignment)
 
     def _adopt(self, assignment: Assignment) -> None:
         self.record = assignment.record
         self._slot = assignment.slot
+        self._live: LiveStep | None = None
         self._position = self.record.position
         self.is_over = self._has_begun = self._is_spinning = False
         for instrument in INSTRUMENTS:
@@ -184,6 +191,10 @@ class Attempt:
         if entries:
             self._slot.clear_suspicion()
         if reply.verdict in (SUSPENDED, STOPPED):
+            if (live := self._blame()) is not None and not live.is_suspect:
+                # The record's owner cannot distinguish this node's absence from a crash.
+                excuse = Excuse(record.member, live.cause)
+                yield from client.deliver(me, self._driver, self._address, excuse)
             self.close()
             if reply.verdict == STOPPED:
                 raise Stopped
@@ -192,6 +203,16 @@ class Attempt:
                 raise Stopped
             self._adopt(assignment)
         return reply.verdict
+
+    def _blame(self) -> LiveStep | None:
+        """Judge and return the last step, if the member was lost after its start."""
+        live = self._live
+        loss = LOSSES.get(self.record.member)
+        if live is None or loss is None or loss.at < live.started_at:
+            return None
+        live.cause = f"its node {self.record.node}".rstrip() + f" {loss.cause}"
+        live.is_suspect = live.may_have_caused(loss)
+        return live
 
     def _discard_progress(self) -> None:
         self._entries = []
@@ -239,8 +260,12 @@ class Attempt:
         retries = self._earlier_attempts
         error = self._error if retries else ""
         reached = self._reached or self.now
+        # A cancellation takes the place of an attempt, unless it has interrupted one.
+        is_counted = outcome != journal.CANCELLED or not retries or self._was_interrupted
+        self._was_interrupted = False
+        attempts = retries + is_counted
         return self._append(
-            Entry(operation, outcome, data, reached, self.now, retries + 1, error, self._traceback)
+            Entry(operation, outcome, data, reached, self.now, attempts, error, self._traceback)
         )
 
     def _make_room(self, me: Process, size: int) -> Generator[Any, Any, None]:
@@ -269,13 +294,19 @@ class Attempt:
         verdict: Verdict = SUSPENDED
         while verdict == SUSPENDED:
             command.must_yield = self._must_yield
-            verdict = yield from self._advance(me, command)
+            verdict = yield from self._advance(me, (step and self._postponement()) or command)
         self._has_begun = True
         self._is_spinning = False
         if verdict == PROCEED and self.record.member != self._driver.membership.me.id:
             # The member was evicted, so another attempt may begin at any time.
             yield from self.release(me)
         return verdict == PROCEED
+
+    def _postponement(self) -> commands.Postpone | None:
+        record = self.record
+        position = self._position + len(self._entries)
+        is_isolated = position == record.position and lane_of(record.crashes) == ISOLATED
+        return postponement((record.uid, position), is_isolated=is_isolated)
 
     def _retry(self, me: Process, error: str) -> Generator[Any, Any, Verdict]:
         backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
@@ -325,9 +356,11 @@ class Attempt:
         context.workers.is_alone = record.isolated_position == self._position
         title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments
-        launch: Launch = partial(
-            start_while_member, me, record.member, title, *call, is_spared=step.delays_shutdown
-        )
+        launch: Launch = partial(start_until_evicted, me, record.member, *call)
+        if step.failover is not None:
+            launch = partial(
+                start_while_member, me, record.member, title, *call, is_spared=step.delays_shutdown
+            )
         for instrument in INSTRUMENTS:
             launch = partial(instrument.step_started, me, step, number, launch)
         started_at = monotonic()
@@ -337,6 +370,9 @@ class Attempt:
         assert process is not None
         logs.label(process, self._address, step.name)
         self.step_process = process
+        live = LiveStep((record.uid, self._position), step, context, process)
+        if step.failover is None:
+            self._live = live
         if step.interruptible:
             watcher = spawn(self._interrupt_on_cancel, process)
             process.at_exit(lambda _process: watcher.interrupt(KILLED))
@@ -360,25 +396,41 @@ class Attempt:
             has_result = outcome._0.__class__ is Ok
             for instrument in INSTRUMENTS:
                 if has_result and not instrument.keeps_result(step, context, arguments):
-                    yield from self.release(me)
+                    yield from self.release(me, "its result was lost")
             return outcome._0
         reason = process.exit_reason
         assert reason is not None
-        if step.concurrency and reason is not SHUTDOWN_TIMEOUT:
-            yield from await_quiescence(me, process, _THREAD_GRACE)
-        if step.is_repeatable and reason is LOST:
-            line = (
-                f"{title} was stopped and will run again, because this node could not commit to "
-                "the store within its lease (MESH_LEASE_MS)"
-            )
-            logs.write_failure("warning", "steps that lost their lease", self._address, line)
+        live.cause = _storable(reason.text)
+        if reason is LOST and step.is_repeatable:
+            if self._blame() is None:
+                live.cause = "its node could not commit within its lease (MESH_LEASE_MS)"
+            line = f"{title} was stopped and will run again, because {live.cause}"
+            logs.write_failure("warning", "steps that lost their node", self._address, line)
+        if reason is not SHUTDOWN_TIMEOUT:
+            yield from self._await_threads(me, step, process, live)
         if step.is_repeatable and (reason is LOST or reason is SHUTDOWN_TIMEOUT):
-            yield from self.release(me, reason.text)
+            yield from self._advance(me, commands.Release(live.cause, is_crash=live.is_suspect))
         if reason is _INTERRUPTED:
+            self._was_interrupted = True
             return None
         if step.is_repeatable and context.workers.is_lost and not context.workers.is_alone:
             yield from self._advance(me, commands.Release(_storable(reason.text), isolates=True))
         return outcome if step.failover is None else Err(step.failover.explain(reason))
+
+    def _await_threads(
+        self, me: Process, step: Step, process: Process, live: LiveStep
+    ) -> Generator[Any, Any, None]:
+        """Keep the permit of a stopped step for a while, if its work continues."""
+        yield from await_quiescence(me, process, _STOP_TIME)
+        if is_quiescent(process):
+            return
+        line = f"{logs.title(self._address, step.name)}: {live.status}"
+        logs.write_failure("warning", "steps that cannot be stopped", self._address, line)
+        if step.concurrency:
+            yield from self.note(me, live.status)
+            # An evicted member cannot keep a permit.
+            if self.record.member == self._driver.membership.me.id:
+                yield from await_quiescence(me, process, _THREAD_GRACE)
 
     def _report_step(
         self, me: Process, step: Step, seconds: float, outcome: str, error: str

@@ -5,8 +5,8 @@ store, where the dispatcher finds it through the index of runs:
 
 * It reads a page of a lane when there is room, and only if it knows that the lane has runs. It
   learns that from its own commits, and from a *survey* when it has acquired shards.
-* A survey also finds the runs whose executors were evicted. Such a step has been killed one lease
-  time after its last commit, like the body of a lease, and the run then gets a new attempt.
+* A survey also finds the runs whose executors were evicted. Such a run gets a new attempt when its
+  step has been killed (`meshrt.entities.rules.standing`).
 * In a cluster, it looks for the runs that other builds cannot replay once a second.
 
 The cost of all this is independent of the number of runs that wait for anything else.
@@ -240,6 +240,8 @@ class Dispatcher:
             if lane.type in WORKFLOWS:
                 self._backlog(lane).rewind((-1, b""))
         runs = yield from client.query(me, driver, queries.lost_runs)
+        # Until a snapshot shows the eviction, this node tells the member to continue its steps.
+        runs = [run for run in runs if run.member not in driver.membership.members]
         # An eviction follows the last commit by at least `disconnected_lease`.
         now = monotonic()
         grace = lease - driver.settings.disconnected_lease

@@ -14,7 +14,7 @@ from typing import Any, Final, TypeVar
 from meshrt.entities.interface.runtime import EntityType
 from meshrt.entities.interface.turns import Incompatible, Refusal, current_turn, defer_effect
 from meshrt.observe.providers import PROVIDERS
-from meshrt.observe.runtime_metrics import WORKFLOW_RUNS
+from meshrt.observe.runtime_metrics import WORKFLOW_RUNS, WORKFLOW_STEPS
 from meshrt.process.core.process import Process
 from meshrt.system.settings import WORKFLOW_RETENTION_MS
 from meshrt.system.tracing_switch import is_tracing
@@ -27,6 +27,7 @@ from meshrt.workflows.pages import read_page
 from meshrt.workflows.registry import WORKFLOWS, Workflow
 from meshrt.workflows.rules import lifecycle, limits, requests
 from meshrt.workflows.rules.commands import STOPPED, Advance, AdvanceReply
+from meshrt.workflows.rules.journal import STEP
 from meshrt.workflows.rules.lifecycle import NOT_FOUND, Lifecycle
 from meshrt.workflows.rules.positional import Term
 from meshrt.workflows.rules.record import (
@@ -273,8 +274,18 @@ def _claim(turn: _Turn, request: requests.Claim) -> Term:
 
 @_handles(requests.Lose)
 def _lose(turn: _Turn, request: requests.Lose) -> None:
+    if (record := turn.record) is None:
+        return
+    if record.member == request.member and record.operation and record.operation.kind == STEP:
+        labels = short_name(turn.address.type), short_name(record.operation.name), "lost"
+        defer_effect(partial(WORKFLOW_STEPS.add, labels))
+    turn.rules.lose(request.member, WORKFLOWS[turn.address.type].max_crashes, request.is_alone)
+
+
+@_handles(requests.Excuse)
+def _excuse(turn: _Turn, request: requests.Excuse) -> None:
     if turn.record is not None:
-        turn.rules.lose(request.member, WORKFLOWS[turn.address.type].max_crashes, request.is_alone)
+        turn.rules.excuse(request.member, request.cause)
 
 
 @_handles(Advance)

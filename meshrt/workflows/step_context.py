@@ -23,10 +23,12 @@ class StepContext(RunningStep):
         starter: The `Record.starter` of the runs that it starts.
         has_old_keys: As in `Record`.
         blocking_error: The error with which the run must be blocked, or "".
+        has_used_thread: Whether an outermost step has called Python in a thread of the node.
     """
 
     def __init__(self, run: Address | None, key: StepKey, attempt: int = 0) -> None:
         self.workers = WorkerUse()
+        self.has_used_thread = False
         self.run = run
         self.tracebacks = StepTracebacks()
         self.key = key
@@ -62,3 +64,6 @@ class StepContext(RunningStep):
         if (process := self.workers.process) is not None:
             (self.outermost or self).blocking_error = error
             process.interrupt(Reason("killed", error))
+
+    def note_thread(self) -> None:
+        (self.outermost or self).has_used_thread = True

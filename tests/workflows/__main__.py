@@ -39,6 +39,8 @@ def _long(pause: str) -> Scenario:
 _SCENARIOS: dict[str, Scenario] = {
     "sagas": _sized(faults.sagas, 1000, 49),
     "terminate": _sized(faults.terminate, 200, 10),
+    "outage": lambda shop, scale: faults.outage(shop, 3, scale),
+    "outage-alone": lambda shop, scale: faults.outage(shop, 1, scale),
     "poison": _sized(faults.poison, 100, 10),
     "unpatched": _sized(faults.unpatched_upgrade, 300, 10),
     "concurrency": _sized(faults.concurrency, 600, 100),
@@ -64,7 +66,7 @@ def _run(store: str, names: list[str], scale: float) -> None:
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    return run_command("workflows", list(_SCENARIOS), (), _run, arguments)
+    return run_command("workflows", list(_SCENARIOS), ("outage", "outage-alone"), _run, arguments)
 
 
 if __name__ == "__main__":

@@ -89,7 +89,7 @@ class Shop(StoreCluster):
         """
         repeats = evidence.repeats(self.provider.requests(prefix))
         logs = "".join(line for node in self.started for line in node.errors)
-        assert not repeats or "within its lease" in logs or "was evicted" in logs, repeats
+        assert not repeats or "will run again" in logs or "was evicted" in logs, repeats
         return f"repeated {len(repeats)} after a STALL" if repeats else "repeated none"
 
     def assert_no_crashes(self) -> None:

@@ -213,6 +213,32 @@ def fail_over(shop: Shop, runs: int) -> str:
     return f"{runs} runs completed; {len(evidence.repeats(requests))} steps were repeated"
 
 
+def outage(shop: Shop, nodes: int, scale: float) -> str:
+    """Take PostgreSQL down for 40 s, while 20 steps of a minute run and are awaited."""
+    ids = _ids("outage", 20)
+    provider = shop.provider
+    assert shop.server is not None
+    shop.grow(nodes)
+    shop.settle()
+    provider.slow_actions["plain"] = 60 * scale
+    shop.gather("start plain", ids)
+    results = shop.nodes[0].send("await", *ids, timeout=PATIENCE)
+    wait_until(lambda: len(provider.open_requests("outage")) == len(ids), "all steps run")
+    members = set(shop.rows("SELECT id FROM _mesh_store_members"))
+    shop.server.crash()
+    time.sleep(40 * scale)
+    shop.server.start()
+    _assert_finished(dict(zip(ids, json.loads(results()), strict=True)), "plain")
+    requests = provider.requests("outage")
+    assert len(requests) == len(ids), evidence.repeats(requests)
+    assert set(shop.rows("SELECT id FROM _mesh_store_members")) == members
+    return (
+        f"{len(ids)} steps of {60 * scale:g} s started {len(requests)} times on "
+        f"{len({request.client for request in requests})} of {nodes} nodes, through an outage of "
+        f"{40 * scale:g} s; no node was evicted"
+    )
+
+
 def poison(shop: Shop, runs: int) -> str:
     """Run a step that kills its OS process, while slow steps run beside it on every node."""
     provider, ids = shop.provider, _ids("neighbour", runs)
@@ -234,7 +260,7 @@ def poison(shop: Shop, runs: int) -> str:
     shop.grow(size)
     _assert_finished(shop.gather("await", ids), "plain")
     result = shop.gather("await", ["poison"])["poison"]
-    assert result.startswith("Err(Blocked(its node crashed 4 times"), result
+    assert result.startswith("Err(Blocked(its node stalled or crashed 4 times"), result
     repeats = len(evidence.repeats(provider.requests("neighbour")))
     return (
         f"blocked after {len(shop.started) - started} crashes; {runs} other runs completed, "

@@ -61,8 +61,9 @@ def test_trace_describes_the_operations_of_runs() -> None:
         assert text in trace
 
 
-def test_entities_runs_and_leases_under_single_faults() -> None:
-    program = str(Path(_PROGRAM).with_name("durable.test.mpl"))
+@pytest.mark.parametrize("name", ["durable", "outages"])
+def test_entities_runs_and_leases_under_single_faults(name: str) -> None:
+    program = str(Path(_PROGRAM).with_name(f"{name}.test.mpl"))
     results = outcomes(program, "--sim-no-shrink", "-j", "1")
     assert {name: result.failure for name, result in results.items() if result.failure} == {}
     assert results

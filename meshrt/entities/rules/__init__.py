@@ -18,6 +18,7 @@ replies         deduplication of retries
 client_floors   the acknowledgements of clients
 request_digest  comparison of requests with the same `id:`
 membership      the view of the members, and failure detection
+standing        whether the jobs of a member that cannot commit may continue
 placement       the node of a shard
 leases          the rules that let one process at a time hold a name
 protocol        the messages between members

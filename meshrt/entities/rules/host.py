@@ -21,6 +21,7 @@ from meshrt.entities.rules.owner import Owner
 from meshrt.entities.rules.placement import shards_to_claim, shards_to_release
 from meshrt.entities.rules.protocol import Acknowledgement, Item, Notice, Reply, Request
 from meshrt.entities.rules.settings import Settings
+from meshrt.entities.rules.standing import Standing
 from meshrt.entities.rules.turn import Behaviour, Turn
 from meshrt.observe.runtime_metrics import ENTITY_SHARD_MOVES
 from meshrt.schema.source_names import handler_name
@@ -36,6 +37,9 @@ from meshrt.store.shards import SHARDING
 
 # The seconds after which a rebalancing member closes further shards.
 _HANDOVER_INTERVAL: Final = 0.1
+
+# The most leases after an outage for which the other members may take to reconnect.
+_RECONNECTION_LEASES: Final = 3
 
 
 class Host:
@@ -82,6 +86,7 @@ class Host:
         self._isolated_since = inf
         # The time at which another member has last announced a change in the store.
         self._announced_at = -inf
+        self._committed_at = -inf
         self._reset()
 
     @property
@@ -92,6 +97,7 @@ class Host:
     def _reset(self) -> None:
         self.owner = Owner(self.membership, self._deliver_reply)
         self.inbox = Inbox(self.owner, self.types)
+        self.standing = Standing(self.membership)
         self.to_claim: dict[str, None] = {}
         self.to_release: dict[str, None] = {}
         self.held: dict[str, None] = {}
@@ -217,7 +223,31 @@ class Host:
                 self.inbox.scanner.poll_at = 0.0
             elif item == protocol.PAUSING:
                 self.membership.excuse(node, now)
+            elif item == protocol.STOPPED:
+                self.standing.on_stopped(node)
+            elif isinstance(item, protocol.Answer):
+                self.standing.on_answer(node, item)
+            elif isinstance(item, protocol.Inquiry) and store_id == self.store_id:
+                self._answer(node, item, now)
         self.caller.resend_suspects(now)
+
+    def inquire(self, now: float) -> None:
+        """Ask the connected nodes whether they still see this member's row."""
+        for node in self._peer_stores:
+            self._post(node, protocol.Inquiry(self.membership.me.id, now))
+
+    def _answer(self, node: str, inquiry: protocol.Inquiry, now: float) -> None:
+        membership = self.membership
+        if membership.version is not None:
+            self._post(node, protocol.Answer(*inquiry, inquiry.member in membership.members))
+        if (silence := now - self._committed_at) >= self.settings.disconnected_lease:
+            # Both are in an outage, and the first to reconnect must not evict the other.
+            membership.excuse(node, now, min(silence, _RECONNECTION_LEASES * self.settings.lease))
+
+    def announce_stop(self) -> None:
+        """Tell the other members that this one answers no further inquiry."""
+        for member in self.membership.others():
+            self._post(member.node, protocol.STOPPED)
 
     def _compare_stores(self) -> None:
         """Refuse calls unless most connected nodes use this store.
@@ -420,6 +450,7 @@ class Host:
         """
         for instrument in INSTRUMENTS:
             instrument.commit_confirmed()
+        self._committed_at = now
         self.owner.on_committed(batch, now)
         if batch.messages:
             self._notify(batch.messages, ids, now, wall)

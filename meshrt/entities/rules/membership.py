@@ -64,7 +64,7 @@ class Membership:
         self._seen_alive: set[int] = set()
         # The time of the last snapshot at which each other member was connected.
         self._connected_at: dict[int, float] = {}
-        # The time until which each member that has announced a pause may be silent.
+        # The time until which each excused member may be silent.
         self._excused: dict[int, float] = {}
 
     def update(self, snapshot: MembershipSnapshot, now: float) -> None:
@@ -125,12 +125,12 @@ class Membership:
         """Start counting again during a store outage, so that it evicts no member."""
         self._silence.clear()
 
-    def excuse(self, node: str, now: float) -> None:
-        """Tolerate a pause that the member on `node` has announced."""
+    def excuse(self, node: str, now: float, seconds: float = _LONGEST_PAUSE) -> None:
+        """Tolerate the silence of the member on `node`, which pauses or must reconnect."""
         for member in self.others():
             # A member that has stopped committing must not keep its shards by announcing pauses.
             if member.node == node and self._silence.get(member.id, 0.0) < self.settings.lease:
-                self._excused[member.id] = now + _LONGEST_PAUSE
+                self._excused[member.id] = max(self._excused.get(member.id, now), now + seconds)
 
     def others(self) -> list[Member]:
         """Return the other members."""

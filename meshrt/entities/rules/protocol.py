@@ -1,8 +1,8 @@
 """The messages between members, and the limits on their contents.
 
 A member sends a *batch* to a node: its store's identifier, its node name and a tuple of items. An
-item is a `Request`, a `Reply`, a `Notice`, an `Acknowledgement` or a hint. Arguments and replies
-are serialized separately, so a value that the receiver cannot decode fails only its own call.
+item is a hint or one of the tuples in `Item`. Arguments and replies are serialized separately, so a
+value that the receiver cannot decode fails only its own call.
 """
 
 from __future__ import annotations
@@ -49,6 +49,9 @@ MESSAGES_STORED: Final = "messages"
 
 # The sender is about to stop for a full garbage collection, and asks not to be evicted for it.
 PAUSING: Final = "pausing"
+
+# The sender has stopped, but could not delete its row. It takes over no work.
+STOPPED: Final = "stopped"
 
 _BATCH_ITEMS: Final = 512
 _BATCH_BYTES: Final = 1 << 20
@@ -148,12 +151,29 @@ class Acknowledgement(NamedTuple):
     floor: int
 
 
-Item = Request | Reply | Notice | Acknowledgement | str
+class Inquiry(NamedTuple):
+    """The question whether the receiver still sees the sender's row. See `standing`."""
+
+    member: int
+    asked_at: float
+
+
+class Answer(NamedTuple):
+    """The answer to an `Inquiry`, whose fields it repeats."""
+
+    member: int
+    asked_at: float
+    is_member: bool
+
+
+Item = Request | Reply | Notice | Acknowledgement | Inquiry | Answer | str
 
 _SHAPES: Final[dict[tuple[object, ...], Any]] = {
     (int, int, int, int, bytes): Reply,
     (str, bytes, bool): Notice,
     (int, int): Acknowledgement,
+    (int, float): Inquiry,
+    (int, float, bool): Answer,
     **{
         (
             str,
@@ -198,7 +218,7 @@ def batches(
             batch.append(item)
         else:
             batch.append(tuple(item))
-            if not isinstance(item, Acknowledgement):
+            if isinstance(item, (Request, Reply, Notice)):
                 size += len(item.key if isinstance(item, Notice) else item.data)
     yield store, node, tuple(batch)
 

@@ -106,6 +106,9 @@ class RunningStep:
         """Kill the attempt and block its run without a retry, if a workflow has called the step."""
         raise NotImplementedError
 
+    def note_thread(self) -> None:
+        """Record that the step calls Python in a thread of the node, which can stall the node."""
+
 
 RUNNING_STEPS: Final[dict[Process, RunningStep]] = STEPS
 """The innermost step of each process that executes one."""

@@ -96,7 +96,7 @@ def _observe_runs(_module: object) -> None:
             call = f"{step.name.removeprefix('Main.')}({show(arguments)})"
             text = f"the result of step {call} is lost, so the step will run again"
             sim.record(sim.running.name, "lost", text, subject=run_text(context.run))
-            # The runtime does the same if its lease expires just before the step returns.
+            # The runtime does the same if it is evicted just before the step returns.
             return False
 
     INSTRUMENTS.append(Recorder())

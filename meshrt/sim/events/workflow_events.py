@@ -86,7 +86,13 @@ def _command_text(command: Command, show: Show) -> str:
             return "finish as cancelled"
         case commands.Finish(bytes(data)):
             return f"return {show(_decoded(data))}"
-        case commands.Note(error) | commands.Fail(error) | commands.Refuse(error) if error:
+        case (
+            commands.Note(error)
+            | commands.Fail(error)
+            | commands.Refuse(error)
+            | commands.Release(error)
+            | commands.Postpone(error)
+        ) if error:
             return f"{command.TAG}: {error}"
     return command.TAG.replace("_", " ")
 

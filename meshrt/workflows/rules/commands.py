@@ -48,6 +48,13 @@ class Retry(Positional, tag="retry", required=2):
     traceback: str = ""
 
 
+class Postpone(Positional, tag="postpone"):
+    """Begin the pending operation after `ms`, or block the run for None. It counts no attempt."""
+
+    error: str
+    ms: int | None
+
+
 class Release(Positional, tag="release", required=0):
     """Hand the run back. This uses no retry.
 
@@ -55,10 +62,12 @@ class Release(Positional, tag="release", required=0):
         cause: The reason why a step was interrupted, which counts as an attempt. It is empty if
             the pending operation has not started.
         isolates: Whether the step's further attempts need a Python worker to themselves.
+        is_crash: Whether the step may have stalled its node, which counts like a crash.
     """
 
     cause: str = ""
     isolates: bool = False
+    is_crash: bool = False
 
 
 class Note(Positional, tag="note"):
@@ -98,7 +107,19 @@ class Finish(Positional, tag="finish"):
     result: bytes | None
 
 
-Command = Begin | Wait | Retry | Release | Note | CancelChildren | Fail | Refuse | Restart | Finish
+Command = (
+    Begin
+    | Wait
+    | Retry
+    | Postpone
+    | Release
+    | Note
+    | CancelChildren
+    | Fail
+    | Refuse
+    | Restart
+    | Finish
+)
 
 _BY_TAG: Final[dict[str, type[Command]]] = {cls.TAG: cls for cls in get_args(Command)}
 

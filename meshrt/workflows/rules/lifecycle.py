@@ -80,6 +80,11 @@ _PAGE_DELAY: Final = 1000
 # The bytes of a first entry up to which the record has a copy of it.
 _MAX_INPUT_COPY: Final = 512
 
+_CULPRIT: Final = (
+    "its node stalled or crashed {} times while it ran, and so it may be the cause (the last time, "
+    "{}). If it calls Python that holds the GIL or crashes, give that call the option `:process`"
+)
+
 # The commands that carry out a forced cancellation.
 _FORCED_COMMANDS: Final = (commands.CancelChildren, commands.Finish)
 
@@ -222,13 +227,35 @@ class Lifecycle:
         record = self._record
         if record.state == RUNNING and record.member == member:
             self._renew_permit()
-            record.crashes += 1
-            if is_culprit(record.crashes, limit, is_alone) and record.cancellation < FORCED:
-                times = f"{record.crashes} times"
-                self._block(f"its node crashed {times} while it ran, and so it may be the cause")
-            else:
-                record.error = f"its node {record.node}".rstrip() + " was lost"
+            record.lost = (*record.lost, member)[-MAX_RUN_CRASHES:]
+            record.error = f"its node {record.node}".rstrip() + " was lost"
+            if self._survives_crash(limit, is_alone):
                 self.activate()
+
+    def _survives_crash(self, limit: int = MAX_RUN_CRASHES, is_alone: bool = False) -> bool:
+        """Count a crash. Block the run and return False if it may be the cause."""
+        record = self._record
+        record.crashes += 1
+        if is_culprit(record.crashes, limit, is_alone) and record.cancellation < FORCED:
+            self._block(_CULPRIT.format(record.crashes, record.error))
+        return record.state != BLOCKED
+
+    def excuse(self, member: int, cause: str) -> None:
+        """Take back the crash that `lose` has counted for `member`."""
+        record = self._record
+        if member in record.lost and record.crashes:
+            was_culprit = record.state == BLOCKED and record.crashes == MAX_RUN_CRASHES
+            record.lost = tuple(other for other in record.lost if other != member)
+            self._limit_crashes(record.crashes - 1)
+            if was_culprit or record.state in LANES:
+                self.activate()
+            if record.state not in (BLOCKED, RETRYING):
+                record.error = cause
+
+    def _limit_crashes(self, limit: int) -> None:
+        record = self._record
+        record.excused += max(record.crashes - limit, 0)
+        record.crashes = min(record.crashes, limit)
 
     def _is_current(self, member: int, attempt: int) -> bool:
         record = self._record
@@ -308,6 +335,9 @@ class Lifecycle:
                 return self._wait(command.operation, command.ms, command.target)
             case commands.Retry():
                 self._record.traceback = command.traceback
+                self._record.failures += 1
+                return self._retry(command.error, command.ms)
+            case commands.Postpone():
                 return self._retry(command.error, command.ms)
             case commands.Release():
                 return self._release(command)
@@ -337,6 +367,7 @@ class Lifecycle:
         record.is_protected = record.is_notified = False
         record.failures = record.crashes = record.excused = record.reached = record.due = 0
         record.input = b""
+        record.lost = ()
 
     def _reach(self, operation: Operation) -> bool:
         """Make `operation` the pending one, and return whether it is new."""
@@ -394,13 +425,15 @@ class Lifecycle:
             context.cast(target, requests.Subscribe(context.address))
         return SUSPENDED
 
-    def _retry(self, error: str, ms: int) -> Verdict:
+    def _retry(self, error: str, ms: int | None) -> Verdict:
         record = self._record
         self._release_permit()
-        record.failures = record.failures + 1
         record.error = error
         if record.must_cancel:
             return CANCEL
+        if ms is None:
+            self._block(error)
+            return STOPPED
         record.due = self._context.now + ms
         self._enter(RETRYING)
         self._context.set_timer(ms)
@@ -410,11 +443,12 @@ class Lifecycle:
         record = self._record
         self._renew_permit()
         if command.cause:
-            record.excused += 1
+            record.excused += not command.is_crash
             record.error = command.cause
         if command.isolates:
             record.isolated_position = record.position
-        self._enter(lane_of(record.crashes))
+        if not command.is_crash or self._survives_crash():
+            self._enter(lane_of(record.crashes))
         return STOPPED
 
     def _fail(self, error: str) -> Verdict:
@@ -573,7 +607,7 @@ class Lifecycle:
             self._record_cancellation()
             self._finish(None)
         elif record.state in (WAITING, RETRYING, QUEUED, BLOCKED):
-            record.crashes = min(record.crashes, MAX_RUN_CRASHES - 1)
+            self._limit_crashes(MAX_RUN_CRASHES - 1)
             self.activate()
 
     def _record_cancellation(self) -> None:
@@ -591,8 +625,9 @@ class Lifecycle:
         record = self._record
         if record.state == BLOCKED:
             # A run that has crashed its node gets one more attempt in isolation.
+            record.excused += record.failures
             record.failures = 0
-            record.crashes = min(record.crashes, MAX_RUN_CRASHES - 1)
+            self._limit_crashes(MAX_RUN_CRASHES - 1)
             record.cancellation = min(record.cancellation, REQUESTED)
             record.has_current_keys |= record.error == CHANGED_KEYS
             self.activate()

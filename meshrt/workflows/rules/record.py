@@ -142,6 +142,7 @@ class Record(Positional, required=36):
         starter: The run whose step has started this one, or None. It is not a parent, but also
             delays the deletion, because the step may repeat the start.
         has_current_keys: Whether any step that Mesh 0.3.0 began is over. See `has_old_keys`.
+        lost: The members of the latest `crashes`, each of which may still excuse its attempt.
     """
 
     uid: str
@@ -186,6 +187,7 @@ class Record(Positional, required=36):
     traceback: str = ""
     starter: Parent | None = None
     has_current_keys: bool = False
+    lost: tuple[int, ...] = ()
 
     @staticmethod
     def from_stored(state: object) -> Record:

@@ -91,6 +91,13 @@ class Lose(Request[None], tag="lose"):
     is_alone: bool
 
 
+class Excuse(Request[None], tag="excuse"):
+    """Take back the crash that `Lose` has counted, because `member` knows another `cause`."""
+
+    member: int
+    cause: str
+
+
 class AwaitCancellation(Request[None], tag="await_cancellation"):
     """Reply as soon as a cancellation takes the place of the pending operation."""
 

@@ -334,6 +334,12 @@ class Program(VirtualRuntime):
             self._monkeypatch.setattr(self.store, operation, fail)
         self.wait(600)
 
+    def reconnect_store(self) -> None:
+        """Undo `disconnect_store`."""
+        for operation in "view", "commit", "resolve":
+            self._monkeypatch.delattr(self.store, operation)
+        self.wait(600)
+
     def evict(self) -> None:
         """Delete this member from the store, as another node would."""
         self.sql("DELETE FROM _mesh_store_members WHERE id = ?", self.member)

@@ -9,7 +9,7 @@ import trio
 
 from meshrt.entities import runtime
 from meshrt.entities.rules.inbox import Inbox
-from meshrt.process.core.quiescence import begin_work
+from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.std import entity
@@ -98,12 +98,16 @@ def test_stop_hands_back_a_step_that_outlasts_the_timeout(
     program.wait(2100)
     assert (stopped, pay.running, run.state) == ([None], [], "ready")
     program.restart()
+    assert pay.running == []
+    program.do(end_work, pay.processes[0])
+    program.advance(1000)
     pay.finish()
+    assert run.entries[0].attempts == 2
     assert run.result == Ok(None)
     log = capfd.readouterr().err
     assert "waiting up to 2 s for running steps (1)" in log
     assert "outlasted MESH_CLUSTER_DRAIN_MS (1)" in log
-    assert "within its lease" not in log
+    assert "will run again" not in log
 
 
 def test_stop_does_not_wait_for_a_step_that_stops_at_shutdown(

@@ -201,7 +201,7 @@ def test_resumed_step_fixes_its_new_arguments() -> None:
     assert (owner.record.operation, owner.record.attempts) == (PAY._replace(digest=b""), 1)
     owner.rules.resume()
     owner.advance(STEP)
-    assert (owner.record.operation, owner.record.attempts) == (PAY, 1)
+    assert (owner.record.operation, owner.record.attempts) == (PAY, 2)
 
 
 # Waits.

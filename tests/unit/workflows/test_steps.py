@@ -184,7 +184,7 @@ def test_only_an_exclusive_step_waits_for_its_threads(
     pay = program.step("pay", is_slow=True, timeout=100, retries=0, **options)
     run = program.run(pay)
     program.call(begin_work, pay.processes[0])
-    program.wait(500)
+    program.wait(1500)
     assert (pay.running, run.state) == ([], state)
     program.do(end_work, pay.processes[0])
     assert run.state == "blocked"
@@ -220,5 +220,5 @@ def test_thread_that_never_returns_does_not_keep_the_permit(
     pay = program.step("pay", is_slow=True, timeout=100, retries=0, concurrency=1)
     run = program.run(pay)
     program.call(begin_work, pay.processes[0])
-    program.wait(700)
+    program.wait(1700)
     assert run.state == "blocked"

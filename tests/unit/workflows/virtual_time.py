@@ -59,6 +59,10 @@ class VirtualRuntime:
         """The virtual time."""
         return self._clock.current_time()
 
+    def stall(self, seconds: float) -> None:
+        """Move the clock while nothing runs."""
+        self._clock.jump(seconds)
+
     def _monotonic(self) -> float:
         self._readings += 1
         if self._readings > _MAX_READINGS:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import random
 import re
+import time
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
 from itertools import combinations, pairwise
@@ -116,7 +117,7 @@ def count(step: str, subject: str) -> int:
 def begin_step(step: str, subject: str, key: str) -> str:
     """Record the start of an execution, and return its token."""
     machine, permits = sim.running.name, _permits.get((step, key.partition("-")[0]), {})
-    is_stale = any(sim.now - time < 0.002 for time in _faults(f"resume {machine}"))
+    is_stale = any(sim.now - at < 0.002 for at in _faults(f"resume {machine}"))
     token = f"<{step} {subject} {count(step, subject) + 1}>"
     permit = max(permits.values(), default=None)
     _executions[token] = _Execution(step, subject, key, machine, sim.now, permit, is_stale)
@@ -125,6 +126,22 @@ def begin_step(step: str, subject: str, key: str) -> str:
 
 def end_step(token: str) -> None:
     _executions[token].end = sim.now
+
+
+def track_step(subject: str, key: str, ms: int) -> None:
+    """Record an execution that ends `ms` after the running process, as a thread would."""
+    from meshrt.process.core.process import current
+    from meshrt.process.core.quiescence import begin_work, end_work, when_quiescent
+    from meshrt.process.core.scheduler import scheduler
+
+    def linger(process: Any) -> None:
+        scheduler.timers.start(time.monotonic() + ms / 1000, lambda _timer: end_work(process))
+
+    token = begin_step("work", subject, key)
+    if ms:
+        begin_work(current())
+        current().at_exit(linger)
+    when_quiescent(current(), lambda _process: end_step(token))
 
 
 # The checker.
@@ -167,6 +184,24 @@ def resume_blocked_runs() -> None:
 def violations() -> list[str]:
     """Check the executions and the store, after all runs should have finished."""
     return [*_errors, *_step_violations(), *_limit_violations(), *_leftovers()]
+
+
+def attempt_violations() -> list[str]:
+    """Check that the executions of `track_step` never overlap, and that each was counted."""
+    from meshrt.store.interface import decode_key
+    from meshrt.workflows.rules.journal import Entry
+
+    texts = [
+        f"overlap: {first} and {second}"
+        for first, second in combinations(_executions.values(), 2)
+        if first.key == second.key and (first.end is None or second.start < first.end)
+    ]
+    for key, data in _select("SELECT key, data FROM _mesh_store_journal WHERE position = 1"):
+        entry = Entry.decode(data)
+        starts = count("work", decode_key(key))
+        if entry.attempts != starts or bool(entry.error) != (starts > 1):
+            texts.append(f"{starts} starts, but {entry}")
+    return [*texts, *_blocked.values()]
 
 
 def _step_violations() -> Iterator[str]:
