@@ -56,10 +56,7 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
             settings.NODES.unset()
             if (status := launch(nodes, uses_processes=uses_processes)) is not None:
                 return status
-        __import__(entry)
-        main = sys.modules[entry].__dict__["__mesh_main__"]
-        if import_python := sys.modules[entry].__dict__.get("__mesh_imports__"):
-            import_python()
+        main = load_main(entry)
         if uses_processes:
             return run(main, halt=halt, admin=admin)
         result = main()
@@ -87,6 +84,15 @@ def start(entry: str, *, uses_processes: bool, halt: bool = False, admin: bool =
 
         report(failure)
         return 1
+
+
+def load_main(entry: str) -> Any:
+    """Import a program and its Python packages, and return its `main`. Panics if that fails."""
+    __import__(entry)
+    main = sys.modules[entry].__dict__["__mesh_main__"]
+    if import_python := sys.modules[entry].__dict__.get("__mesh_imports__"):
+        import_python()
+    return main
 
 
 def check_program_settings() -> bool:

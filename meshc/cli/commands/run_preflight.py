@@ -11,7 +11,8 @@ from typing import NoReturn
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.reporting.reporter import Reporter
 from meshrt.crash.python_traceback import python_traceback
-from meshrt.loading.loader import LAZY_GLOBALS, install, start_logging
+from meshrt.loading.loader import install, start_logging
+from meshrt.program.startup import load_main
 from meshrt.system.settings import SCHEMA_CHECK
 from meshrt.values.panic import Panic
 
@@ -50,30 +51,14 @@ def _import_error(program: Program) -> list[str]:
     try:
         install(program.codes)
         start_logging()
-        __import__(ENTRY_MODULE)
-        _import_packages()
+        load_main(ENTRY_MODULE)
     except BaseException as failure:
-        # The running program may have a port or a lock that the import needs.
-        if getattr(failure.__cause__, "errno", None) not in (errno.EADDRINUSE, errno.EAGAIN):
-            text = failure.message if isinstance(failure, Panic) else text_of(failure)
+        text = failure.message if isinstance(failure, Panic) else text_of(failure)
+        # The running program may have a port or a lock that the import needs. A failure in another
+        # OS process arrives only as text.
+        if not any(f"[Errno {number}]" in text for number in (errno.EADDRINUSE, errno.EAGAIN)):
             return [text, *python_traceback(failure).splitlines()]
     return []
-
-
-def _import_packages() -> None:
-    """Import the Python packages that the loaded program imports only on first use."""
-    from meshrt.loading.lazy_globals import LazyLet
-    from meshrt.python.name_lookup import import_packages, run_setup
-    from meshrt.python.workers.calls import WorkerSite
-
-    run_setup()
-    for lazy in LAZY_GLOBALS:
-        if not isinstance(lazy, LazyLet):
-            lazy.initializer()
-    for name, module in list(sys.modules.items()):
-        for site in list(vars(module).values()) if name.startswith("mesh.") else ():
-            if isinstance(site, WorkerSite):
-                import_packages(site.names, site.target.packages)
 
 
 def _store_error(path: str) -> list[str]:

@@ -232,3 +232,14 @@ def test_tests_run_the_edited_python_code(tmp_path: Path) -> None:
         out = read_until(running)
         assert "Changed: helper.py\n" in out
         assert "salut" in out
+
+
+@pytest.mark.slow
+def test_port_that_an_import_binds_does_not_prevent_a_restart(tmp_path: Path) -> None:
+    address = "127.0.0.1", consecutive_ports(1)[0]
+    helper = f"import socket\nserver = socket.create_server({address})\ngreet = lambda: 'hello'\n"
+    write_files(tmp_path, {"main.mpl": SLEEPER, "helper.py": helper})
+    with watching(tmp_path, "run", {}, ".") as running:
+        read_until(running, "hello")
+        save(tmp_path / "helper.py", helper.replace("hello", "salut"))
+        read_until(running, "salut")
