@@ -12,7 +12,7 @@ from meshc.bindings.type_hints import GROUPS, NAMES, WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.print import show_stored
-from meshc.types.terms.term import TCon, TFun, TVar, Type, free_variables, prune
+from meshc.types.terms.term import TCon, TFun, Type, free_variables, prune
 
 # The suffixes of the functions `from_…` and `to_…` in the module `WORKFLOWS`.
 _CONVERTERS = {
@@ -45,12 +45,17 @@ class InboundConversions(Conversions):
     thread from its caller.
     """
 
+    def special_descriptor(self, type_: Type) -> str | None:
+        """Return a descriptor with the conversions of a handle, or else None."""
+        if _library_name(type_) not in _CONVERTERS | _HANDLES:
+            return None
+        value = self.f.names.claim("value")
+        there = f"lambda {value}: {self.to_python(type_, value)}"
+        return f"('Custom', {there}, lambda {value}: {self.from_python(type_, value)})"
+
     def to_python(self, type_: Type, value: str) -> str:
         """Return code that converts `value`, a side-effect-free expression, to a Python value."""
         type_ = prune(type_)
-        if isinstance(type_, TVar):
-            plain = self.runtime("plain", "meshrt.python.dynamic_convert")
-            return f"{plain}({self.copied(type_, value)})"
         name = _library_name(type_)
         if name in _CONVERTERS:
             return f"{self.runtime(f'from_{_CONVERTERS[name]}', WORKFLOWS)}({value})"
@@ -77,10 +82,6 @@ class InboundConversions(Conversions):
     def from_python(self, type_: Type, value: str) -> str:
         """Return code that validates the variable `value` and converts it to a Mesh value."""
         type_ = prune(type_)
-        if isinstance(type_, TVar):
-            return (
-                f"{self.runtime('to_mesh_collections', 'meshrt.python.dynamic_convert')}({value})"
-            )
         name = _library_name(type_)
         if name in _CONVERTERS:
             return f"{self.runtime(f'to_{_CONVERTERS[name]}', WORKFLOWS)}({value})"

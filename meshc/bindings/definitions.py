@@ -2,14 +2,14 @@
 
     def total(order: Order) -> int:
         try:
-            return mesh_total(to_own(order, 'Main.Order'))
+            return mesh_total(to_mesh(order, ('Type', 'Main.Order')))
         except Exception as failure:
             raise raised(failure)
 
 A function that needs a Mesh process runs in a new one for each call, and the calling thread blocks:
 
     def hire(boss: PidHandle) -> PidHandle:
-        return in_process(lambda value: PidHandle(value), mesh_hire, to_pid(boss))
+        return in_process(lambda value: to_python(value, 'Pid'), mesh_hire, to_pid(boss))
 
 Wrappers are built as source strings, with unique placeholder names for the parameters. The real
 parameter names are substituted after parsing.
@@ -27,9 +27,10 @@ from meshc.bindings.conversions import find_unmarshallable
 from meshc.bindings.exceptions import ERRORS, with_raises
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, name_parameters
 from meshc.bindings.names import Renaming, public_name
-from meshc.bindings.type_hints import WORKFLOWS, hint
+from meshc.bindings.type_hints import WORKFLOWS, declared_hint, hint
 from meshc.effects import Unit
-from meshc.lower.foreign.conversions import or_default
+from meshc.lower.foreign.conversions import MARSHALLING
+from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.expressions.request_options import entity_options
@@ -50,12 +51,14 @@ class Definitions:
         bound: The units that can run only in a process.
         hidden: Aliases for the built-in names that the module shadows.
         left_out: The definitions that Python cannot call, each with the reason.
+        bound_classes: The dotted name of the Python class of each bound struct.
     """
 
     module: BindingContext
     bound: set[Unit]
     hidden: dict[str, str]
     left_out: dict[str, str] = field(default_factory=dict)
+    bound_classes: dict[str, str] = field(default_factory=dict)
 
     # ------------------------------------------------------------------ functions
 
@@ -145,9 +148,14 @@ class Definitions:
         module, name = self.module, struct.ref.name
         info = module.effects.modules[module.typed.name].interface.types[name]
         assert isinstance(info, StructInfo)
+        if info.bound_class is not None:
+            # The module's `__getattr__` supplies the value.
+            public = module.public(module.typed.name, ("type", name))
+            self.bound_classes[public] = info.bound_class
+            return ast.parse(f"{public}: {declared_hint(module, info)}").body[0]
         fields = [(slot_name(field), type_) for field, type_ in info.fields.items()]
         raw = module.definition(module.typed.name, ("struct", name))
-        return self._class(("type", name), raw, raw, fields, struct.definition.doc, info)
+        return self._class(("type", name), raw, fields, struct.definition.doc, info)
 
     def sum_type(self, sum_: Sum) -> list[ast.stmt]:
         """Return a wrapper class for each variant of a sum type, and an alias for their union."""
@@ -160,12 +168,10 @@ class Definitions:
         union = []
         for variant in info.variants.values():
             variant_name = variant.ref.name
-            make = module.definition(module.typed.name, ("variant", name, variant_name))
-            cls = make
-            if not variant.payload:
-                cls = module.definition(module.typed.name, ("class", name, variant_name))
+            kind = "variant" if variant.payload else "class"
+            cls = module.definition(module.typed.name, (kind, name, variant_name))
             parts = [(f"_{at}", type_) for at, type_ in enumerate(variant.payload)]
-            out.append(self._class(("variant", name, variant_name), cls, make, parts, None))
+            out.append(self._class(("variant", name, variant_name), cls, parts, None, info))
             union.append(module.public(module.typed.name, ("variant", name, variant_name)))
         public = module.public(module.typed.name, ("type", name))
         if union != [public]:
@@ -189,51 +195,27 @@ class Definitions:
         self,
         key: tuple[str, ...],
         cls: str,
-        make: str,
         fields: Parameters,
         doc: str | None,
-        struct: StructInfo | None = None,
+        info: StructInfo | SumInfo,
     ) -> ast.stmt:
         module = self.module
         name = module.public(module.typed.name, key)
-        refused = next(
-            filter(None, (find_unmarshallable(t, to_python=False) for _, t in fields)), None
-        )
         routine = self._routine(name, fields, first="cls")
-        if refused is not None:
-            reason = (
-                f"{name} cannot be constructed in Python: {show(refused.type)}: {refused.reason}"
-            )
-            body = f"raise TypeError({reason!r})"
-        elif fields:
-            values = routine.arguments()
-            if struct is not None:
-                routine.optional = set(map(slot_name, struct.defaults))
-                values = [
-                    or_default(module, struct, *field_parts)
-                    for field_parts in zip(
-                        struct.fields, routine.argument_names, values, strict=True
-                    )
-                ]
-            body = f"return {make}({', '.join(values)})"
-        else:
-            body = f"return {cls}()"
+        if isinstance(info, StructInfo):
+            routine.optional = set(map(slot_name, info.defaults))
+        body = f"return {routine.first}.mesh_create({', '.join(routine.argument_names)})"
+        special = routine.exchange.special_descriptor
+        types = field_descriptors(module, info.variables, [t for _, t in fields], special)
         lines = [
             *([repr(doc)] if doc else []),
             f"mesh_class = {cls}",
+            f"mesh_types = {ast.unparse(Renaming(self.hidden).visit(ast.parse(types)))}",
             f"__match_args__ = {tuple(field for field, _ in fields)!r}",
             *(f"{field}: {self._field_hint(type_)}" for field, type_ in fields),
             ast.unparse(routine.definition("__new__", name, body, self.hidden)),
         ]
-        if refused is None and all(
-            find_unmarshallable(t, to_python=True) is None for _, t in fields
-        ):
-            value = routine.f.names.claim("value")
-            parts = [routine.exchange.to_python(t, f"{value}.{part}") for part, t in fields]
-            listed = "".join(f"{part}, " for part in parts)
-            lines += ["@staticmethod", f"def mesh_parts({value}):\n    return ({listed})"]
-        meta = module.runtime("meshrt.python.classes", "MeshType")
-        return self._named_class(f"{name}(metaclass={meta})", lines)
+        return self._named_class(f"{name}({module.runtime(MARSHALLING, 'Record')})", lines)
 
     def _field_hint(self, type_: Type) -> str:
         """Return the hint of a field. It avoids built-in names that the module has redefined."""
@@ -287,7 +269,7 @@ class Definitions:
                 clauses = [clause.clause.params for clause in service.init]
                 parameters = name_parameters(clauses, type_.params)
                 routine = self._routine(client_name, parameters, first="cls", crosses_threads=True)
-                address = module.runtime("meshrt.python.pid_handle", "PidHandle")
+                address = module.runtime(MARSHALLING, "handle_of")
                 started = routine.in_process(address, called, routine.arguments())
                 body, result = f"return {routine.first}({started})", public
                 lines.append("@classmethod")

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from meshc.bindings.context import BindingContext
-from meshc.lower.foreign.conversions import class_of, is_service
+from meshc.lower.foreign.descriptors import class_of, is_service
 from meshc.types.terms.term import Scheme, TCon, Type, children, prune
 from meshc.types.typed import TypedModule
 

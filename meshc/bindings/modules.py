@@ -126,8 +126,8 @@ class _Module:
         awaits = module.awaits = plain is not None
         make = Definitions(module, bound, self.hidden)
         body: list[ast.stmt | None] = []
+        body += (make.struct(s) for s in typed.structs if not awaits or s.definition.python)
         if not awaits:
-            body += map(make.struct, typed.structs)
             for sum_ in typed.sums:
                 body += make.sum_type(sum_)
             body += (make.exception(struct.ref.name) for struct in typed.structs)
@@ -144,6 +144,11 @@ class _Module:
             body.insert(0, self._start())
         definitions = [statement for statement in body if statement is not None]
         self.exported = {name for statement in definitions for name in _defined_names(statement)}
+        if make.bound_classes:
+            lazy = module.runtime("meshrt.python.name_lookup", "lazy_classes")
+            arguments = python_name(typed.name), make.bound_classes
+            definitions += ast.parse(f"__getattr__ = {lazy}{arguments!r}").body
+            self.exported.update(make.bound_classes)
         shared = sorted((plain or set()) - self.exported)
         if shared:
             listed = ", ".join(f"{name} as {name}" for name in shared)

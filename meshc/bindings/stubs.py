@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import os
 from collections.abc import Iterable, Iterator
+from copy import deepcopy
 
 from meshc.bindings.modules import Binding
 
@@ -29,6 +30,8 @@ def stub(source: ast.Module) -> str:
     }
     getter = aliases.get("property") or "property"
     body = [declaration for node in source.body for declaration in _stub_statements(node, getter)]
+    classes = _BoundClasses()
+    body = [classes.visit(deepcopy(declaration)) for declaration in body]
     used = {
         node.id
         for declaration in body
@@ -41,7 +44,21 @@ def stub(source: ast.Module) -> str:
         # `import A as A` marks a re-export.
         if any((a.asname or a.name) in used or a.asname == a.name for a in node.names)
     ]
-    return ast.unparse(ast.Module([*head, *body], [])) + "\n"
+    return ast.unparse(ast.Module([*head, *classes.imports.values(), *body], [])) + "\n"
+
+
+class _BoundClasses(ast.NodeTransformer):
+    """A transformer that replaces each `declared_hint` with an imported name."""
+
+    def __init__(self) -> None:
+        self.imports: dict[str, ast.stmt] = {}
+
+    def visit_Call(self, node: ast.Call) -> ast.expr:
+        dotted = ast.literal_eval(node.args[0])
+        module, _, name = dotted.rpartition(".")
+        alias = "_" + dotted.replace(".", "_")
+        self.imports[alias] = ast.ImportFrom(module or "builtins", [ast.alias(name, alias)], 0)
+        return ast.Name(alias)
 
 
 def _stub_statements(node: ast.stmt, getter: str) -> Iterator[ast.stmt]:
@@ -54,6 +71,9 @@ def _stub_statements(node: ast.stmt, getter: str) -> Iterator[ast.stmt]:
     elif isinstance(node, ast.Assign) and isinstance(node.value, ast.BinOp | ast.Name | ast.List):
         # The union alias of a sum type, or `__all__`.
         yield node
+    elif isinstance(node, ast.AnnAssign):
+        # A bound struct is an alias of its class.
+        yield ast.Assign([node.target], node.annotation, lineno=0)
 
 
 def _member(node: ast.stmt, getter: str) -> Iterator[ast.stmt]:
@@ -63,7 +83,7 @@ def _member(node: ast.stmt, getter: str) -> Iterator[ast.stmt]:
         yield from ast.parse(
             f"@{getter}\ndef {node.target.id}(self) -> {ast.unparse(node.annotation)}: ..."
         ).body
-    elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef) and node.name != "mesh_parts":
+    elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
         yield _signature(node)
     elif isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__match_args__":
         yield node

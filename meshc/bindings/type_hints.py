@@ -1,7 +1,7 @@
 """Translation of Mesh types to Python type hints.
 
-The hint depends on the position: an argument (`given`), a result (`got`), or a struct field
-(`inside`), which retains its Mesh representation.
+The hint depends on the position: an argument (`given`), a result (`got`), or a part of a result
+(`inside`), where a `Result` is not unwrapped.
 """
 
 from __future__ import annotations
@@ -9,7 +9,9 @@ from __future__ import annotations
 from typing import Literal
 
 from meshc.bindings.context import BindingContext
-from meshc.lower.foreign.conversions import class_of, is_service
+from meshc.lower.foreign.descriptors import class_of, declaration_of, is_service
+from meshc.modules.naming import python_name
+from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.term import UNIT, TCon, TFun, TTuple, TVar, Type, prune
 
 Way = Literal["given", "got", "inside"]
@@ -37,23 +39,16 @@ _OBJECTS = {
     "RunStatus": (WORKFLOWS, "RunStatus"),
     "WorkflowError": ("meshrt.python.errors", "WorkflowError"),
 }
-_OBJECTS_INSIDE = {
-    "Atom": ("meshrt.values", "Atom"),
-    "DateTime": ("", "int"),
-    "Decimal": ("meshrt.values.decimal", "Decimal"),
-    "Json": ("", "str"),
-    "Pid": ("meshrt.process.core.pid", "Pid"),
-}
 
 
 def hint(module: BindingContext, type_: Type, way: Way) -> str:
     """Return the type hint for `type_` in the position `way`, and import the names it needs."""
     type_ = prune(type_)
     if isinstance(type_, TTuple):
-        items = ", ".join(hint(module, item, way) for item in type_.items)
+        items = ", ".join(hint(module, item, _inner(way)) for item in type_.items)
         return f"tuple[{items}]" if items else "None"
     if isinstance(type_, TFun):
-        back: Way = "got" if way == "given" else "given"
+        back: Way = "inside" if way == "given" else "given"
         params = ", ".join(hint(module, param, back) for param in type_.params)
         callable_ = module.names.import_name("collections.abc", "Callable")
         result = (
@@ -64,42 +59,65 @@ def hint(module: BindingContext, type_: Type, way: Way) -> str:
         return _anything(module)
     if type_.module is not None:
         is_opaque = is_service(module, type_) or class_of(module, type_) is not None
-        return _anything(module) if is_opaque else module.public(type_.module, ("type", type_.name))
+        if is_opaque:
+            return _anything(module)
+        info = declaration_of(module, type_)
+        if isinstance(info, StructInfo) and info.bound_class is not None:
+            return declared_hint(module, info)
+        return module.public(type_.module, ("type", type_.name))
     return _of_library(module, type_, way)
+
+
+def declared_hint(module: BindingContext, info: StructInfo) -> str:
+    """Return the hint of a bound struct: a call that imports the class when it is evaluated."""
+    find = module.runtime("meshrt.python.name_lookup", "declared_class")
+    return f"{find}({info.bound_class!r}, {python_name(str(info.module))!r})"
+
+
+def _inner(way: Way) -> Way:
+    return "inside" if way == "got" else way
 
 
 def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
     name = type_.name
+    inner = _inner(way)
     if name in _SCALARS:
         return _SCALARS[name]
     if name in _CONCRETE:
-        items = ", ".join(hint(module, item, way) for item in type_.args)
-        if way == "got":
+        parts = [hint(module, item, inner) for item in type_.args]
+        if name != "List" and way != "given":
+            # A key is frozen, which its usual hint does not describe.
+            is_frozen = any(f"{cls}[" in parts[0] for cls in ("list", "set", "deque"))
+            parts[0] = _anything(module) if is_frozen else parts[0]
+        items = ", ".join(parts)
+        if way != "given":
             return f"{_CONCRETE[name]}[{items}]"
         return f"{module.names.import_name('collections.abc', _ABSTRACT[name])}[{items}]"
     if name == "Option":
-        if way == "inside":
-            some = module.names.import_name("meshrt.python.classes", "SomeOf")
-            some += f"[{hint(module, type_.args[0], way)}]"
-            return f"{some} | {module.names.import_name('meshrt.values', 'NoneVariant')}"
-        some = hint(module, type_.args[0], way)
+        some = hint(module, type_.args[0], inner)
+        if some.endswith("None") and way != "given":
+            return f"{module.names.import_name('meshrt.values', 'Some')} | {some}"
         return "None" if some == "None" else f"{some} | None"
     if name == "Result" and way == "got":
-        return hint(module, type_.args[0], way)
-    if name == "Run" and way != "inside":
+        # The outcome of a workflow can be a `Result` itself, which is also unwrapped.
+        is_outcome = prune(type_.args[1]) == TCon("WorkflowError")
+        return hint(module, type_.args[0], way if is_outcome else inner)
+    if name == "Result" and way == "inside":
+        return " | ".join(module.names.import_name("meshrt.values", cls) for cls in ("Ok", "Err"))
+    if name == "Queue" and way != "given":
+        deque = module.names.import_name("collections", "deque")
+        return f"{deque}[{hint(module, type_.args[0], inner)}]"
+    if name == "Run":
         result = hint(module, type_.args[0], "got")
         forms = (False, True) if way == "given" else (module.awaits,)
         return " | ".join(f"{run_class(module, awaits=form)}[{result}]" for form in forms)
-    if name == "Signal" and way != "inside":
+    if name == "Signal":
         signal = module.names.import_name(WORKFLOWS, "SignalHandle")
         return f"{signal}[{hint(module, type_.args[0], 'given')}]"
-    if name == "Group" and way != "inside":
-        # A message that is a `Result` is not unwrapped.
-        message = prune(type_.args[0])
-        is_result = isinstance(message, TCon) and message.built_in == "Result"
-        item = _anything(module) if is_result else hint(module, message, "got")
+    if name == "Group":
+        item = hint(module, type_.args[0], "inside")
         return f"{module.names.import_name(GROUPS, 'GroupHandle')}[{item}]"
-    class_path = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)
+    class_path = _OBJECTS.get(name)
     if class_path is None:
         return _anything(module)
     source, cls = class_path

@@ -268,7 +268,8 @@ class Tail:
 class DictionaryScope(NamedTuple):
     """The Python names of the dictionary parameters in scope.
 
-    They supply the methods, JSON decoders and encoders, zeros and printed forms of type parameters.
+    They supply the methods, JSON decoders and encoders, zeros, printed forms and descriptors of
+    type parameters.
     """
 
     methods: dict[Dictionary, str]
@@ -276,6 +277,7 @@ class DictionaryScope(NamedTuple):
     encoders: dict[TVar, str]
     zeros: dict[TVar, str]
     printed: dict[TVar, str]
+    descriptors: dict[Type, str]
 
 
 class Lowerer:
@@ -302,7 +304,7 @@ class Lowerer:
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
         self.try_failure_handler: FailureHandler | None = None
-        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {})
+        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {}, {})
 
     # -- expressions
 

@@ -12,10 +12,13 @@ from meshrt.process.behaviours.bounded_mailbox import BoundedMailbox
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.python.dynamic_convert import plain
-from meshrt.python.pid_handle import PidHandle, to_pid
+from meshrt.python.marshalling import handle_of, to_python
+from meshrt.python.pid_handle import PidHandle, is_ambiguous, to_pid
 
 PROCESS: Final[ContextVar[Process]] = ContextVar("mesh process")
+
+MESSAGE_TYPES: Final[ContextVar[list[Any]]] = ContextVar("mesh message types")
+"""The `PidHandle.message_types` of a process that Python code has started."""
 
 
 class _Inbox(BoundedMailbox):
@@ -52,7 +55,13 @@ async def receive() -> Any:
             return Abort.SUCCEEDED
 
         await wait_task_rescheduled(leave)
-    return plain(inbox.popleft(), PidHandle)
+    return read_message(inbox.popleft(), MESSAGE_TYPES.get([]))
+
+
+def read_message(message: Any, types: list[Any]) -> Any:
+    """Convert a message of a mailbox whose handle has these `message_types`."""
+    is_typed = len(types) == 1 and is_ambiguous(types)
+    return to_python(message, types[0] if is_typed else None)
 
 
 def send(pid: PidHandle | Pid, message: Any) -> None:
@@ -61,4 +70,4 @@ def send(pid: PidHandle | Pid, message: Any) -> None:
     Call this from the scheduler's thread, or from any thread that has received the pid from Mesh
     code.
     """
-    (pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))).send(message)
+    (pid if isinstance(pid, PidHandle) else handle_of(to_pid(pid))).send(message)

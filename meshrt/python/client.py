@@ -14,6 +14,7 @@ from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import to_str
 from meshrt.python.errors import Mismatch
 from meshrt.python.inbound_calls import in_process, in_process_async
+from meshrt.python.marshalling import handle_of
 from meshrt.python.name_handle import NameHandle
 from meshrt.python.pid_handle import PidHandle, to_pid
 from meshrt.python.timeouts import to_timeout
@@ -27,7 +28,7 @@ class Client:
     __slots__ = ("pid",)
 
     def __init__(self, pid: PidHandle | Pid) -> None:
-        self.pid = pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))
+        self.pid = pid if isinstance(pid, PidHandle) else handle_of(to_pid(pid))
 
     @classmethod
     def named(cls, name: str | NameHandle) -> Self:

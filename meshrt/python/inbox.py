@@ -20,10 +20,11 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.system_messages import content_of
-from meshrt.python.dynamic_convert import plain
+from meshrt.python.async_actor import MESSAGE_TYPES, read_message
 from meshrt.python.embedding import check_can_wait
 from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import await_future, in_process
+from meshrt.python.marshalling import handle_of
 from meshrt.python.pid_handle import PidHandle
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.trio import by_trio
@@ -37,7 +38,9 @@ class Inbox:
 
     def __init__(self) -> None:
         self._post = _Post()
-        self.pid: PidHandle = in_process(PidHandle, spawn, self._post.collect)
+        self.pid: PidHandle = in_process(handle_of, spawn, self._post.collect)
+        self._types: list[Any] = []
+        self.pid.message_types = self._types
         weakref.finalize(self, _end, self.pid.pid).atexit = False
 
     def get(self, timeout: float | timedelta | None = None) -> Any:
@@ -48,21 +51,22 @@ class Inbox:
         seconds = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         message = self._post.take()
         try:
-            if wait([message], seconds).done:
-                return message.result()
-            raise Empty
+            if not wait([message], seconds).done:
+                raise Empty
         except BaseException:
             self._post.withdraw(message)
             raise
+        return read_message(message.result(), self._types)
 
     async def aget(self) -> Any:
         """Await the next message in asyncio or Trio. A cancelled call consumes no message."""
         message = self._post.take()
         try:
-            return await await_future(message)
+            await await_future(message)
         except BaseException:
             self._post.withdraw(message)
             raise
+        return read_message(message.result(), self._types)
 
 
 class _Post:
@@ -104,7 +108,7 @@ class _Post:
             else:
                 me.waiting = True
                 message = yield
-            self.put(plain(copy_for_thread(content_of(message))))
+            self.put(copy_for_thread(content_of(message)))
 
 
 def _end(process: Pid) -> None:
@@ -119,11 +123,21 @@ def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> PidHandle
 
     The function reads its messages with `receive()`. An exception becomes the exit reason.
     """
+    types: list[Any] = []
+
+    async def run() -> Any:
+        before = MESSAGE_TYPES.set(types)
+        try:
+            return await function(*arguments)
+        finally:
+            MESSAGE_TYPES.reset(before)
 
     def entry(me: Process) -> Generator[Any, Any, Any]:
         try:
-            return (yield from by_trio(me, lambda: function(*arguments)))
+            return (yield from by_trio(me, run))
         except Exception as failure:
             raise panic_of(failure, function.__name__) from None
 
-    return in_process(PidHandle, spawn, entry)
+    handle = in_process(handle_of, spawn, entry)
+    handle.message_types = types
+    return handle

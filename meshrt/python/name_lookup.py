@@ -6,6 +6,7 @@ library and before installed packages, so a file called `random.py` shadows noth
 
 from __future__ import annotations
 
+import builtins
 import os
 import sys
 from _thread import RLock
@@ -121,6 +122,29 @@ def run_setup() -> None:
 
 def _setup_failure(text: str) -> Panic:
     return Panic(f"`{setup_name()}`, the `[python] setup` of mesh.toml, failed: {text}")
+
+
+def declared_class(dotted: str, module: str) -> Any:
+    """Import the class that a type of the compiled `module` names. Panics if that fails."""
+    first = dotted.partition(".")[0]
+    importer = getattr(sys.modules.get(module), "__dict__", {})
+    if hasattr(builtins, first):
+        dotted = f"builtins.{dotted}"
+    elif first not in sys.modules:
+        _find_project(importer, first)
+    return _resolve(importer, dotted)
+
+
+def lazy_classes(module: str, classes: dict[str, str]) -> Callable[[str], Any]:
+    """Return the `__getattr__` of the wrapper of `module`, which imports its bound `classes`."""
+    wrapper = sys._getframe(1).f_globals["__name__"]
+
+    def find(name: str) -> Any:
+        if name not in classes:
+            raise AttributeError(f"module {wrapper!r} has no attribute {name!r}")
+        return declared_class(classes[name], module)
+
+    return find
 
 
 def _resolve(importer: dict[str, Any], dotted: str) -> Any:

@@ -16,7 +16,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.convert import wrong
-from meshrt.python.dynamic_convert import to_mesh_collections
+from meshrt.python.errors import Mismatch
 from meshrt.python.thread_copy import copy_for_thread
 
 
@@ -24,16 +24,18 @@ class PidHandle:
     """A handle through which Python code sends messages to a process.
 
     `convert` turns a Python value into a message, and raises `Mismatch` if the value does not have
-    the process's message type.
+    the process's message type. If Python code reads the mailbox, `message_types` collects the
+    descriptor of `T` for each `Pid<T>` that the handle has been passed as.
     """
 
-    __slots__ = ("_convert", "_token", "pid")
+    __slots__ = ("_convert", "_token", "message_types", "pid")
 
     mesh_address = True
 
-    def __init__(self, pid: Pid, convert: Callable[[Any], Any] = to_mesh_collections) -> None:
+    def __init__(self, pid: Pid, convert: Callable[[Any], Any]) -> None:
         self.pid = pid
         self._convert = convert
+        self.message_types: list[Any] | None = None
         self._token = scheduler.token
 
     def send(self, message: Any) -> None:
@@ -77,8 +79,26 @@ def _deliver(pid: Any, message: object) -> None:
     in_cluster(lambda _result: None, Suspending(pid.deliver), None, (message,))
 
 
-def to_pid(value: Any) -> Pid:
-    """Convert a pid or a `PidHandle` to a pid. Raises `Mismatch` for any other value."""
+def is_ambiguous(types: list[Any]) -> bool:
+    """Return whether descriptors mention a type that has the class of `Int` or `String`."""
+    return any(
+        is_ambiguous(list(part)) if isinstance(part, tuple) else part in ("DateTime", "Json")
+        for part in types
+    )
+
+
+def to_pid(value: Any, message: Any = None) -> Pid:
+    """Convert a pid or a `PidHandle` to a pid whose messages have the descriptor `message`.
+
+    Raises `Mismatch` for any other value, and if Python could not tell the messages apart.
+    """
     if isinstance(value, Pid):
         return value
-    return value.pid if value.__class__ is PidHandle else wrong(value, "Pid")
+    if not isinstance(value, PidHandle):
+        wrong(value, "Pid")
+    types = value.message_types
+    if types is not None and message not in types:
+        if types and is_ambiguous([message, *types]):
+            raise Mismatch("a mailbox for DateTime or Json cannot receive another type as well")
+        types.append(message)
+    return value.pid

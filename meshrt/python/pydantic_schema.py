@@ -13,7 +13,7 @@ from typing import Any, get_args, get_origin, get_type_hints
 from pydantic_core import PydanticSerializationUnexpectedValue, core_schema
 
 from meshrt.python.errors import Mismatch
-from meshrt.values import Variant
+from meshrt.values import Some, Variant
 
 # The classes whose schemas are being built, for detecting recursive types.
 _around: ContextVar[frozenset[Any]] = ContextVar(
@@ -26,14 +26,22 @@ def _concrete(hint: Any) -> Any:
     return set[get_args(hint)[0]] if get_origin(hint) is Set else hint  # type: ignore[misc]
 
 
+def _without_some(value: Any) -> Any:
+    """Replace each `Some(None)` with None, because Mesh's JSON has `null` for both."""
+    cls = type(value)
+    if cls is dict:
+        return {key: _without_some(item) for key, item in value.items()}
+    if cls is list or cls is tuple:
+        return cls(map(_without_some, value))
+    return None if cls is Some else value
+
+
 def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
     """Return the pydantic core schema for a Python-facing Mesh class.
 
     The schema accepts an instance or its serialized form. `handler` returns the schema for a type
     hint.
     """
-    if cls.mesh_parts is None:
-        return core_schema.is_instance_schema(cls)
     ref = f"{cls.__module__}.{cls.__qualname__}"
     around = _around.get()
     if cls in around:
@@ -41,7 +49,7 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
     before = _around.set(around | {cls})
     try:
         hints = get_type_hints(cls.__new__)
-        schemas = [handler(_concrete(hints[name])) for name in cls.mesh_field_names]
+        schemas = [handler(_concrete(hints.get(name, Any))) for name in cls.__match_args__]
     finally:
         _around.reset(before)
     name = cls.mesh_class.mesh_name
@@ -69,7 +77,7 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
         try:
             if is_variant:
                 return cls(*field_values["fields"])
-            slots = zip(cls.mesh_field_names, parts, strict=True)
+            slots = zip(cls.__match_args__, parts, strict=True)
             return cls(**{slot: field_values[part] for slot, part in slots if part in field_values})
         except Mismatch as failure:
             # pydantic reports a ValueError as a validation error.
@@ -79,7 +87,7 @@ def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
         if not isinstance(value, cls):
             # Let pydantic try the other variants of the type.
             raise PydanticSerializationUnexpectedValue(f"expected {name}")
-        field_values = cls.mesh_parts(value)
+        field_values = _without_some(cls.mesh_class.mesh_parts(value))
         return (
             {"fields": field_values, "tag": name}
             if is_variant

@@ -22,6 +22,9 @@ Generated code subclasses them:
 `mesh_type` is the stored name of the type. With `@stored`, `mesh_source_type` is the type's name in
 the source. `mesh_name` is the name of the struct or variant in the source.
 
+`mesh_types` describes the types of the fields to `meshrt.python.marshalling`, and `mesh_parameters`
+counts the type parameters. A struct with `@python` names its Python class in `mesh_bound_class`.
+
 `mesh_shape` is a digest of the types of the required fields, if any. Defining a subclass creates
 its `mesh_parts` accessor (see `meshrt.values.structural`) and registers it in `TYPES`. Values are
 immutable after `__init__`, except that generated code updates a value in place if it is the only
@@ -118,6 +121,7 @@ class _Composite:
     mesh_name: ClassVar[str]
     mesh_derives: ClassVar[frozenset[str]]
     mesh_shape: ClassVar[str] = ""
+    mesh_parameters: ClassVar[int] = 0
     mesh_plain: ClassVar[bool] = False
     mesh_parts: ClassVar[Callable[[Any], Sequence[Any]]]
     mesh_display_layout: ClassVar[Layout]
@@ -266,6 +270,10 @@ class Variant(_Composite):
         variants[wire_name(cls.mesh_stored_name, cls.mesh_shape)] = cls
 
 
+# `typing.get_type_hints` of a subclass for Python code must return only its fields.
+del _Composite.__annotations__, Struct.__annotations__, Variant.__annotations__
+
+
 def _has_equal_payload(self: Any, other: Any) -> bool:
     """Implement `==` for the common case of a variant with one field."""
     if self.__class__ is not other.__class__:
@@ -325,12 +333,12 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
         elif trait == "Iterator":
             target.mesh_next = staticmethod(methods["next"])
             target.__iter__ = _items
-        elif trait in _OPERATORS:
+        elif trait in OPERATORS:
             method = trait.lower()
-            setattr(target, _OPERATORS[trait], _as_method(methods[method]))
+            setattr(target, OPERATORS[trait], _as_method(methods[method]))
 
 
-_OPERATORS = {
+OPERATORS = {
     "Add": "__add__",
     "Sub": "__sub__",
     "Mul": "__mul__",

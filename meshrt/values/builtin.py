@@ -26,6 +26,10 @@ class Some(Variant):
     def __init__(self, _0: Any) -> None:
         self._0 = _0
 
+    def __bool__(self) -> bool:
+        # Python code would take `Some(False)` and `Some(None)` for true.
+        raise TypeError("the truth of a `Some` is ambiguous; match it, or compare it with None")
+
 
 class NoneVariant(Variant):
     __slots__ = ()
@@ -34,6 +38,9 @@ class NoneVariant(Variant):
     mesh_derives = _DERIVES
     mesh_tag = 1
     mesh_arity = 0
+
+    def __bool__(self) -> bool:
+        return False
 
 
 class Ok(Variant):

@@ -34,7 +34,7 @@ end
 
 fn backlog(page :: Map<Int, Int>) -> Backlog = Backlog { pages: Queue.new().push(page) }
 
-@python("backlog.pages.front()") fn front_in_thread(backlog :: Backlog) -> Python
+@python("backlog.mesh_value.pages.front()") fn front_in_thread(backlog :: Backlog) -> Python
 
 @python("values[0]") fn head_in_thread<T>(values :: List<T>) -> Python
 
@@ -48,7 +48,13 @@ end deriving()
 
 @python("view.read()") fn read_in_thread(view :: View) -> Python
 
-@python("value", :here) fn as_object<T>(value :: T) -> Python
+struct Held do
+  page :: Map<Int, Int>
+end
+
+@python("held.mesh_value.page", :here) fn unconverted(held :: Held) -> Python
+
+fn as_object(page :: Map<Int, Int>) = unconverted(Held { page })
 
 pub fn view(page :: Map<Int, Int>) -> View = View { read: fn -> as_object(page) end }
 
@@ -58,12 +64,12 @@ pub fn reader(page :: Map<Int, Int>) -> Fun() -> Python = fn -> as_object(page) 
 
 @python("barrier.wait(60)", :here) fn wait_at(barrier :: Barrier)
 
-@python("id(value)", :here) fn identity<T>(value :: T) -> Int
+@python("id(value)", :here) fn identity(value :: Python) -> Int
 
 pub fn identity_after(barrier :: Barrier, page :: Map<Int, Int>) -> Fun() -> Int do
   fn ->
     wait_at(barrier)
-    identity(page)
+    identity(as_object(page))
   end
 end
 
@@ -79,8 +85,8 @@ service Ledger do
     (page, backlog(page))
   end
 
-  call InResult() :: Result<Queue<Map<Int, Int>>, String> do |page|
-    (page, Ok(Queue.new().push(page)))
+  call InResult() :: Result<Backlog, String> do |page|
+    (page, Ok(backlog(page)))
   end
 
   call InSet() :: Set<Backlog> do |page|
@@ -92,7 +98,7 @@ service Ledger do
   end
 
   call AsGenericArgument() :: Python do |page|
-    (page, head_in_thread([page]))
+    (page, head_in_thread([backlog(page)]))
   end
 
   call FromCallback() :: Python do |page|
@@ -100,7 +106,7 @@ service Ledger do
   end
 
   cast AsMessage(to :: Pid) do |page|
-    send(to, Queue.new().push(page))
+    send(to, backlog(page))
     page
   end
 

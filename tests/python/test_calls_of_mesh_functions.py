@@ -18,7 +18,6 @@ import pytest
 
 import meshc.importer
 from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, receive, send, start
-from meshrt.values import List, Map, Queue
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +30,7 @@ def kinds() -> Any:
 def test_values_are_converted_in_both_directions(kinds: Any) -> None:
     moment = datetime(2024, 1, 2, tzinfo=UTC)
     note = kinds.Note(1, None, moment, "new", {"x": [1, 2]})
-    assert (note.id, note.class_.name, note.tags["x"][-1]) == (1, "new", 2)
+    assert (note.id, note.class_, note.tags["x"][-1]) == (1, "new", 2)
     assert note.tags == {"x": [1, 2]}
     assert kinds.moment(note) == moment
     later = kinds.Note.replace(note, id=2, text="tea")
@@ -117,24 +116,29 @@ def test_collections_are_not_shared_between_threads(kinds: Any, mesh: Any) -> No
     book.write("0", 1)
     assert book.page().entries["0"] == 1
     # If the returned map shared its dict, the next version would take ownership of the dict.
-    assert page.entries.entries == entries
+    assert page.mesh_value.entries.entries == entries
+
+
+def first_page(backlog: Any) -> Any:
+    """Return the Mesh map that the record will read when Python first uses its field."""
+    return backlog.mesh_value.pages.front()
 
 
 def as_message(ledger: Any) -> Any:
     inbox = Inbox()
     ledger.as_message(inbox.pid)
-    return inbox.get().front()
+    return first_page(inbox.get())
 
 
 # The versions of a small map do not share their dict.
 PAGE = dict.fromkeys(range(100), 0)
 WAYS_TO_A_THREAD = {
-    "struct": lambda ledger: ledger.in_struct().pages.front(),
-    "result": lambda ledger: ledger.in_result().front(),
-    "set": lambda ledger: ledger.in_set().pop().pages.front(),
+    "struct": lambda ledger: first_page(ledger.in_struct()),
+    "result": lambda ledger: first_page(ledger.in_result()),
+    "set": lambda ledger: first_page(ledger.in_set().pop()),
     "argument": lambda ledger: ledger.as_argument(),
-    "generic argument": lambda ledger: ledger.as_generic_argument(),
-    "callback": lambda ledger: ledger.from_callback().pages.front(),
+    "generic argument": lambda ledger: first_page(ledger.as_generic_argument()),
+    "callback": lambda ledger: first_page(ledger.from_callback()),
     "message": as_message,
 }
 
@@ -153,7 +157,7 @@ def test_map_from_a_thread_is_not_shared_with_a_process(kinds: Any, mesh: Any) -
     backlog = ledger.in_struct()
     ledger.adopt(backlog)
     ledger.write(-1)
-    assert backlog.pages.front().entries == PAGE
+    assert first_page(backlog).entries == PAGE
 
 
 def closure_as_message(ledger: Any) -> Any:
@@ -204,15 +208,15 @@ def test_concurrent_calls_of_a_callback_do_not_share_its_map(kinds: Any, mesh: A
 
 
 def test_generic_values_and_messages_from_a_thread_are_copied(kinds: Any, mesh: Any) -> None:
-    queue = Queue(List.of(Map({0: 0})))
-    assert kinds.returned_later(queue).front() is not queue.front()
+    backlog = kinds.Backlog([{0: 0}])
+    assert first_page(kinds.returned_later(backlog)) is not first_page(backlog)
     messages: SimpleQueue[Any] = SimpleQueue()
 
     async def forward() -> None:
         messages.put(await receive())
 
-    send(start(forward), queue)
-    assert messages.get().front() is not queue.front()
+    send(start(forward), backlog)
+    assert first_page(messages.get()) is not first_page(backlog)
 
 
 @pytest.mark.external
@@ -226,10 +230,8 @@ def test_fields_cannot_be_assigned_or_deleted(kinds: Any) -> None:
     note, sample = kinds.Note(1, "a", datetime.now(UTC), "new", {}), kinds.sample()
     for value, field in (
         (note, "id"),
-        (note.text, "_0"),
-        (note.class_, "name"),
+        (note, "text"),
         (sample.outcome, "_0"),
-        (sample.price, "number"),
         (kinds.search(3), "_1"),
         (kinds.repriced(kinds.Page({}), 3), "entries"),
     ):

@@ -17,7 +17,7 @@ ROOT = Path(__file__).parents[2]
 
 ALLOWED = {
     "meshrt/observe/interception.py": "replaces `Process.send`, which is too hot for a test",
-    "meshrt/python/classes.py": "adds the methods of `Sequence` to `List`",
+    "meshrt/python/marshalling.py": "fills the slots of a record",
     "meshrt/python/immutability.py": "completes the classes of a program",
     "meshrt/values/adt.py": "completes the classes of a program",
     "meshrt/values/slots.py": "completes the classes of a program",

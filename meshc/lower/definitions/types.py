@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterable
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
@@ -12,6 +14,7 @@ from meshc.lower.shapes import optional_shapes, struct_shape, variant_shape
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.terms.term import Type
 from meshc.types.typed import Struct, Sum
 
 
@@ -32,6 +35,9 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     info = declaration(module, ref.name)
     if isinstance(info, StructInfo):
         facts += _field_tables(module, info)
+        facts += _descriptors(module, info, info.fields.values())
+        if info.bound_class is not None:
+            facts.append(py.assign("mesh_bound_class", py.constant(info.bound_class)))
         if has_plain_fields(info):
             facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own_exports.names[("struct", ref.name)]
@@ -64,6 +70,7 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             py.assign("mesh_arity", py.constant(variant.arity)),
             *(
                 _shape(module, variant_shape(info, variant.name))
+                + _descriptors(module, info, info.variants[variant.name].payload)
                 if isinstance(info, SumInfo)
                 else ()
             ),
@@ -114,6 +121,18 @@ def _derives(module: ModuleContext, derives: frozenset[str]) -> ast.stmt:
 def _shape(module: ModuleContext, shape: str) -> Statements:
     """Return the assignment of `mesh_shape`, the digest of the required fields."""
     return [module.python.assign("mesh_shape", module.python.constant(shape))] if shape else []
+
+
+def _descriptors(
+    module: ModuleContext, info: StructInfo | SumInfo, types: Iterable[Type]
+) -> Statements:
+    """Return the assignments that describe the fields to the conversions for Python."""
+    py = module.python
+    described = ast.literal_eval(field_descriptors(module, info.variables, types))
+    out: Statements = [py.assign("mesh_types", py.constant(described))]
+    if info.variables:
+        out.append(py.assign("mesh_parameters", py.constant(len(info.variables))))
+    return out
 
 
 def _field_tables(module: ModuleContext, info: StructInfo) -> Statements:

@@ -12,7 +12,7 @@ import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.dictionaries.references import suspending, suspends, table, target
-from meshc.lower.foreign.conversions import class_of
+from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, resolve_dotted
 from meshc.lower.pyast.names import Locals
 from meshc.types.environment.refs import PartialRef, TraitRef

@@ -1,7 +1,7 @@
 """Dictionary parameters, which follow the declared parameters of a generic function.
 
 Method parameters come first (`meshc.types.dictionaries.passing`), then decoders, encoders, zero
-values and printed types.
+values, printed types and the descriptors for conversions to Python.
 
 The default encoder is `json_value`, which dispatches on the value's class. The default zero
 is None, which causes `Map.get` to panic on a missing key. Callers pass only the arguments that
@@ -15,13 +15,15 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import DictionaryScope, Lowerer
+from meshc.lower.foreign.descriptors import descriptor
+from meshc.lower.foreign.names import parse_expression
 from meshc.lower.json.decoders import decoder
 from meshc.lower.json.encoders import encoder
 from meshc.types.constraints.traits import ZEROS
 from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.refs import Dictionary, TypeEvidence
 from meshc.types.terms.print import show_identity
-from meshc.types.terms.term import CONCRETE, TCon, TVar, Type, free_variables
+from meshc.types.terms.term import CONCRETE, DESCRIPTOR, TCon, TVar, Type, free_variables
 
 DictionaryParams = list[tuple[str, Dictionary]]
 """Dictionary parameters, each with its Python name."""
@@ -32,6 +34,7 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
     methods, decoders = dict(f.dictionary_scope.methods), dict(f.dictionary_scope.decoders)
     encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
     printed = dict(f.dictionary_scope.printed)
+    descriptors = dict(f.dictionary_scope.descriptors)
     taken: DictionaryParams = []
     for dictionary in dictionaries:
         if dictionary.method:
@@ -42,10 +45,12 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
             name = encoders[dictionary.variable] = f.names.claim("encode")
         elif dictionary.trait == CONCRETE:
             name = printed[dictionary.variable] = f.names.claim("type_name")
+        elif dictionary.trait == DESCRIPTOR:
+            name = descriptors[dictionary.variable] = f.names.claim("descriptor")
         else:
             name = zeros[dictionary.variable] = f.names.claim("zero")
         taken.append((name, dictionary))
-    f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros, printed)
+    f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros, printed, descriptors)
     return taken
 
 
@@ -64,13 +69,16 @@ def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: DictionaryPara
 
 
 def evidence_value(f: Lowerer, passed: TypeEvidence) -> ast.expr:
-    """Return the decoder, encoder, zero value or printed type that `passed` requests."""
+    """Return the decoder, encoder, zero, printed type or descriptor that `passed` requests."""
     if passed.trait == "FromJson":
         return decoder(f.module, passed.type, f.dictionary_scope.decoders)
     if passed.trait == "ToJson":
         return encoder(f.module, passed.type, f.dictionary_scope.encoders)
     if passed.trait == CONCRETE:
         return _printed_type(f, passed.type)
+    if passed.trait == DESCRIPTOR:
+        known = f.dictionary_scope.descriptors.get
+        return parse_expression(f, descriptor(f.module, passed.type, known))
     return zero(f, passed.type) or f.py.constant(None)
 
 

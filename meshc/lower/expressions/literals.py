@@ -8,7 +8,7 @@ from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function, reference, struct_class
 from meshc.lower.dictionaries.zero_values import map_get
-from meshc.lower.foreign.conversions import class_of
+from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.pyast.facts import CONSTRUCTOR
 from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree

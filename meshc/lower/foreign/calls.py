@@ -26,7 +26,8 @@ import ast
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
-from meshc.lower.foreign.conversions import Conversions, class_of, holds_object
+from meshc.lower.foreign.conversions import Conversions, holds_object
+from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
 from meshc.lower.pyast.names import mangle
 from meshc.lower.pyast.walking import walk
@@ -67,11 +68,11 @@ class _Call:
         if self.is_in_worker:
             attempt.append(self.send_to_worker())
         elif "with" in self.node.options:
-            attempt.append(self.lower_with(self.expression(out)))
+            attempt.append(self.lower_with(self.expression(attempt)))
         elif self.crosses_threads:
-            self.offload(self.expression(out), out, attempt)
+            self.offload(self.expression(attempt), out, attempt)
         else:
-            self.emit_checked_return(self.expression(out), attempt)
+            self.emit_checked_return(self.expression(attempt), attempt)
         failure = self.f.names.claim("failure")
         # When the call suspends, the runtime distinguishes Python exceptions from process
         # termination, which must not be caught here.

@@ -1,19 +1,16 @@
 """Marshalling between Mesh and Python values, generated as Python source.
 
 The declared types select the conversions at compile time. At run time, only the values that come
-from Python are checked.
+from Python are checked. `meshrt.python.marshalling` converts declared and generic types.
 """
 
 from __future__ import annotations
 
-import ast
-
-from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext
-from meshc.lower.foreign.names import parse_expression, resolve_dotted
-from meshc.lower.pyast.names import Locals, slot_name
-from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo
-from meshc.types.foreign.marshalling import CONVERTIBLE, Marshalling
+from meshc.lower.foreign.descriptors import class_of, declaration_of, descriptor
+from meshc.lower.foreign.names import resolve_dotted
+from meshc.types.environment.declarations import StructInfo
+from meshc.types.foreign.marshalling import CONVERTIBLE
 from meshc.types.terms.term import (
     TCon,
     TFun,
@@ -21,12 +18,11 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
-    free_variables,
     prune,
-    substitute,
 )
 
 _CONVERT = "meshrt.python.convert"
+MARSHALLING = "meshrt.python.marshalling"
 
 # The Python classes of the types that need no conversion.
 _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "Bytes": "bytes"}
@@ -54,7 +50,7 @@ class Conversions:
     def copied(self, type_: Type, value: str) -> str:
         """Return source that copies a Mesh value if threads would otherwise share its collections.
 
-        A conversion creates new collections, but passes some values as they are, such as structs.
+        A conversion creates new collections, but a record refers to its struct or variant.
         """
         if not (self.crosses_threads and self._has_unconverted_part(type_)):
             return value
@@ -74,6 +70,15 @@ class Conversions:
                 return True
         return any(map(self._has_unconverted_part, children(type_)))
 
+    def special_descriptor(self, type_: Type) -> str | None:
+        """Return the source of a descriptor that is not a constant, or else None."""
+        return self.f.dictionary_scope.descriptors.get(type_)
+
+    def marshalled(self, function: str, type_: Type, value: str) -> str:
+        """Return source that calls `to_python` or `to_mesh` of the runtime."""
+        described = descriptor(self.f.module, type_, self.special_descriptor)
+        return f"{self.runtime(function, MARSHALLING)}({value}, {described})"
+
     # ------------------------------------------------------------------ from Mesh to Python
 
     def to_python(self, type_: Type, value: str) -> str:
@@ -85,10 +90,12 @@ class Conversions:
             return value if is_same else f"({', '.join(parts)},)"
         if isinstance(type_, TFun):
             return self.callback(type_, value)
-        if isinstance(type_, TVar) or type_.module is not None:
-            return self.copied(type_, value)
+        if isinstance(type_, TVar):
+            return self.marshalled("to_python", type_, self.copied(type_, value))
+        if type_.built_in in (*_CLASSES, "Python") or class_of(self.f.module, type_):
+            return value
         match type_.built_in:
-            case "Option":
+            case "Option" if not _can_be_none(type_.args[0]):
                 some = self.to_python(type_.args[0], f"{value}._0")
                 return f"(None if {value} is {self.f.runtime('meshrt.values', 'NONE')} else {some})"
             case "List":
@@ -105,7 +112,7 @@ class Conversions:
                 return (
                     f"set({value})"
                     if converted == item
-                    else f"{{{converted} for {item} in {value}}}"
+                    else f"{self.runtime('set_of')}([{converted} for {item} in {value}])"
                 )
             case "Atom":
                 return f"{value}.name"
@@ -115,7 +122,7 @@ class Conversions:
                 return f"{self.runtime(f'from_{type_.name.lower()}')}({value})"
             case "Pid":
                 return self._address(type_, value)
-        return self.copied(type_, value)
+        return self.marshalled("to_python", type_, self.copied(type_, value))
 
     def _dict_of(self, type_: TCon, value: str) -> str:
         key, item = self.f.names.claim("key"), self.f.names.claim("item")
@@ -124,13 +131,16 @@ class Conversions:
             key_type = prune(type_.args[0])
             is_plain = isinstance(key_type, TCon) and key_type.built_in in _PLAIN
             return f"dict({value}.{'ordered_entries' if is_plain else 'pairs'}())"
-        return f"{{{converted[0]}: {converted[1]} for {key}, {item} in {value}.pairs()}}"
+        loop = f"for {key}, {item} in {value}.pairs()"
+        if converted[0] == key:
+            return f"{{{key}: {converted[1]} {loop}}}"
+        return f"{self.runtime('dict_of')}([({converted[0]}, {converted[1]}) {loop}])"
 
     def _address(self, type_: TCon, value: str) -> str:
         message = prune(type_.args[0]) if type_.args else None
         address = self.runtime("PidHandle", "meshrt.python.pid_handle")
         if message is None or isinstance(message, TVar):
-            return f"{address}({value})"
+            return self.marshalled("to_python", type_, value)
         name = self.f.names.claim("message")
         return f"{address}({value}, lambda {name}: {self.from_python(message, name)})"
 
@@ -199,7 +209,7 @@ class Conversions:
         """Return source that checks the Python variable `value` and converts it to Mesh."""
         type_ = prune(type_)
         if isinstance(type_, TVar):
-            return value
+            return self.marshalled("to_mesh", type_, value)
         if isinstance(type_, TTuple):
             return self._tuple(type_, value) if type_.items else self._unit(value)
         assert isinstance(type_, TCon), "the type checker rejects function results"
@@ -220,7 +230,10 @@ class Conversions:
             case "Option":
                 cls = self.f.runtime("meshrt.values", "Some")
                 some = f"{cls}({self.from_python(type_.args[0], value)})"
-                return f"({self.f.runtime('meshrt.values', 'NONE')} if {value} is None else {some})"
+                none = self.f.runtime("meshrt.values", "NONE")
+                is_wrapped = f"{value} is {none} or {value}.__class__ is {cls}"
+                unwrapped = self.marshalled("to_mesh", type_, value)
+                return f"({none} if {value} is None else {unwrapped} if {is_wrapped} else {some})"
             case "List":
                 cls = self.f.runtime("meshrt.values.collections.list", "List")
                 return f"{cls}.adopt({self._items(type_, value)})"
@@ -232,10 +245,13 @@ class Conversions:
             case "Iter":
                 return self._iterator(type_, value)
             case "Pid":
-                return f"{self.runtime('to_pid', 'meshrt.python.pid_handle')}({value})"
-            case "Result" | "Ordering":
-                return f"{self.runtime('to_own')}({value}, {type_.name!r})"
-        return f"{self.runtime(f'to_{type_.name.lower()}')}({value})"
+                # The handle compares its descriptors, so they contain no new functions.
+                known = self.f.dictionary_scope.descriptors.get
+                parts = [value, *(descriptor(self.f.module, t, known) for t in type_.args)]
+                return f"{self.runtime('to_pid', 'meshrt.python.pid_handle')}({', '.join(parts)})"
+            case "Atom" | "Json" | "DateTime" | "Decimal":
+                return f"{self.runtime(f'to_{type_.name.lower()}')}({value})"
+        return self.marshalled("to_mesh", type_, value)
 
     def kept_class(self, result: Type) -> str:
         """Return the source of the class whose instances are results even if they are awaitable."""
@@ -294,86 +310,25 @@ class Conversions:
         return f"{iter_class}({items})"
 
     def _tuple(self, type_: TTuple, value: str) -> str:
-        """Convert a tuple through a module-level helper that takes one parameter per component."""
-        inner = self._of_module()
-        names = [inner.f.names.claim(f"part{at + 1}") for at in range(len(type_.items))]
-        parts = [inner.from_python(t, name) for t, name in zip(type_.items, names, strict=True)]
-        converter = parse_expression(self.f, f"lambda {', '.join(names)}: ({', '.join(parts)},)")
-        # Iterators report errors under the function's name, so their helpers cannot be shared.
-        full = repr(type_)
-        key = f"from Python {self.function if 'Iter' in full else ''} {full}"
-        reader = ast.unparse(module_constant(self.f, key, "tuple_from_python", converter))
-        return f"{reader}(*{self.runtime('to_tuple')}({value}, {len(type_.items)}))"
-
-    def _of_module(self) -> Conversions:
-        """Return a `Conversions` for generating a module-level helper."""
-        f = Lowerer(self.f.module, Locals(self.f.module.names, None), None, False)
-        return self.__class__(f, self.function, crosses_threads=self.crosses_threads)
-
-    # ------------------------------------------------------------------ user-defined types
+        names = [self.f.names.claim(f"part{at + 1}") for at in range(len(type_.items))]
+        parts = [self.from_python(t, name) for t, name in zip(type_.items, names, strict=True)]
+        items = f"*{self.runtime('to_tuple')}({value}, {len(names)})"
+        return bind_early(", ".join(names), items, f"({', '.join(parts)},)")
 
     def _from_user_type(self, type_: TCon, value: str) -> str:
-        module = self.f.module
-        assert type_.module is not None
-        if is_service(module, type_):
-            expected = f"a call or cast of {_unqualified_name(type_.name)}"
-            return f"{self.runtime('wrong')}({value}, {expected!r})"
-        python = class_of(module, type_)
-        if python is not None:
-            refused = f"{self.runtime('wrong')}({value}, {_unqualified_name(type_.name)!r})"
-            return (
-                f"({value} if isinstance({value}, {resolve_dotted(self.f, python)}) else {refused})"
-            )
-        info = declaration_of(module, type_)
-        if isinstance(info, StructInfo):
-            fields = dict(zip(info.variables, type_.args, strict=True))
-            types = [substitute(t, fields) for t in info.fields.values()]
-            variables = set(free_variables(types))
-            # Exclude structs that contain iterators, which are tied to the call that returned them.
-            crossing = Marshalling(variables, is_async=True, passed_to_python=variables)
-            if types and crossing.first(types, to_python=False) is None:
-                return f"{self._struct_reader(type_, info, types)}({value})"
-        name = type_.name.rpartition(".")[2]
-        source_name = "" if type_.stored_name.endswith(f".{name}") else f", {name!r}"
-        return f"{self.runtime('to_own')}({value}, {type_.stored_name!r}{source_name})"
-
-    def _struct_reader(self, type_: TCon, info: StructInfo, types: list[Type]) -> str:
-        """Return the name of the module-level helper that converts a Python value to a struct."""
-        module = self.f.module
-        key = f"from Python {type_!r}"
-        if key in module.constants:
-            return module.constants[key][0]
-        name = _unqualified_name(info.name)
-        # Register the name before converting the fields, because the struct may be recursive.
-        constant = module_constant(self.f, key, f"{name}_from_python", self.f.py.constant(None))
-        alias = ast.unparse(constant)
-        assert info.module is not None
-        cls = module.definition(info.module, ("struct", info.name))
-        inner = self._of_module()
-        names = [inner.f.names.claim(field) for field in info.fields]
-        parts = [
-            or_default(module, info, field, part, inner.from_python(t, part))
-            for field, t, part in zip(info.fields, types, names, strict=True)
-        ]
-        slots = tuple(map(slot_name, info.fields))
-        renamed = f", {slots!r}" if slots != tuple(info.fields) else ""
-        reader = (
-            f"{self.runtime('struct_reader')}({name!r}, {tuple(info.fields)!r}, "
-            f"lambda: {cls}, lambda {', '.join(names)}: {cls}({', '.join(parts)}){renamed})"
-        )
-        module.constants[key] = (alias, parse_expression(self.f, reader))
-        return alias
+        python = class_of(self.f.module, type_)
+        if python is None:
+            return self.marshalled("to_mesh", type_, value)
+        refused = f"{self.runtime('wrong')}({value}, {type_.name.rpartition('.')[2]!r})"
+        return f"({value} if isinstance({value}, {resolve_dotted(self.f, python)}) else {refused})"
 
 
-def or_default(
-    module: ModuleContext, info: StructInfo, field: str, value: str, converted: str
-) -> str:
-    """Return source for `converted`, or for the field's default if the Python `value` is `...`."""
-    if field not in info.defaults:
-        return converted
-    assert info.module is not None
-    default = module.definition(info.module, ("default", info.name, field))
-    return f"({default}() if {value} is ... else {converted})"
+def _can_be_none(type_: Type) -> bool:
+    """Return whether Python may see a value of this type as `None`."""
+    type_ = prune(type_)
+    if isinstance(type_, TCon):
+        return type_.built_in in ("Option", "Json", "Python")
+    return isinstance(type_, TVar) or type_ == TTuple(())
 
 
 def bind_early(name: str, value: str, function: str) -> str:
@@ -383,29 +338,6 @@ def bind_early(name: str, value: str, function: str) -> str:
     item by the time the function is called.
     """
     return f"(lambda {name}: {function})({value})"
-
-
-def declaration_of(module: ModuleContext, type_: TCon) -> TypeInfo:
-    """Return the declaration of a user-defined type."""
-    assert type_.module is not None
-    return module.effects.modules[type_.module].interface.types[type_.name]
-
-
-def is_service(module: ModuleContext, type_: TCon) -> bool:
-    """Return whether `type_` is a service, as in `Pid<Stock>`. Such a type has no values."""
-    return (
-        type_.module is not None
-        and type_.name not in module.effects.modules[type_.module].interface.types
-    )
-
-
-def class_of(module: ModuleContext, type_: TCon) -> str | None:
-    """Return the name of the Python class that a foreign type represents, or None."""
-    if type_.module is None or is_service(module, type_):
-        return None
-    info = declaration_of(module, type_)
-    is_foreign = isinstance(info, SumInfo) and info.python is not None
-    return info.python.text.strip() if is_foreign else None  # type: ignore[union-attr]
 
 
 def holds_object(module: ModuleContext, type_: Type) -> bool:
@@ -427,8 +359,3 @@ def holds_object(module: ModuleContext, type_: Type) -> bool:
                 stack += info.fields.values()
         stack += children(at)
     return False
-
-
-def _unqualified_name(name: str) -> str:
-    """Return the name of a type without its inline module qualifier."""
-    return name.rpartition(".")[2]

@@ -15,7 +15,7 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.foreign.conversions import class_of
+from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.inlining.callbacks import (
     InlinedCallback,
     Scope,

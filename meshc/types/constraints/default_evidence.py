@@ -24,6 +24,7 @@ from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     CONCRETE,
+    DESCRIPTOR,
     GENERIC,
     SHARED_ENCODINGS,
     SUM,
@@ -42,6 +43,7 @@ _ACTIONS: Final = {
     "ToJson": "encode a {} as JSON",
     "FromJson": "decode a value of type {}",
     CONCRETE: "create a name or group for {}",
+    DESCRIPTOR: "convert a {} for Python",
 }
 
 
@@ -192,6 +194,8 @@ class DefaultEvidence(Obligation):
         at = self.span or span or Span(0, 0)
         name = type_.built_in if isinstance(type_, TCon) else None
         if self.evidence == SUM and name not in ("Float", "Decimal"):
+            return
+        if self.evidence == DESCRIPTOR and name in ("Int", "Float", "String", "Bool", "Bytes"):
             return
         if self.evidence == "ToJson" and name not in SHARED_ENCODINGS:
             for part in map(prune, children(type_)):

@@ -31,6 +31,7 @@ from meshc.types.terms.schemes import deeper, instantiate_mapped
 from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     CONCRETE,
+    DESCRIPTOR,
     KEY,
     SUM,
     TEXT,
@@ -68,7 +69,7 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, SUM, TEXT, KEY})
+_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR})
 _CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
 _OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
 """The trait that a built-in or derived implementation requires of the components."""
@@ -399,7 +400,7 @@ class _Search:
                 bound = TraitBound(trait, self.span, self.origin)
                 bound.is_generic = goal.is_generic
                 bound.attach(cx, part, self.span)
-        elif trait == CONCRETE:
+        elif trait in (CONCRETE, DESCRIPTOR):
             self.stack.extend(_Goal(child, trait) for child in children(part))
         elif trait in JSON_TRAITS:
             lacking = _find_missing_json(cx, part, trait, self.span, self.origin)

@@ -5,7 +5,8 @@ whether strings must be quoted, and a zero value for `Map.get` and sums. The bou
 `ToJson` and `ZERO` record these needs. Encoders and zeros have defaults, which dispatch on the
 value's class and provide no zero. A caller passes evidence only if it differs from the default.
 
-`Name.of` and `Group.of` need the printed type, which the bound `CONCRETE` records.
+`Name.of` and `Group.of` need the printed type, which the bound `CONCRETE` records. A generic
+`@python` function needs the descriptor of its values, which `DESCRIPTOR` records.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     CONCRETE,
+    DESCRIPTOR,
     SHARED_ENCODINGS,
     ZERO,
     Scheme,
@@ -28,7 +30,7 @@ from meshc.types.terms.term import (
 )
 from meshc.types.terms.unify import lower_level
 
-_TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE)
+_TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)
 
 WITHOUT_DEFAULT = ("FromJson", CONCRETE)
 """The traits whose evidence every caller must pass, so the type must be known."""
@@ -55,7 +57,7 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
     of a type that contains Json or DateTime, which share their classes with String and Int.
     `matters` answers the question for a type parameter.
     """
-    if trait in WITHOUT_DEFAULT:
+    if trait in WITHOUT_DEFAULT or trait == DESCRIPTOR:
         return True
     decisive = SHARED_ENCODINGS if trait == "ToJson" else SUMMED
     stack = [type_]

@@ -30,12 +30,12 @@ from meshc.types.resolution.names import definition_named, use
 from meshc.types.resolution.sendable import find_unsendable, note_sent
 from meshc.types.terms.print import show, show_result, show_signature
 from meshc.types.terms.term import (
-    CONCRETE,
     ERROR,
     GENERIC,
     INT,
     PID,
     STRING,
+    ZERO,
     Scheme,
     Type,
     free_variables,
@@ -241,8 +241,8 @@ def _check_types(cx: Context, target: tree.Expr) -> None:
         if isinstance(passed, TypeEvidence) and decides(
             passed.type, passed.trait, lambda part: part.level == GENERIC
         ):
-            need = {"FromJson": "the decoder", "ToJson": "the encoder", CONCRETE: "the name"}.get(
-                passed.trait, "the zero value"
+            need = {"FromJson": "the decoder", "ToJson": "the encoder", ZERO: "the zero value"}.get(
+                passed.trait, "the name"
             )
             unknown = free_variables([passed.type])
             of = "a type parameter" if unknown else show(passed.type)

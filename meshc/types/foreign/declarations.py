@@ -9,6 +9,7 @@ from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.traits import require
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.scopes import Env
@@ -22,6 +23,7 @@ from meshc.types.foreign.marshalling import ERROR_TYPE, Marshalling, Unmarshalla
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ANYTHING,
+    DESCRIPTOR,
     TCon,
     TFun,
     TTuple,
@@ -81,6 +83,12 @@ def _python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None
             helps=["for example: `fn reading<T>(path :: String, body :: Fun(File) -> T) -> T`"],
         )
     _check_types(cx, env, node, params, result)
+    converted = [*params, result]
+    if "with" in node.options and params and isinstance(body := prune(params[-1]), TFun):
+        # The result of the body never reaches Python.
+        converted = [*params[:-1], *body.params]
+    for variable in free_variables(converted):
+        require(cx, variable, DESCRIPTOR, node.span)
     return result
 
 

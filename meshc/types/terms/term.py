@@ -188,6 +188,9 @@ it calls on the way.
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
 
+DESCRIPTOR = "<descriptor>"
+"""Pseudo-trait on a type whose values are converted for Python. Every type satisfies it."""
+
 ZERO = "<zero>"
 """Pseudo-trait on the result type of `Map.get` and `Iter.sum`.
 

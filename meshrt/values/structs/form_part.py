@@ -12,6 +12,7 @@ class FormPart(Struct):
 
     mesh_type = "FormPart"
     mesh_name = "FormPart"
+    mesh_types = ("String", ("Option", "String"), "String", "Bytes")
     mesh_derives = frozenset({"Eq", "Hash", "Debug"})
 
     def __init__(self, name: str, filename: Variant, content_type: str, body: bytes) -> None:

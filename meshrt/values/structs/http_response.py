@@ -16,6 +16,7 @@ class HttpResponse(Struct):
 
     mesh_type = "HttpResponse"
     mesh_name = "HttpResponse"
+    mesh_types = ("Int", "String", ("Map", "String", "String"))
     mesh_derives = frozenset({"Eq", "Hash", "Debug"})
 
     def __init__(self, status: int, body: str, headers: Map) -> None:
@@ -31,6 +32,7 @@ class HttpBytesResponse(Struct):
 
     mesh_type = "HttpBytesResponse"
     mesh_name = "HttpBytesResponse"
+    mesh_types = ("Int", "Bytes", ("Map", "String", "String"))
     mesh_derives = HttpResponse.mesh_derives
 
     def __init__(self, status: int, body: bytes, headers: Map) -> None:

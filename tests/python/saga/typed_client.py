@@ -27,7 +27,6 @@ from meshrt.python import (
     connect,
     disconnect,
 )
-from meshrt.values import Some
 from meshrt.workflows.python import AsyncRunHandle, RunHandle, RunState, RunStatus
 
 
@@ -65,14 +64,12 @@ def browse() -> None:
     assert_type(Item.keys(None, 10), list[str])
     shelf = assert_type(Item.list("tea")[0], Shelf)
     assert_type(Shelf.replace(shelf, property="south").property, str)
-    match shelf.label:
-        case Some(label):
-            assert_type(label, str)
+    assert_type(shelf.label, str | None)
     Item.add("tea", 1, after=1000)
     Item.add(17, 1)  # type: ignore[arg-type]
     Item.take("tea", 1, after=1000)  # type: ignore[call-arg]
     Item.take("tea", 1, timeout=0.5)  # type: ignore[arg-type]
-    shelf.label = None  # type: ignore[misc, assignment]
+    shelf.label = None  # type: ignore[misc]
 
 
 def check_out() -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import dataclasses
 import pickle
 from collections.abc import Callable
 from typing import Any
@@ -15,7 +16,7 @@ from meshrt.entities import definition
 from meshrt.entities.rules.protocol import OK, REFUSED, Request
 from meshrt.entities.rules.turn import Behaviour, Handler, State, Turn
 from meshrt.multicore import serialization as multicore
-from meshrt.python.classes import MeshType
+from meshrt.python.marshalling import to_mesh, to_python
 from meshrt.python.thread_copy import copy_for_thread
 from meshrt.terms import codec as terms
 from meshrt.terms.codec import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
@@ -142,12 +143,13 @@ def test_retired_field_coexists_with_a_new_field_of_its_name(
 
 
 def replace_in_python(cart: Any) -> Any:
-    members = {
-        "__new__": lambda _, items, plan: cart.__class__(items, plan),
-        "__match_args__": cart.__match_args__,
-        "mesh_parts": staticmethod(cart.mesh_parts),
-    }
-    return MeshType("Cart", (), members).replace(cart, plan=cart.plan)
+    return to_mesh(dataclasses.replace(to_python(cart)))
+
+
+def mutate_in_python(cart: Any) -> Any:
+    record = to_python(cart)
+    record.items[0] = copy.copy(record.items[0])
+    return to_mesh(record)
 
 
 @pytest.mark.parametrize(
@@ -156,6 +158,7 @@ def replace_in_python(cart: Any) -> Any:
         copy.copy,
         copy_for_thread,
         replace_in_python,
+        mutate_in_python,
         lambda cart: update(cart, plan=cart.plan),
     ],
 )

@@ -15,7 +15,7 @@ from meshrt.process.core import dead_letters
 from meshrt.process.core.dead_letters import DEAD_LETTERS
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, dead
-from meshrt.python.pid_handle import PidHandle
+from meshrt.python.marshalling import handle_of
 from meshrt.std import timer
 from meshrt.terms.primitives import PidTriple
 from tests.unit.node_state.scripted_peers import Line, Steps, with_peers
@@ -28,8 +28,8 @@ SENDERS: dict[str, Callable[[Pid], object]] = {
     "cast": lambda pid: clear(pid),
     "timer": lambda pid: timer.send_after(pid, 0, 1),
     "periodic timer": lambda pid: timer.send_every(pid, 600_000, 1),
-    "handle": lambda pid: PidHandle(pid).send(1),
-    "thread": lambda pid: Thread(target=lambda: PidHandle(pid).send(1)).start(),
+    "handle": lambda pid: handle_of(pid).send(1),
+    "thread": lambda pid: Thread(target=lambda: handle_of(pid).send(1)).start(),
 }
 
 

@@ -71,6 +71,8 @@ PROCESS_WIDE = {
     "node.bootstrap": {"LAUNCHED"},
     "sockets.listener": {"SHARED_LISTEN"},
     # Django is set up once for each OS process.
+    "python.bound_classes": {"BOUND_ATTRIBUTES", "_BINDINGS"},
+    "python.classes": {"CLASSES"},
     "python.django_support": {"_redirected"},
     # The state of Python modules lasts as long as the OS process.
     "python.name_lookup": {"CALLED_NAMES", "_finished_setups"},

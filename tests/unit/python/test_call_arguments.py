@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from meshrt.python.convert import Mismatch
-from meshrt.python.dynamic_convert import plain
+from meshrt.python.marshalling import plain
 from meshrt.python.timeouts import to_timeout
 from meshrt.values import NONE, Some
 

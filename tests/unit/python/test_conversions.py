@@ -153,19 +153,14 @@ def test_unexpected_coroutine_suggests_awaiting_it() -> None:
 
 class Item:
     mesh_defaults: ClassVar[dict[str, object]] = {}
-
-    def __init__(self, name: str, price: int) -> None:
-        self.name = name
-        self.price = price
+    mesh_name = "Item"
+    mesh_fields = ("name", "price")
+    __match_args__ = ("name", "price")
 
 
 def test_struct_converts_from_any_value_with_its_fields() -> None:
-    read = convert.struct_reader("Item", ("name", "price"), lambda: Item, Item)
-    whole = Item("tea", 4)
-    assert read(whole) is whole
     for value in ({"name": "tea", "price": 4, "more": 0}, ("tea", 4), ["tea", 4], Row("tea", 4)):
-        found = read(value)
-        assert (found.__class__, found.name, found.price) == (Item, "tea", 4)
+        assert list(convert.to_fields(value, Item)) == ["tea", 4]
     for value, text in (
         ({"name": "tea"}, "expected Item, found dict without `price`"),
         (("tea",), "expected Item, found a tuple of 1"),
@@ -173,7 +168,7 @@ def test_struct_converts_from_any_value_with_its_fields() -> None:
         (None, "expected Item, found None"),
     ):
         with pytest.raises(Mismatch) as failure:
-            read(value)
+            convert.to_fields(value, Item)
         assert str(failure.value) == text
 
 

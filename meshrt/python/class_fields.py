@@ -1,0 +1,125 @@
+"""Reflection on dataclasses, pydantic models and `TypedDict`s."""
+
+from __future__ import annotations
+
+import dataclasses
+import sys
+from contextlib import suppress
+from enum import Enum
+from types import NoneType, SimpleNamespace, UnionType
+from typing import (
+    Annotated,
+    Any,
+    NamedTuple,
+    NotRequired,
+    Required,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+)
+
+
+class ClassField(NamedTuple):
+    """A field of a class. `parameter` is its name in the constructor, or None if it has none."""
+
+    hint: Any
+    is_required: bool
+    default: Any
+    parameter: str | None
+
+
+def fields_of_class(cls: Any) -> dict[str, ClassField] | None:
+    """Return the fields of a class by name, or None if it is of an unsupported kind."""
+    if not isinstance(cls, type):
+        return None
+    fields = {}
+    if hasattr(cls, "__pydantic_validator__"):
+        for name, info in _model_fields(cls).items():
+            alias = info.validation_alias if isinstance(info.validation_alias, str) else name
+            parameter = None if getattr(info, "init", None) is False else alias
+            fields[name] = ClassField(info.annotation, info.is_required(), info.default, parameter)
+    elif dataclasses.is_dataclass(cls):
+        for field in dataclasses.fields(cls):
+            is_required = field.init and field.default is field.default_factory
+            parameter = field.name if field.init else None
+            hint = _hint(cls, field.name)
+            fields[field.name] = ClassField(hint, is_required, field.default, parameter)
+    elif hasattr(cls, "__required_keys__"):
+        for name in cls.__annotations__:
+            # `__required_keys__` ignores the markers in postponed annotations.
+            marker = get_origin(hint := _hint(cls, name))
+            is_required = name in cls.__required_keys__ and marker is not NotRequired
+            fields[name] = ClassField(hint, is_required or marker is Required, None, name)
+    else:
+        return None
+    return fields
+
+
+def _model_fields(cls: Any) -> Any:
+    if not hasattr(cls, "model_rebuild"):
+        return cls.__pydantic_fields__
+    # The aliases of a model with forward references are complete only after this.
+    cls.model_rebuild(raise_errors=False)
+    return cls.model_fields
+
+
+def _hint(cls: Any, name: str) -> Any:
+    """Evaluate one annotation, because another may name a class that only type checkers import."""
+    with suppress(Exception):
+        owner = next(base for base in cls.__mro__ if name in base.__annotations__)
+        holder = SimpleNamespace(__annotations__={name: owner.__annotations__[name]})
+        nested = {key: item for key, item in vars(owner).items() if isinstance(item, type)}
+        names = vars(sys.modules[owner.__module__])
+        return get_type_hints(holder, names, nested, include_extras=True)[name]
+    return None
+
+
+def values_of(instance: Any) -> dict[str, Any]:
+    """Return the fields of a dataclass or a model, including those of a subclass and extra ones."""
+    if dataclasses.is_dataclass(instance):
+        names = [field.name for field in dataclasses.fields(instance)]
+    else:
+        names = type(instance).model_fields
+    values = {name: getattr(instance, name) for name in names if hasattr(instance, name)}
+    return values | (getattr(instance, "__pydantic_extra__", None) or {})
+
+
+def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any]) -> Any:
+    """Create an instance from the values of its fields. Raises what the class's validation does."""
+    values = {name: _adapt(value, fields[name].hint) for name, value in values.items()}
+    if issubclass(cls, dict):
+        return {k: v for k, v in values.items() if v is not None or fields[k].is_required}
+    if hasattr(cls, "model_fields") and (
+        not cls.model_config.get("validate_by_alias", True)
+        or any(not isinstance(f.validation_alias, str | None) for f in cls.model_fields.values())
+    ):
+        return cls.model_validate(values, by_alias=False, by_name=True)
+    instance = cls(**{key: values[name] for name in values if (key := fields[name].parameter)})
+    for name, value in values.items():
+        if fields[name].parameter is None:
+            object.__setattr__(instance, name, value)
+    return instance
+
+
+def _adapt(value: Any, hint: Any) -> Any:
+    """Create the enumerations, tuples and frozen sets that `hint` names, which Mesh lacks."""
+    if value is None or hint is type(value):
+        return value
+    if isinstance(hint, type) and issubclass(hint, Enum):
+        return hint(value)
+    origin = get_origin(hint)
+    parts = [part for part in get_args(hint) if part is not NoneType]
+    is_optional = origin in (Union, UnionType) and len(parts) == 1
+    if parts and (is_optional or origin in (Annotated, Required, NotRequired)):
+        return _adapt(value, parts[0])
+    if origin in (Union, UnionType):
+        return value
+    if type(value) is dict and len(parts) == 2:
+        return {_adapt(key, parts[0]): _adapt(item, parts[1]) for key, item in value.items()}
+    if type(value) in (list, set, tuple) and parts and parts[1:] in ([], [...]):
+        collection = origin if origin in (tuple, frozenset) else type(value)
+        return collection([_adapt(item, parts[0]) for item in value])
+    if type(value) is tuple and len(parts) == len(value):
+        return tuple(map(_adapt, value, parts))
+    return value

@@ -1,0 +1,138 @@
+"""Conversion of structs that are bound to dataclasses, pydantic models and `TypedDict`s."""
+
+from __future__ import annotations
+
+import ast
+import copy
+import sys
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+from typing import Any, get_type_hints
+
+import pytest
+
+import meshc.importer
+from meshc.cli import main
+from meshrt.python import Inbox, MeshError, Mismatch, send
+from meshrt.python.bound_classes import binding_of
+from meshrt.python.marshalling import to_mesh, to_python
+from meshrt.values import NONE, Panic
+from meshrt.values.unknown_fields import ExtendedConstructor
+from tests.support.emitted_code import emitted_module
+from tests.support.python_host import python_host
+
+SOURCE = Path(__file__).parent / "values" / "bound.mpl"
+
+
+@pytest.fixture(scope="module")
+def bound(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Any]:
+    """Import the project, which would fail if that imported the class of `Absent`."""
+    with python_host(tmp_path_factory.mktemp("host")):
+        yield meshc.importer.install(SOURCE)
+
+
+@pytest.fixture
+def classes(bound: Any) -> Any:
+    return sys.modules[bound.Message.__module__]
+
+
+def test_python_receives_the_real_class(bound: Any, classes: Any) -> None:
+    message = bound.greeting(copy.deepcopy, "user")
+    assert type(message) is import_module("bound.aio").Message is classes.Message
+    assert (message.role, message.views, type(message.replies)) == (classes.Role.USER, 2, tuple)
+    assert message.replies[0].usage == {"type": None}
+    assert bound.echo(message) == bound.Chat([message]).messages[0] == message
+    assert get_type_hints(bound.echo)["return"] is classes.Message
+
+
+def test_instance_becomes_a_struct_in_an_untyped_message(classes: Any) -> None:
+    inbox = Inbox()
+    send(inbox.pid, classes.Message(role="user"))
+    assert inbox.get(60).role is classes.Role.USER
+
+
+def test_changed_instance_in_a_record_is_converted_again(bound: Any, classes: Any) -> None:
+    chat = bound.Chat([classes.Message(role=None, usage={"type": "a"})])
+    chat.messages[0].usage["tokens"] = 3
+    assert copy.copy(chat).messages[0].usage == {"type": "a", "tokens": 3}
+
+
+def test_rejected_argument_fails_like_the_call(bound: Any) -> None:
+    with pytest.raises(MeshError, match=r"cannot create `chat_classes\.Message`: .* valid Role"):
+        bound.greeting(copy.copy, "admin")
+
+
+def test_field_that_the_struct_lacks_is_not_dropped(bound: Any, classes: Any) -> None:
+    for field, message in {
+        "labels": classes.Message(role=None, labels=["a"]),
+        "author": classes.Signed(role=None, author="Ann"),
+        "cost": classes.Message(role=None, usage={"type": None, "cost": 1}),
+    }.items():
+        with pytest.raises(Mismatch, match=f"would lose the field `{field}`"):
+            bound.echo(message)
+
+
+def test_wrong_value_names_its_field(bound: Any, classes: Any) -> None:
+    with pytest.raises(Mismatch, match=r"`Usage\.type_`: expected String, found int: 1"):
+        bound.echo(classes.Message(role=None, usage={"type": 1}))
+
+
+@pytest.mark.parametrize(
+    ("struct", "text"),
+    [
+        ("NoRecord", "is not a dataclass"),
+        ("Surplus", "has no field `role`"),
+        ("Lacking", "requires `author`"),
+        ("Absent", "no Python package `no_such_package`"),
+    ],
+)
+def test_class_that_does_not_fit_is_reported(bound: Any, struct: str, text: str) -> None:
+    with pytest.raises(Panic, match=text):
+        to_python(getattr(sys.modules["mesh.main"], struct)(1))
+
+
+def test_unknown_fields_survive_in_the_same_instance(bound: Any) -> None:
+    struct = sys.modules["mesh.main"].Usage
+    constructor = ExtendedConstructor(struct, b"\x81\xa1x\x01")
+    usage = to_python(constructor(NONE, NONE))
+    for _ in range(100):
+        to_python(constructor(NONE, NONE))
+    assert len(binding_of(struct).extended) < 10
+    assert to_mesh(usage, ("Type", "Main.Usage")).mesh_constructor is constructor
+
+
+def test_stubs_name_the_real_class(tmp_path: Path) -> None:
+    assert main(["stubs", str(SOURCE), "-o", str(tmp_path)]) == 0
+    stub = (tmp_path / "bound" / "__init__.pyi").read_text()
+    assert "from chat_classes import Message as _chat_classes_Message\n" in stub
+    assert "\nMessage = _chat_classes_Message\n" in stub
+    assert "def messages(self) -> list[_chat_classes_Message]:" in stub
+
+
+@pytest.mark.external
+def test_pydantic_model_is_validated_with_its_aliases(bound: Any) -> None:
+    text = '{"maxTokens": 5, "sizes": [1], "choice": {"kinds": ["text"]}}'
+    prompt = bound.Prompt.model_validate_json(text)
+    assert bound.limited(prompt, 5) == prompt
+    with pytest.raises(Mismatch, match="greater than 0"):
+        bound.limited(prompt, 0)
+    prompt.seed = 1
+    with pytest.raises(Mismatch, match="would lose the field `seed`"):
+        bound.limited(prompt, 5)
+
+
+def test_binding_changes_no_stored_name_digest_or_schema() -> None:
+    program = """struct Note do
+      text :: String
+      at :: DateTime?
+    end
+    @step fn save(note :: Note) = note
+    @workflow fn flow(note :: Note) = save(note)
+    """
+    plain, with_class = (
+        set(ast.unparse(emitted_module(prefix + program)).splitlines())
+        for prefix in ("", '@python("notes.Note") ')
+    )
+    assert any("define_schema(" in line for line in plain)
+    assert plain ^ with_class == {"    mesh_bound_class = 'notes.Note'"}

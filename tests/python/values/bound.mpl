@@ -1,0 +1,69 @@
+# Structs that are bound to Python classes.
+
+@python("chat_classes.Usage") pub struct Usage do
+  type_ :: String?
+  tokens :: Int?
+end
+
+@python("chat_classes.Message") pub struct Message do
+  role :: String?
+  replies :: List<Message>
+  usage :: Usage?
+  views :: Int
+end
+
+@python("chat_models.Prompt") pub struct Prompt do
+  max_tokens :: Int
+  sizes :: List<Int>
+  choice :: Choice?
+end
+
+@python("chat_models.Choice") pub struct Choice do
+  kind :: String
+end
+
+@python("chat_classes.Role") pub struct NoRecord do
+  role :: Int
+end
+
+@python("chat_classes.Usage") pub struct Surplus do
+  role :: Int
+end
+
+@python("chat_classes.Signed") pub struct Lacking do
+  role :: Int
+end
+
+@python("no_such_package.Thing") pub struct Absent do
+  role :: Int
+end
+
+pub struct Chat do
+  messages :: List<Message>
+end
+
+@python("f(message)") fn apply(f :: Python, message :: Message) -> Message ! String
+
+pub fn greeting(f :: Python, role :: String) -> Message ! String do
+  Timer.sleep(0)
+  let usage = Some(Usage {
+    type_: None,
+    tokens: None
+  })
+  let reply = Message {
+    role: None,
+    replies: [],
+    usage,
+    views: 1
+  }
+  apply(f, Message {
+    role: Some(role),
+    replies: [reply],
+    usage: None,
+    views: 2
+  })
+end
+
+pub fn echo(message :: Message) -> Message = message
+
+pub fn limited(prompt :: Prompt, n :: Int) -> Prompt = %{prompt | max_tokens: n}

@@ -1,0 +1,30 @@
+"""The classes to which `bound.mpl` binds its structs."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from enum import Enum
+from typing import NotRequired, TypedDict
+
+
+class Role(Enum):
+    USER = "user"
+
+
+class Usage(TypedDict):
+    type: str | None
+    tokens: NotRequired[int]
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Message:
+    role: Role | None
+    replies: tuple[Message, ...] = ()
+    usage: Usage | None = None
+    views: int = field(init=False, default=0)
+    labels: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Signed(Message):
+    author: str

@@ -1,0 +1,22 @@
+"""The pydantic models to which `bound.mpl` binds its structs."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Literal
+
+from pydantic import AliasPath, BaseModel, Field
+
+
+class Size(Enum):
+    SMALL = 1
+
+
+class Prompt(BaseModel, strict=True, extra="allow"):
+    max_tokens: int = Field(alias="maxTokens", gt=0)
+    sizes: list[Size]
+    choice: Choice | None = None
+
+
+class Choice(BaseModel):
+    kind: Literal["text"] = Field(validation_alias=AliasPath("kinds", 0))
