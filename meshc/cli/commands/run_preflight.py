@@ -52,6 +52,9 @@ def _import_error(program: Program) -> list[str]:
         install(program.codes)
         start_logging()
         load_main(ENTRY_MODULE)
+        # Such a `main` begins by importing the modules that it does not refer to.
+        for module in program.codes if program.uses_processes else ():
+            __import__(module)
     except BaseException as failure:
         text = failure.message if isinstance(failure, Panic) else text_of(failure)
         # The running program may have a port or a lock that the import needs. A failure in another
