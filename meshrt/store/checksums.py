@@ -42,7 +42,7 @@ def is_intact(row: StateRow | RequestRow | Message | JournalRow) -> bool:
     if row.checksum == _checksum(row):
         return True
     # In schema 1, the node chose the expiry and the checksum covered it.
-    return isinstance(row, RequestRow) and row.checksum == crc32(_pack((*row[:-2], row.expiry)))
+    return isinstance(row, RequestRow) and row.checksum == crc32(_pack((*row[:5], row.expiry)))
 
 
 def schema_checksum(digest: str, text: str) -> int:
@@ -56,7 +56,7 @@ def _checksum(row: StateRow | RequestRow | Message | JournalRow) -> int:
     if isinstance(row, StateRow):
         fields = row[:-1]
     elif isinstance(row, RequestRow):
-        fields = row[:-2]
+        fields = row[:5]
     elif isinstance(row, Message):
         # A damaged trace context must not stop a delivery.
         fields = (*row[:3], row.timer, row.handler, row.signature, row.arguments)

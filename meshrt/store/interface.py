@@ -208,6 +208,8 @@ class RequestRow(NamedTuple):
         checksum: As in `StateRow`.
         expiry: `NEVER` for a row that is *retained* until a commit releases it. The store replaces
             any other value with the time `ID_LIFETIME` after the commit, by its own clock.
+        holder: The idempotency key of the step that has made the request, or "". The row does not
+            expire while that step can run again. Without a holder, a key within `id` counts.
     """
 
     type: str
@@ -217,6 +219,7 @@ class RequestRow(NamedTuple):
     reply: bytes
     checksum: int = 0
     expiry: int = 0
+    holder: str = ""
 
 
 class JournalRow(NamedTuple):
@@ -331,7 +334,7 @@ class Commit(NamedTuple):
         purge: A `Member.age`, or None for no purge. A purge deletes the expired requests, and the
             tombstones in this member's shards that were written at a lower age. One from an earlier
             life of the cluster has the age 0 if it has replies, and is otherwise deleted at once.
-            The store may leave some for the next purge.
+            The store may leave some for the next purge. A request that is held gets a new expiry.
         wants_ids: Whether the receipt has the ids of `messages`.
         views: The changes to the view of each type in `states` that has one.
     """

@@ -14,7 +14,7 @@ from __future__ import annotations
 import secrets
 from typing import Final
 
-SCHEMA_VERSION: Final = 4
+SCHEMA_VERSION: Final = 5
 
 POSTGRES_NAMESPACE: Final = (
     "(SELECT relnamespace FROM pg_class WHERE oid = '_mesh_store'::regclass)"
@@ -122,6 +122,14 @@ ALTER TABLE _mesh_store_members ADD schema_digest text CHECK (schema_digest IS N
 ALTER TABLE _mesh_store ADD schemas_version bigint NOT NULL DEFAULT 0;
 ALTER TABLE _mesh_store_states ADD view_id bigint NOT NULL DEFAULT 0"""
 
+# A new store runs these statements too, so that each of these changes is written only once. The
+# index finds the journal of a run by its `uid`. See `tables.IS_HELD`.
+_FROM_VERSION_4: Final = """\
+ALTER TABLE _mesh_store_members ADD mesh_version text CHECK (mesh_version IS NOT NULL);
+ALTER TABLE _mesh_store_requests ADD holder text NOT NULL DEFAULT '';
+CREATE INDEX _mesh_store_journal_by_uid ON _mesh_store_journal (stream, position)
+    WHERE length(stream) = 32"""
+
 
 def creation(bytes_type: str, serial_type: str) -> str:
     """Return the statements that create a store with a new identifier, separated by `;`."""
@@ -129,8 +137,8 @@ def creation(bytes_type: str, serial_type: str) -> str:
     tables = _TABLES.format(
         bytes=bytes_type, serial=serial_type, version=SCHEMA_VERSION, identifier=identifier
     )
-    later_tables = f"{_WORKFLOW_TABLES}; {_EVOLUTION_TABLES}".format(bytes=bytes_type)
-    return f"{tables}; {_INDEXES}; {later_tables}"
+    later_tables = f"{_WORKFLOW_TABLES}; {_EVOLUTION_TABLES}; {_FROM_VERSION_4}"
+    return f"{tables}; {_INDEXES}; {later_tables.format(bytes=bytes_type)}"
 
 
 def migration(version: int, bytes_type: str, now: int) -> str:
@@ -142,5 +150,6 @@ def migration(version: int, bytes_type: str, now: int) -> str:
         f"{_FROM_VERSION_1.format(now=now)}; {_INDEXES}",
         f"{_FROM_VERSION_2}; {_WORKFLOW_TABLES.format(bytes=bytes_type)}",
         f"{_FROM_VERSION_3}; {_EVOLUTION_TABLES.format(bytes=bytes_type)}",
+        _FROM_VERSION_4.replace("{bytes}", bytes_type),
     ]
     return _MIGRATION.format(steps="; ".join(steps[version - 1 :]), version=SCHEMA_VERSION)

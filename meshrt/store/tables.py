@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar, get_type_hint
 
 import trio
 
+from meshrt import __version__
 from meshrt.store.interface import (
     ID_LIFETIME,
     NEVER,
@@ -89,7 +90,7 @@ LIFE: Final = "(SELECT min(life) FROM _mesh_store_members)"
 # store's clock as `{now}`.
 JOIN: Final = f"""
 INSERT INTO _mesh_store_members
-SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8, {SCHEMA_VERSION}, ''
+SELECT $1, $2, $3, $4, $5, $6, coalesce({LIFE}, $1), $7, $8, {SCHEMA_VERSION}, '', '{__version__}'
 WHERE {{guard}} AND NOT EXISTS (
     SELECT 1 FROM _mesh_store_members WHERE id <> $1 AND (node IN ('', $2) OR $2 = ''))
 ON CONFLICT (id) DO UPDATE SET life = _mesh_store_members.life RETURNING life"""
@@ -112,9 +113,16 @@ WRITE_REQUESTS: Final = f"""
 INSERT INTO _mesh_store_requests ({REQUEST_COLUMNS}) {{rows}}
 ON CONFLICT (type, key, id) DO UPDATE SET
     digest = excluded.digest, reply = excluded.reply, expiry = excluded.expiry,
-    checksum = excluded.checksum"""
+    checksum = excluded.checksum,
+    holder = coalesce(nullif(excluded.holder, ''), _mesh_store_requests.holder)"""
+# The key of a run's pending step is the run's `uid` and the next position of its journal. A request
+# is held while its `{text}` contains that key. Nothing has to release it, so it cannot leak.
+STEP_UID: Final = "[0-9a-f]{32}(?=-[0-9](?![0-9a-f]{31}))"
+IS_HELD: Final = """coalesce((
+    SELECT {find}({text}, stream || '-' || (position + 1)) > 0 FROM _mesh_store_journal
+    WHERE length(stream) = 32 AND stream = {uid} ORDER BY position DESC LIMIT 1), false)"""
 EXPIRY: Final = f"CASE {{expiry}} WHEN {NEVER} THEN {NEVER} ELSE {{now}} + {ID_LIFETIME} END"
-RELEASE_REQUESTS: Final = f"""
+RESET_EXPIRY: Final = f"""
 UPDATE _mesh_store_requests SET expiry = {{now}} + {ID_LIFETIME} WHERE {{guard}}"""
 WRITE_JOURNAL: Final = f"INSERT INTO _mesh_store_journal ({JOURNAL_COLUMNS}) {{rows}}"
 WRITE_RUNS: Final = f"""

@@ -6,7 +6,6 @@ from typing import Final, NamedTuple
 
 from meshrt.store.queries import view_catalogue
 from meshrt.store.queries.view_catalogue import Count, Entry, Failure
-from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.tables import SqlStore
 
 NOT_HOSTED: Final = "no running program has this view"
@@ -42,7 +41,7 @@ async def view_status(store: SqlStore, limit: int = 10) -> list[ViewStatus]:
 
     Versions that have been replaced are left out. This reads the keys of the views' entity types.
     """
-    if store.version < SCHEMA_VERSION:
+    if not view_catalogue.exists(store):
         return []
     views = [view for view in await view_catalogue.read(store) if view.version is not None]
     hosts = await view_catalogue.read_hosts(store)

@@ -127,7 +127,7 @@ class Batch:
                 # A repetition writes the whole row again, because a purge may have deleted it.
                 rows[id_] = entity.request_row(id_)._replace(expiry=NEVER)
             elif turn.keeps_reply:
-                rows[id_] = entity.request_row(id_)
+                rows[id_] = entity.request_row(id_)._replace(holder=turn.request.holder)
         self.requests += rows.values()
 
     def _add_rows(self, address: Address, turns: list[Turn], is_cleared: bool) -> None:

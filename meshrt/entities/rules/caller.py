@@ -72,7 +72,7 @@ class Call:
         arguments: The arguments as values, or None if only `fields` has them.
         origin: The client for which the process calls, or None.
         is_repeatable: Whether making the call again is harmless, as it is with an `id:`.
-        is_read_only, is_retained: As in `Request`.
+        is_read_only, is_retained, holder: As in `Request`.
         is_long_poll: Whether its handler has a guard, so that it may stay open for a long time.
         default_timeout: Its timeout in seconds if the caller has not chosen one, and otherwise 0.
         route: The route of the attempt in flight, or None.
@@ -88,7 +88,7 @@ class Call:
         *("address", "arguments", "attempt", "data", "deadline", "doubt_since", "fields", "number"),
         *("has_crashed_owners", "is_read_only", "route", "sent_at", "silent_owners", "status"),
         *("default_timeout", "is_long_poll", "is_repeatable", "is_retained", "value", "waiter"),
-        "origin",
+        *("holder", "origin"),
     )
 
     def __init__(
@@ -110,6 +110,7 @@ class Call:
         self.silent_owners: tuple[int, ...] = ()
         self.is_repeatable = self.is_read_only = self.has_crashed_owners = False
         self.is_long_poll = self.is_retained = False
+        self.holder = ""
         self.status: int | None = None
         self.data: bytes | None = None
         self.value: Any = None
@@ -214,7 +215,7 @@ class Caller:
             call.is_read_only,
             call.is_retained,
         )
-        request = tuple.__new__(Request, call.fields + attempt + client)
+        request = tuple.__new__(Request, call.fields + attempt + client + (call.holder,))
         node, _, _ = route
         self._send(node, request, call, now)
 

@@ -95,6 +95,7 @@ class Request(NamedTuple):
         client, client_number: The id of the client for which the member calls, or 0, and the
             client's number of the call.
         is_resent: Whether the client has sent the call to another node before.
+        holder: As in `RequestRow`.
     """
 
     type: str
@@ -115,6 +116,7 @@ class Request(NamedTuple):
     client: int = 0
     client_number: int = 0
     is_resent: bool = False
+    holder: str = ""
 
     @property
     def address(self) -> tuple[str, bytes]:
@@ -190,6 +192,7 @@ _SHAPES: Final[dict[tuple[object, ...], Any]] = {
             int,
             int,
             bool,
+            str,
         ): Request
         for id_, delay in product((bytes, NoneType), (int, NoneType))
     },

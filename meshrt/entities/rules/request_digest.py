@@ -39,7 +39,8 @@ def mismatch(stored_digest: bytes, request: Request, stored_reply: bytes) -> str
     is_legacy = len(stored_digest) == LEGACY_SIZE
     content = stored_digest if is_legacy else stored_digest[:-HASH_SIZE]
     if not is_same_content(content, _content_hashes(request, is_legacy=is_legacy)):
-        return REUSED_REQUEST_ID
+        advice = "each call of a step needs its own id, such as `Workflow.idempotency_key(name)`"
+        return f"{advice}, but {REUSED_REQUEST_ID}" if request.holder else REUSED_REQUEST_ID
     expected = _reply_type(request.signature)
     if _fits(stored_reply, expected) if is_legacy else stored_digest.endswith(hash_value(expected)):
         return ""

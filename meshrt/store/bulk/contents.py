@@ -103,7 +103,7 @@ MESSAGES: Final = table(
 REQUESTS: Final = table(
     "requests", 3,
     type=_TEXT, key=_KEY, id=_NAME, digest=_BYTES, reply=_BYTES, checksum=_INTEGER,
-    expiry=_INTEGER,
+    expiry=_INTEGER, holder=_TEXT,
 )
 RUNS: Final = table(
     "runs", 2,

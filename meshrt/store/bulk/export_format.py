@@ -19,7 +19,10 @@ from meshrt.store.interface import decode_key, encode_key
 from meshrt.store.statements import Row
 
 FORMAT: Final = "mesh-store-export"
-VERSION: Final = 1
+VERSION: Final = 2
+
+# The last members of each table's rows that version 1 lacks, with the values that they get.
+_SINCE_VERSION_2: Final = {"requests": (("holder", ""),)}
 
 MAX_LINE: Final = 64 << 20
 """The bytes that a line may have, with its line feed."""
@@ -221,12 +224,12 @@ class Writer:
         self.damaged = 0
         self._digest = sha256()
 
-    def header(self, header: Header) -> bytes:
+    def header(self, header: Header, version: int = VERSION) -> bytes:
         """Return the first line."""
         package = _string(header.package)
         last_id = _integer(header.last_message_id)
         return self._line(
-            f'{{"format":"{FORMAT}","version":{VERSION},"package":{package},'
+            f'{{"format":"{FORMAT}","version":{version},"package":{package},'
             f'"last_message_id":{last_id}}}\n'
         )
 
@@ -302,12 +305,14 @@ class Reader:
                     f"a newer version of Mesh has written this file (format {version}; this "
                     f"version reads {VERSION}). Upgrade Mesh"
                 )
-            case [_, _, ("package", package), ("last_message_id", last_id)]:
+            case [_, (_, 1 | 2 as version), ("package", package), ("last_message_id", last_id)]:
+                self._version = int(version)
                 try:
                     header = Header(_read_text(package), _read_integer(last_id))
                 except (ValueError, TypeError):
                     raise self._changed("the header is invalid") from None
-                if Writer().header(header) == line and 0 <= header[1] <= _MAX_MESSAGE_ID:
+                is_canonical = Writer().header(header, self._version) == line
+                if is_canonical and 0 <= header[1] <= _MAX_MESSAGE_ID:
                     return header
         raise self._changed("the header is invalid")
 
@@ -329,6 +334,8 @@ class Reader:
             # Each copy of a large row is freed as soon as the next one exists.
             size = len(line)
             del line
+            if self._version == 1:
+                members += _SINCE_VERSION_2.get(str(members[0][1]), ())
             row_names, values = zip(*members, strict=True)
             if values[0] != table.name or previous is None:
                 while remaining and remaining[0].name != values[0]:

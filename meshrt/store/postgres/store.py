@@ -108,6 +108,11 @@ WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_mesh_st
 _NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
 _EXPIRY: Final = tables.EXPIRY.format(expiry="expiry", now=_NOW)
 
+_HOLDER: Final = "coalesce(nullif(holder, ''), encode(found.id, 'escape'))"
+_IS_HELD: Final = tables.IS_HELD.format(
+    find="strpos", text=_HOLDER, uid=f"substring({_HOLDER} FROM '{tables.STEP_UID}')"
+)
+
 # The queries below number the keys that they are given as `n`. `LIMIT` forces one index lookup for
 # each key. With outdated statistics, the planner would scan the table.
 _LIMITED: Final = f"""
@@ -132,7 +137,7 @@ _FIND_REQUESTS: Final = _LIMITED.format(
     FROM unnest($1, $2, $3) WITH ORDINALITY AS wanted (type, key, id, n), LATERAL (
         SELECT * FROM _mesh_store_requests
         WHERE type = wanted.type AND key = wanted.key AND id = wanted.id LIMIT 1
-    ) AS found WHERE expiry >= {_NOW}""",
+    ) AS found WHERE expiry >= {_NOW} OR {_IS_HELD}""",
     window="ORDER BY n",
     order="n",
 )
@@ -191,7 +196,7 @@ _PASSED: Final = "EXISTS (SELECT FROM fence)"
 _ADDRESS: Final = (str, bytes)
 _NAMED: Final = (str, bytes, bytes)
 _STATE: Final = (str, bytes, str, str, bytes, bytes, int)
-_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int)
+_REQUEST: Final = (str, bytes, bytes, bytes, bytes, int, int, str)
 _MESSAGE: Final = (str, bytes, str, int, bytes, str, str, bytes, int, int, int, int, str)
 _JOURNAL: Final = (str, bytes, str, int, bytes, int)
 _TRIM: Final = (str, bytes, str, int)
@@ -466,7 +471,7 @@ def _insertions(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if commit.requests:
         requests = parameters.table(_REQUEST, commit.requests)
         rows = f"""
-            SELECT type, key, id, digest, reply, checksum, {_EXPIRY}
+            SELECT type, key, id, digest, reply, checksum, {_EXPIRY}, holder
             FROM {requests} AS new ({tables.REQUEST_COLUMNS}) WHERE {_PASSED}"""
         parts["requests"] = tables.WRITE_REQUESTS.format(rows=rows)
     if commit.messages:
@@ -554,28 +559,32 @@ def _request_releases(commit: Commit, parameters: _Parameters) -> dict[str, str]
     )
     # The addition keeps the planner from reading all retained rows through the index of expiries.
     guard = f"{_PASSED} AND {rows} AND expiry + 0 = {NEVER}"
-    return {"released_requests": tables.RELEASE_REQUESTS.format(now=_NOW, guard=guard)}
+    return {"released_requests": tables.RESET_EXPIRY.format(now=_NOW, guard=guard)}
 
 
 def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     if commit.purge is None:
         return {}
 
-    def delete(table: str, key: str, condition: str, written_rows: str) -> str:
+    def page(table: str, columns: str, key: str, condition: str, written_rows: str) -> str:
         # If two parts of a statement change the same row, either may win.
         return f"""
-            DELETE FROM _mesh_store_{table} WHERE ctid = ANY(ARRAY(
-                SELECT ctid FROM _mesh_store_{table}
-                WHERE {_PASSED} AND {condition} AND ({key}) NOT IN (SELECT * FROM {written_rows})
-                LIMIT {tables.PURGE_LIMIT} FOR UPDATE SKIP LOCKED))"""
+            SELECT {columns} FROM _mesh_store_{table} AS found
+            WHERE {_PASSED} AND {condition} AND ({key}) NOT IN (SELECT * FROM {written_rows})
+            LIMIT {tables.PURGE_LIMIT} FOR UPDATE SKIP LOCKED"""
 
     expired = f"expiry < {_NOW}"
     tombstones = tables.OLD_TOMBSTONES.format(age=parameters.add(commit.purge))
     requests = parameters.table(_NAMED, commit.requests)
     states = parameters.table(_ADDRESS, commit.states)
+    old_states = page("states", "ctid", "type, key", tombstones, states)
+    due = "ctid = ANY(ARRAY(SELECT place FROM due WHERE {}))"
+    columns = f"ctid AS place, {_IS_HELD} AS is_held"
     return {
-        "expired": delete("requests", "type, key, id", expired, requests),
-        "tombstones": delete("states", "type, key", tombstones, states),
+        "due": page("requests", columns, "type, key, id", expired, requests),
+        "expired": f"DELETE FROM _mesh_store_requests WHERE {due.format('NOT is_held')}",
+        "held": tables.RESET_EXPIRY.format(now=_NOW, guard=due.format("is_held")),
+        "tombstones": f"DELETE FROM _mesh_store_states WHERE ctid = ANY(ARRAY({old_states}))",
     }
 
 

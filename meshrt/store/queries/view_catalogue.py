@@ -13,7 +13,6 @@ from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
 from meshrt.store.interface import ViewDefinition
-from meshrt.store.schema import SCHEMA_VERSION
 from meshrt.store.tables import SqlStore, storable
 from meshrt.store.view_tables import PREFIX, quote, table_name
 
@@ -159,10 +158,15 @@ async def read_hosts(store: SqlStore, member: int = 0) -> list[Writing]:
     return store.records(Writing, await store.select_durably(member, _HOSTS))
 
 
+def exists(store: SqlStore) -> bool:
+    """Return whether the schema of an open store has the catalogue."""
+    return store.version >= 4
+
+
 async def is_foreign(store: SqlStore, name: str) -> bool:
     """Return whether an object that does not belong to the store has the name of a relation."""
     sql = f"SELECT {store.view_dialect().RELATION.format(name='$1')}"
-    if store.version < SCHEMA_VERSION:
+    if not exists(store):
         # A command can read a store that has no catalogue yet.
         sql = store.view_dialect().WITHOUT_CATALOGUE + sql
     return await store.select(sql, name) == [(FOREIGN,)]

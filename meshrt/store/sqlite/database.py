@@ -105,6 +105,7 @@ class Database:
         access = "query_only = ON" if self._read_only else "journal_mode = WAL"
         connection = connect(self._path, f"journal_size_limit = {_WAL_BYTES}", access)
         connection.create_function("store_time", 0, self._clock)
+        connection.create_function("first_match", 2, _first_match)
         self._connection = connection
         return connection
 
@@ -155,6 +156,13 @@ def _rows(
                 cursor.close()
                 return rows
     return rows
+
+
+def _first_match(data: bytes, pattern: str) -> str | None:
+    import re
+
+    match = re.search(pattern, data.decode("latin-1"))
+    return None if match is None else match[0]
 
 
 def _system_time() -> int:

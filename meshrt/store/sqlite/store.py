@@ -87,11 +87,18 @@ _STATE_VALUES: Final = f"$1, $2, $3, $4, $5, $6, $7, {tables.LIFE}, $8, $5 IS NU
 _WRITE_STATES: Final = tables.WRITE_STATES.format(rows=f"VALUES ({_STATE_VALUES}, 0)")
 _WRITE_MARKED_STATES: Final = tables.WRITE_STATES.format(rows=f"VALUES ({_STATE_VALUES}, $9)")
 _WRITE_REQUESTS: Final = tables.WRITE_REQUESTS.format(
-    rows=f"VALUES (?, ?, ?, ?, ?, ?, {tables.EXPIRY.format(expiry='?', now=_NOW)})"
+    rows=f"VALUES (?, ?, ?, ?, ?, ?, {tables.EXPIRY.format(expiry='?', now=_NOW)}, ?)"
 )
-_RELEASE_REQUEST: Final = tables.RELEASE_REQUESTS.format(
+_RELEASE_REQUEST: Final = tables.RESET_EXPIRY.format(
     now=_NOW, guard=f"type = ? AND key = ? AND id = ? AND expiry = {NEVER}"
 )
+_HOLDER: Final = "CAST(coalesce(nullif(holder, ''), id) AS blob)"
+_IS_HELD: Final = tables.IS_HELD.format(
+    find="instr", text=_HOLDER, uid=f"first_match({_HOLDER}, '{tables.STEP_UID}')"
+)
+_EXPIRED: Final = f"""rowid IN (
+SELECT rowid FROM _mesh_store_requests WHERE expiry < (SELECT {_NOW}) LIMIT {tables.PURGE_LIMIT})"""
+_RENEW_HELD: Final = tables.RESET_EXPIRY.format(now=_NOW, guard=f"{_EXPIRED} AND {_IS_HELD}")
 _TRIM: Final = """
 DELETE FROM _mesh_store_journal WHERE type = ? AND key = ? AND stream = ? AND position < ?"""
 _RETRY: Final = """
@@ -257,7 +264,8 @@ class SqliteStore(SqlStore):
         if commit.purge is not None:
             tombstones = tables.OLD_TOMBSTONES.format(age="$2")
             steps += [
-                (_PURGE.format("_mesh_store_requests", f"expiry < (SELECT {_NOW})"), [()]),
+                (f"DELETE FROM _mesh_store_requests WHERE {_EXPIRED} AND NOT {_IS_HELD}", [()]),
+                (_RENEW_HELD, [()]),
                 (_PURGE.format("_mesh_store_states", tombstones), [(me, commit.purge)]),
             ]
         if commit.cleared:
@@ -307,7 +315,7 @@ class SqliteStore(SqlStore):
             FROM _mesh_store_states WHERE type = ? AND key = ?"""
         replies = f"""
             SELECT {_cast_columns(RequestRow)}, length(reply) FROM _mesh_store_requests
-            WHERE type = ? AND key = ? AND id = ? AND expiry >= {_NOW}"""
+            WHERE type = ? AND key = ? AND id = ? AND (expiry >= {_NOW} OR {_IS_HELD})"""
         steps = (states, _plain(entities)), (replies, _plain(requests))
         rows = await self._run(False, *steps, max_bytes=READ_BYTES)
         return (

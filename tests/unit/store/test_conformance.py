@@ -871,3 +871,24 @@ async def test_view_is_changed_only_by_a_member_that_has_read_its_generation(nod
     assert not await view_hosts.register(second.store, 2, [("Cart", entry.id, "order")])
     await view_catalogue.drop(first.store, entry)
     assert await view_catalogue.read(first.store) == []
+
+
+@conformance
+async def test_request_is_held_while_its_step_is_pending(nodes: Nodes) -> None:
+    node = await nodes.join(1)
+    uid = "12ab" * 8
+    held = [request(b"\0")._replace(holder=f"{uid}-2"), request(f"é{'0' * 32}-{uid}-2x".encode())]
+    others = [request(b"passed")._replace(holder=f"{uid}-1"), request(b"\xff")]
+    ids = [row.id for row in held + others]
+    await node.commit(requests=held + others, journal=[entry(n, stream=uid) for n in (0, 1)])
+    await node.commit(requests=[request(b"\0")])
+    await expire(node.store, *ids)
+    found = await node.store.load([], [("Cart", b"k", id) for id in ids])
+    assert [row.id for row in found.requests] == ids[:2]
+    await node.commit(purge=0)
+    select = "SELECT id, expiry > 1 FROM _mesh_store_requests ORDER BY id"
+    assert await node.store.select(select) == [(id, True) for id in ids[:2]]
+    await node.commit(cleared=[("Cart", b"k")])
+    await expire(node.store, *ids)
+    await node.commit(purge=0)
+    assert await node.store.select(select) == []

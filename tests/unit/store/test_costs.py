@@ -115,7 +115,7 @@ async def add_backlog(store: SqlStore, kind: str, first: int, last: int) -> None
             f"'Cart', {key}, '{shard}', {due}, {timer}, '', '', $3, 0, 0"
         ),
         "states": f"'Cart', {as_bytes}, '{shard}', '', $3, $3, 0, 1, 0, 0, 0",
-        "requests": f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0",
+        "requests": f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0, ''",
     }.items():
         await store.write(
             f"INSERT INTO _mesh_store_{table} {numbers.format(values)}", first, last, b"k"
@@ -207,6 +207,9 @@ def assert_constant(small: dict[str, list[int]], large: dict[str, list[int]]) ->
     assert not grown, grown
 
 
+UID = "a" * 32
+
+
 async def add_runs(store: SqlStore, first: int, last: int) -> None:
     """Add runs with journals, rows to the journal of `k`, and retained requests."""
     as_bytes = "CAST(n AS blob)" if isinstance(store, SqliteStore) else "n::text::bytea"
@@ -218,7 +221,9 @@ async def add_runs(store: SqlStore, first: int, last: int) -> None:
         ("journal", f"'Cart', {as_bytes}, 'steps', 0, $3, 0"),
         ("trims", f"'Cart', {as_bytes}, 'steps', 0"),
         ("runs", f"'Cart', {as_bytes}, '', 'running', n, 0, 'parent'"),
-        ("requests", f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0"),
+        ("requests", f"'Cart', $3, {as_bytes}, $3, $3, {NEVER}, 0, ''"),
+        ("journal", f"'Run', $3, '{UID}', n, $3, 0"),
+        ("journal", f"'Run', $3, substr(n || '{UID}', 1, 32), 0, $3, 0"),
     ]:
         sql = f"INSERT INTO _mesh_store_{table} {numbers.format(values)}"
         await store.write(sql, first, last, b"k")
@@ -228,11 +233,15 @@ async def journal_costs(node: Node, first: int, last: int) -> dict[str, list[int
     """Return the work of each operation, if `k` has the positions from `first` to `last`."""
     store, counts = node.store, {}
     await node.commit(journal=[entry(0, key=b"z")], runs=[run_row(b"z")])
+    await node.commit(requests=[request(b"held")._replace(holder=f"{UID}-{last + 1}")])
+    await store.write("UPDATE _mesh_store_requests SET expiry = 1 WHERE holder <> '' AND {guard}")
     for name, operation in {
         "append": partial(node.commit, journal=[entry(last + 1)], runs=[run_row()]),
         "read first": partial(store.read_journal, "Cart", b"k", "steps", first, 2),
         "read last": partial(store.read_journal, "Cart", b"k", "steps", last, 1000),
         "trim": partial(node.commit, trims=[("Cart", b"k", "steps", first + 2)]),
+        "find held": partial(store.load, [], [("Cart", b"k", b"held")]),
+        "renew held": partial(node.commit, purge=0),
         "release": partial(node.commit, released_requests=[("Cart", b"k", b"%d" % last)]),
         "clear": partial(node.commit, cleared=[("Cart", b"z")]),
     }.items():

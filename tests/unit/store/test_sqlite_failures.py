@@ -168,11 +168,11 @@ def test_store_shares_a_file_with_application_tables() -> None:
 
 
 def test_store_from_a_newer_version_is_rejected_and_unchanged(stored: Path) -> None:
-    edit("UPDATE _mesh_store SET schema_version = 5; DROP TABLE _mesh_store_claims")
+    edit("UPDATE _mesh_store SET schema_version = 6; DROP TABLE _mesh_store_claims")
     before = stored.read_bytes()
     assert failure(SqliteStore("store.db")) == (
-        "the store store.db was written by a newer version of Mesh (schema 5; this version "
-        "supports 4). Upgrade Mesh"
+        "the store store.db was written by a newer version of Mesh (schema 6; this version "
+        "supports 5). Upgrade Mesh"
     )
     assert stored.read_bytes() == before
 

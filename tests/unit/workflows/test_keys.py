@@ -13,12 +13,14 @@ import pytest
 from meshrt.process.behaviours import job
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import current
+from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Ok, Panic
 from meshrt.workflows import api
+from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
 from meshrt.workflows.rules.record import Record
-from tests.unit.workflows.program import NOT_FOUND, WEEK, Program, RunHandle, attempt, pause, start
+from tests.unit.workflows.program import GO, HOUR, signal, receive, NOT_FOUND, WEEK, Program, RunHandle, attempt, pause, start
 
 await_job = Suspending(job.wait)
 
@@ -116,3 +118,65 @@ def test_run_is_kept_while_the_step_that_started_it_can_run_again(program: Progr
     assert run.state == "completed" and program.effects.count("ship") == 1
     program.advance(WEEK)
     assert program.handle(child).result == NOT_FOUND
+
+
+def block_after(program: Program, effect: Callable[[str], Any]) -> RunHandle:
+    """Return a run whose step has called `effect` with its key, and has been blocked for weeks."""
+    notify = program.step("notify", failures=1)
+    pay = program.step("pay", lambda: [effect(api.idempotency_key()), notify()][-1], retries=0)
+    run = program.run(pay)
+    program.advance(3 * WEEK)
+    assert run.state == "blocked"
+    return run
+
+
+def ids_after_a_purge(program: Program) -> int:
+    program.restart()
+    program.wait(1000)
+    return len(program.sql("SELECT 1 FROM _mesh_store_requests"))
+
+
+def test_entity_remembers_ids_while_their_step_can_run_again(program: Program) -> None:
+    add = program.counter()
+    other = program.run(lambda: (receive(), receive()), name="other")
+
+    def effects(key: str) -> None:
+        add(id=key)
+        add(id=api.idempotency_key("a"))
+        in_job(partial(add, id=key[::-1]))
+        spawn(lambda _me: add(id=f"{'a' * 32}-{key}7"))
+        signal(other.run, GO, 1, key.upper())
+
+    run = block_after(program, effects)
+    assert ids_after_a_purge(program) == 5
+    program.advance(WEEK)
+    run.resume()
+    assert (run.state, other.state, program.effects.count("add")) == ("completed", "waiting", 4)
+
+
+@pytest.mark.parametrize(
+    ("action", "rest"),
+    [
+        (RunHandle.resume, lambda: None),
+        (RunHandle.resume, receive),
+        (RunHandle.resume, lambda: TailCall(("again",))),
+        (RunHandle.cancel, receive),
+        (RunHandle.force_cancel, receive),
+    ],
+    ids=["completion", "next operation", "tail call", "cancellation", "forced cancellation"],
+)
+def test_id_expires_after_its_step(program: Program, action: Any, rest: Any) -> None:
+    add = program.counter()
+    run = block_after(program, lambda key: add(id=key))
+    pay = program.step("pay")
+    program.workflow(lambda *again: receive() if again else [pay(), rest()][-1])
+    assert ids_after_a_purge(program) == 1
+    action(run)
+    program.advance(25 * HOUR)
+    assert ids_after_a_purge(program) == 0
+
+
+def test_one_key_for_different_calls_of_an_entity_is_refused_with_advice(program: Program) -> None:
+    add = program.counter()
+    run = block_after(program, lambda key: (add(0, id=key), add(1, id=key), add(0, "x", id=key)))
+    assert program.effects.count("add") == 2 and "idempotency_key(name)" in run.record.error
