@@ -33,8 +33,8 @@ from meshrt.loading.loader import EVALUATING_LETS
 from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
-from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
+from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITY_RECEIVER
 from meshrt.process.core.pid import Pid

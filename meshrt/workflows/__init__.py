@@ -22,6 +22,7 @@
     schedules    the entity type that starts the runs of cron schedules
     queries      the searches for runs, and the reading of journals
     evidence     the rows of runs, for the check of a build against the store
+    upgrade      the calls to which Mesh 0.3.0 may have given nested keys
     metrics      the census of the unfinished runs
     logs         the names of runs in logs and crash reports, and the log of their failures
     instrument   the events to which tracing and the simulator listen

@@ -9,11 +9,17 @@ receipt = yield from charge(me, 1200)
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
-from typing import Any
+from typing import Any, Final
 
-from meshrt.entities.interface.runtime import BEFORE_SEARCH, ON_START, is_registered
+from meshrt.entities.interface.runtime import (
+    BEFORE_MIGRATION,
+    BEFORE_SEARCH,
+    ON_START,
+    is_registered,
+)
 from meshrt.process.core.process import Process
 from meshrt.schema.source_names import SOURCE_NAMES
+from meshrt.store.tables import SqlStore
 from meshrt.workflows import gateway as _gateway  # noqa: F401 - it registers the clients' operations
 from meshrt.workflows import limiters, records
 from meshrt.workflows.dispatcher import current_dispatcher
@@ -24,7 +30,9 @@ from meshrt.workflows.rules import limits
 from meshrt.workflows.rules.record import TYPE_PREFIX
 from meshrt.workflows.steps import call_plainly
 
-__mesh_preload__ = ("meshrt.workflows.evidence",)
+__mesh_preload__ = ("meshrt.workflows.evidence", "meshrt.workflows.upgrade")
+
+_STEPS_WITH_NESTED_KEYS: Final[set[str]] = set()
 
 
 def _add_sources() -> None:
@@ -33,7 +41,14 @@ def _add_sources() -> None:
     add_sources()
 
 
+async def _log_nested_keys(store: SqlStore) -> None:
+    from meshrt.workflows.upgrade import log_nested_keys
+
+    await log_nested_keys(store, _STEPS_WITH_NESTED_KEYS)
+
+
 BEFORE_SEARCH.append(_add_sources)
+BEFORE_MIGRATION.append(_log_nested_keys)
 
 
 def define_workflow(
@@ -69,11 +84,14 @@ def define_step(
     result_type: str,
     *,
     source_name: str = "",
+    may_have_nested_keys: bool = False,
     **options: Any,
 ) -> Callable[..., Generator[Any, Any, Any]]:
     """Return `call(me, *arguments)` for a step, with the `Step` as its attribute `mesh_step`."""
     # Steps and workflows share a namespace.
     SOURCE_NAMES[TYPE_PREFIX + name, ""] = source_name or name
+    if may_have_nested_keys:
+        _STEPS_WITH_NESTED_KEYS.add(name)
     step = Step(name, function, f"{parameters} -> {result_type}", **options)
 
     def call(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:

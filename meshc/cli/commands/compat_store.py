@@ -6,10 +6,11 @@ from contextlib import aclosing, suppress
 
 import trio
 
+from meshc.build.pipeline import CompilationFailed, steps_with_nested_keys
 from meshc.cli.commands.compat import load_contract, print_differences
 from meshc.cli.output.terminal import Meter
-from meshc.cli.output.text import failure
-from meshc.discovery import discover
+from meshc.cli.output.text import failure, try_write
+from meshc.discovery import ProjectError, add_library_entry, discover
 from meshc.modules.project import package_name
 from meshc.reporting.reporter import Reporter
 from meshrt.entities.schemas.check import Check, describe, start_check, taken_view_names
@@ -26,7 +27,9 @@ from meshrt.store.opening import existing_store
 from meshrt.store.queries.header import recorded_package
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import STORE
+from meshrt.system.terminal import safe_line
 from meshrt.workflows.evidence import add_sources
+from meshrt.workflows.upgrade import ADVICE, calls_with_nested_keys
 
 
 def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool) -> int:
@@ -34,9 +37,12 @@ def compat_store(setting: str | None, new: str, *, strict: bool, no_color: bool)
 
     `setting` is a valid value of `MESH_STORE`, or None for the default. The store is only read.
     """
-    if (build := load_contract(new, Reporter(no_color=no_color), only_stored=True)) is None:
-        return 1
+    build = load_contract(new, Reporter(no_color=no_color), only_stored=True)
     try:
+        if build is None or build.workflows:
+            _print_nested_keys(setting, new)
+        if build is None:
+            return 1
         changes = trio.run(_compare, setting, build, package_name(discover(new)))
     except StoreError as error:
         return failure("compat", str(error))
@@ -65,6 +71,24 @@ def stored_conflicts(path: str) -> list[str]:
         if (build := load_contract(path, Reporter(), only_stored=True)) is not None:
             return trio.run(search, build)
     return []
+
+
+def _print_nested_keys(setting: str | None, new: str) -> None:
+    """List the calls with nested keys. Their program usually has the error E0088."""
+    try:
+        inputs = discover(new)
+        add_library_entry(inputs)
+        steps = steps_with_nested_keys(inputs)
+    except (CompilationFailed, ProjectError):
+        return
+
+    async def find() -> list[str]:
+        async with aclosing(await existing_store(setting, read_only=True)) as store:
+            return await calls_with_nested_keys(store, steps)
+
+    if steps and (lines := trio.run(find)):
+        try_write("".join(f"warning: {safe_line(line)}\n" for line in lines))
+        try_write(f"  help: {ADVICE}\n")
 
 
 async def _compare(setting: str | None, build: Schema, package: str) -> list[Difference]:

@@ -38,6 +38,8 @@ def _define(module: ModuleContext, constructor: str, function: DurableFunction) 
     options = [(name, py.constant(value)) for name, value in function.options.items()]
     if function.may_compensate:
         options.append(("may_compensate", py.constant(True)))
+    if function.may_have_nested_keys:
+        options.append(("may_have_nested_keys", py.constant(True)))
     if function.has_stored_name:
         source_name = default_stored_name(module.typed.name, function.definition)
         options.append(("source_name", py.constant(source_name)))

@@ -270,8 +270,7 @@ def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -
         notes=["a step can run more than once, and each run would repeat the change"],
         helps=[
             f"move the {kind} into the body of the workflow, where it takes effect exactly once, "
-            "or pass `id: Workflow.idempotency_key()`, with a different suffix for each of several "
-            "calls"
+            "or pass `id: Workflow.idempotency_key(name)`, with a different name for each call"
         ],
         warning=True,
     )

@@ -19,7 +19,7 @@ from meshrt.entities.rules.caller import Call, ClientOrigin
 from meshrt.entities.rules.protocol import MAX_NAME, CallFields, is_too_large
 from meshrt.entities.rules.turn import encode_name
 from meshrt.entities.runtime import ON_START, is_registered, start_hosting, unregister
-from meshrt.entities.schemas.step import BEFORE_SEARCH
+from meshrt.entities.schemas.step import BEFORE_MIGRATION, BEFORE_SEARCH
 
 if TYPE_CHECKING:
     from meshrt.entities.rules.settings import Settings
@@ -31,7 +31,8 @@ if TYPE_CHECKING:
 
 __all__ = [  # noqa: RUF022 - grouped by subject
     # Hosting.
-    "BEFORE_SEARCH", "ON_START", "EntityType", "is_registered", "start_hosting", "unregister",
+    "BEFORE_MIGRATION", "BEFORE_SEARCH", "ON_START",
+    "EntityType", "is_registered", "start_hosting", "unregister",
     "Driver", "Membership", "current_driver",
     # Calls.
     "CALL_TIMEOUT", "MAX_NAME", "RECORDED_CALLERS", "Call", "CallFields", "EntityCallFailed",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from typing import Final
 
 from meshrt.entities.admission import Candidate, Round
@@ -15,6 +15,9 @@ from meshrt.system.settings import SCHEMA_CHECK
 
 BEFORE_SEARCH: Final[list[Callable[[], None]]] = []
 """Functions that add sources to the search. A start calls them only if it may read rows."""
+
+BEFORE_MIGRATION: Final[list[Callable[[SqlStore], Awaitable[None]]]] = []
+"""Functions that read a store with an old schema. They run again if an old program has written."""
 
 
 class SchemaStep:
@@ -59,3 +62,5 @@ async def check_migration(store: SqlStore, host: Host) -> None:
         add_sources()
     only_warns = SCHEMA_CHECK.text() == "warn"
     await permit_migration(store, current_schema(), progress, only_warns=only_warns)
+    for inspect in BEFORE_MIGRATION:
+        await inspect(store)

@@ -1,4 +1,7 @@
-"""Workflows: a body that is not deterministic does not compile (E0082), and placement (E0083)."""
+"""Workflows: a body that is not deterministic does not compile (E0082), and placement (E0083).
+
+The rule for the keys of nested steps (E0088) uses the same searches.
+"""
 
 from __future__ import annotations
 
@@ -380,3 +383,43 @@ def test_no_deterministic_function_needs_a_process() -> None:
     names = [name for name, function in library().items() if function.process or function.suspends]
     deterministic = [name for name in names if determinism_of(name) is Determinism.DETERMINISTIC]
     assert deterministic == ["Workflow.handle"]
+
+
+INNER = "fn key() = Workflow.idempotency_key()\n@step pub fn inner(_n :: Int) -> String = key()\n"
+
+
+@pytest.mark.parametrize(
+    ("body", "chain"),
+    [
+        ("inner(n)", "inner -> key"),
+        ('[n].map(inner).join("")', "inner -> key"),
+        ("Job.await(Job.async(fn -> inner(n) end)).unwrap()", "inner -> key"),
+        ("help(n)\nfn help(n) = if n > 0 do help(n - 1) else inner(n) end", "help -> inner -> key"),
+        ("middle(n)\n@step fn middle(n :: Int) -> String = inner(n)", "middle -> inner -> key"),
+        ('if n > 0 do outer(n - 1) else Workflow.idempotency_key("a") end', "outer"),
+        ("key() <> plain()\n@step fn plain() = Workflow.id()", ""),
+        ('[Workflow.start("a", f)].map(fn _ -> "" end)[0]\n@workflow fn f() = inner(1)', ""),
+    ],
+)
+def test_step_must_not_reach_another_step_that_reads_the_key(body: str, chain: str) -> None:
+    errors = errors_in(f"{INNER}@step fn outer(n :: Int) -> String = {body}")
+    notes = [note for error in errors for note in error.notes if "is outer" in note]
+    assert {error.code for error in errors} <= {"E0088"}
+    assert notes == [f"the chain of calls is outer -> {chain} -> Workflow.idempotency_key"] * bool(
+        chain
+    )
+
+
+def test_nested_key_is_found_after_an_edit_of_another_module(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    files = {
+        "main.mpl": "import Pay\n@step fn outer() = Pay.inner()\nfn main() = ()",
+        "pay.mpl": "import Keys\n@step pub fn inner() -> String = Keys.key()",
+    }
+    read = "Workflow.idempotency_key()"
+    for body in ('""', read, "Workflow.id()", read):
+        files["keys.mpl"] = f"pub fn key() -> String = {body}"
+        errors = errors_of(Build(inputs_of(files), ModuleStore()).check)
+        assert [error.code for error in errors] == ["E0088"] * (body == read)

@@ -20,7 +20,19 @@ from meshrt.workflows import api
 from meshrt.workflows.registry import TailCall
 from meshrt.workflows.rules.lifecycle import CHANGED_KEYS
 from meshrt.workflows.rules.record import Record
-from tests.unit.workflows.program import GO, HOUR, signal, receive, NOT_FOUND, WEEK, Program, RunHandle, attempt, pause, start
+from tests.unit.workflows.program import (
+    GO,
+    HOUR,
+    NOT_FOUND,
+    WEEK,
+    Program,
+    RunHandle,
+    attempt,
+    pause,
+    receive,
+    signal,
+    start,
+)
 
 await_job = Suspending(job.wait)
 
