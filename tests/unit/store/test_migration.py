@@ -1,4 +1,4 @@
-"""The migration of a store with schema 1 or 2.
+"""The migration of a store with schema 1, 2 or 4.
 
 `schema_1/store.sql` is a dump of a store that `schema_1/ledger.mpl` wrote with Mesh at commit
 0f6f0642, without the claims of unused shards. The program ran with `STEP` set to `ids`, `fail` and
@@ -12,11 +12,9 @@ import os
 import re
 import shutil
 import signal
-import sqlite3
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import closing
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -38,43 +36,20 @@ from meshrt.store.interface import (
 )
 from meshrt.store.opening import existing_store
 from meshrt.store.postgres.store import PostgresStore
+from meshrt.store.queries import view_catalogue
 from meshrt.store.schema import SCHEMA_VERSION
-from meshrt.store.sqlite.store import SqliteProcessStore, SqliteStore
+from meshrt.store.sqlite.store import SqliteProcessStore
 from meshrt.store.tables import SqlStore
 from tests.support import forking
 from tests.support.postgres import databases
 from tests.support.postgres.pooler import pgbouncer
 from tests.support.postgres.replication import wait_for
 from tests.unit.schema.programs import contract
-from tests.unit.store.rows import Node, together
+from tests.unit.store.old_store import OldStore
+from tests.unit.store.rows import CENTS, Node, published_view, together
 
 FIXTURES = Path(__file__).parent
 LEDGER = "Main.Ledger"
-
-# The columns of schema 1 that hold an application's data.
-CONTENTS = {
-    "": "identifier",
-    "_states": "type, key, shard, state_type, state, replies, checksum, life, age",
-    "_messages": "id, type, key, shard, due, timer, handler, signature, arguments, attempts, "
-    "checksum, error",
-    "_requests": "type, key, id, digest, reply, expiry, checksum",
-    "_claims": "name, epoch, released",
-}
-
-# The migration gives old messages its own time as the default of `sent`. No insertion uses it.
-SQLITE_SCHEMA = """
-SELECT entry.name, cid, info.name, info.type, "notnull", iif(info.name = 'sent', 0, dflt_value), pk
-FROM sqlite_master AS entry, pragma_table_info(entry.name) AS info UNION ALL
-SELECT name, 0, sql, '', 0, '', 0 FROM sqlite_master WHERE type = 'index' ORDER BY 1, 2"""
-POSTGRES_SCHEMA = """
-SELECT concat_ws(' ', relname, reloptions, attnum, attname, atttypid, attnotnull, attidentity,
-    to_jsonb(field) ->> 'attcompression',
-    CASE WHEN attname <> 'sent' THEN pg_get_expr(adbin, adrelid) END)
-FROM pg_class JOIN pg_attribute AS field ON attrelid = pg_class.oid
-LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE relname ~ '^_mesh_store'
-UNION ALL SELECT indexdef FROM pg_indexes WHERE tablename ~ '^_mesh_store'
-UNION ALL SELECT conname || pg_get_constraintdef(oid) FROM pg_constraint
-WHERE conname ~ '^_mesh_store' ORDER BY 1"""
 
 # An OS process that kills itself before statement number `argv[2]` of the migration's transaction.
 KILLED_MIGRATION = """
@@ -95,62 +70,6 @@ connection.set_trace_callback(trace)
 statements = schema.migration(int(sys.argv[3]), "blob", 0).split(";")
 database.run(True, [(sql, [()]) for sql in ["SELECT 1", *statements]])
 """
-
-
-class OldStore:
-    """A store with the contents of a dump. `setting` is its `MESH_STORE`."""
-
-    def __init__(self, setting: str, version: int) -> None:
-        self.setting = setting
-        self.first_version = version
-        self.is_sqlite = setting.startswith("sqlite:")
-        self.path = setting.removeprefix("sqlite:")
-        self.stores: list[SqlStore] = []
-        dump = (FIXTURES / f"schema_{version}" / "store.sql").read_text()
-        self.execute(dump if self.is_sqlite else _for_postgres(dump))
-
-    def execute(self, script: str) -> None:
-        if self.is_sqlite:
-            with closing(sqlite3.connect(self.path)) as connection:
-                connection.executescript(f"PRAGMA synchronous = OFF; {script}")
-        else:
-            connection = databases.connect(self.setting)
-            databases.run(connection, script)
-            connection.finish()
-
-    def connect(self, kind: Any = SqliteStore) -> SqlStore:
-        self.stores.append(kind(self.path) if self.is_sqlite else PostgresStore(self.setting))
-        self.stores[-1].timeout = 60
-        return self.stores[-1]
-
-    def read(self, *queries: str) -> list[Any]:
-        """Run queries as `meshc entities` does, without migrating the store."""
-
-        async def main() -> list[Any]:
-            store = await existing_store(self.setting, read_only=True)
-            self.stores.append(store)
-            return [await store.select(query) for query in queries]
-
-        return trio.run(main)
-
-    def version(self) -> int:
-        return int(self.read("SELECT schema_version FROM _mesh_store")[0][0][0])
-
-    def schema(self) -> list[Any]:
-        return self.read(SQLITE_SCHEMA if self.is_sqlite else POSTGRES_SCHEMA)
-
-    def contents(self) -> list[Any]:
-        select = "SELECT {1} FROM _mesh_store{0} ORDER BY {1}"
-        return self.read(*(select.format(*each) for each in CONTENTS.items()))
-
-
-def _for_postgres(dump: str) -> str:
-    """Translate a dump. Apart from storage options, the databases differ in two column types."""
-    dump = dump.replace(
-        "integer PRIMARY KEY AUTOINCREMENT", "bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
-    )
-    dump = re.sub(r'(_messages" VALUES\()\d+', r"\1DEFAULT", dump)
-    return dump.replace(" blob", " bytea").replace("X'", r"'\x")
 
 
 @pytest.fixture(params=[1, 2])
@@ -207,6 +126,7 @@ def test_migration_keeps_every_row_usable(old: OldStore) -> None:
     trio.run(main)
 
 
+@pytest.mark.parametrize("version", [1, 2, 4])
 def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
     trio.run(old.connect().open)
     migrated = old.schema()
@@ -228,6 +148,7 @@ def test_migrated_schema_equals_a_new_one(old: OldStore) -> None:
     assert old.schema() == migrated
 
 
+@pytest.mark.parametrize("version", [1, 2, 4])
 def test_migration_waits_while_an_old_program_commits(
     old: OldStore, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -337,9 +258,10 @@ def test_node_leaves_alone_a_store_that_was_migrated_during_its_check(old: OldSt
     assert trio.run(late.join, Member(2, "b", ())) == 1
 
 
+@pytest.mark.parametrize("version", [1, 2, 4])
 def test_old_program_is_fenced_and_cannot_join_after_the_migration(old: OldStore) -> None:
     # The old program has checked the version just before the migration.
-    lists = ", '[]', '[]'" if old.first_version == 2 else ""
+    lists = {1: "", 2: ", '[]', '[]'", 4: ", '[]', '[]', 4, ''"}[old.first_version]
     join = f"INSERT INTO _mesh_store_members SELECT {{}}, '', '[]', 0, 0, 0, 1{lists}"
     old.execute(join.format(1))
     trio.run((store := old.connect()).open)
@@ -497,3 +419,11 @@ def test_program_continues_with_the_migrated_store(old: OldStore, tmp_path: Path
         ], run.stderr
     assert "entities: migrating the " in runs[0].stderr and runs[1].stderr == ""
     assert old.read("SELECT timer FROM _mesh_store_messages") == [[(b"later",)]]
+
+
+@pytest.mark.parametrize("version", [4])
+def test_view_of_the_previous_release_is_not_taken_for_a_foreign_object(old: OldStore) -> None:
+    store = old.connect()
+    store.may_migrate = False
+    trio.run(published_view, store, "Cart", CENTS)
+    assert not trio.run(view_catalogue.is_foreign, store, CENTS.name)
