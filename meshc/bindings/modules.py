@@ -1,4 +1,4 @@
-"""Generation and compilation of the wrapper modules of a program."""
+"""Generation of the wrapper modules of a program."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from meshc.bindings.context import BindingContext
 from meshc.bindings.definitions import Definitions
 from meshc.bindings.exceptions import error_types
 from meshc.bindings.names import hidden_builtins, module_path, public_name, public_names
-from meshc.build.pipeline import Analysis, analyse_program, program_of
-from meshc.build.program import Program
 from meshc.discovery import Inputs
-from meshc.effects import Unit, bound_to_processes
+from meshc.effects import Effects, Unit, bound_to_processes
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import plan
 from meshc.lower.pyast.names import Globals, slot_name
 from meshc.modules.naming import ENTRY, python_name
 from meshc.ranges.analysis import Ranges
 from meshc.syntax import tree
+from meshc.syntax.soft_keywords import is_test_file
 from meshc.types.typed import TypedModule
+from meshrt.loading.loader import WRAPPER_ROOT
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,39 +31,34 @@ class Binding:
     source: ast.Module
 
 
-def compile_package(inputs: Inputs, package: str) -> Program:
-    """Compile a program together with the wrapper package that Python code imports.
-
-    The program does not need a `main`. Raises CompilationFailed or ProjectError, like
-    `compile_program`.
-    """
-    analysis = analyse_program(inputs, needs_main=False, is_hosted=True)
-    program = program_of(analysis)
-    for binding in bindings(analysis, inputs, package):
-        # The marker lets `meshrt.python.thread_copy` reach a Mesh closure through its wrapper.
-        text = f"{ast.unparse(binding.source)}\n__mesh_bindings__ = True"
-        program.codes[binding.name] = compile(text, f"<{binding.name}>", "exec", dont_inherit=True)
-    return program
+def wrapper_sources(effects: Effects, inputs: Inputs) -> dict[str, str]:
+    """Return the input of `meshrt.loading.loader.compile_wrappers` for a program."""
+    # The marker lets `meshrt.python.thread_copy` reach a Mesh closure through its wrapper.
+    return {
+        binding.name: f"{ast.unparse(binding.source)}\n__mesh_bindings__ = True"
+        for binding in bindings(effects, inputs, WRAPPER_ROOT)
+    }
 
 
-def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Binding]:
+def bindings(effects: Effects, inputs: Inputs, package: str) -> Iterator[Binding]:
     """Yield the wrapper modules: blocking ones in `package`, and async ones in `package.aio`."""
     relative = {file.display_path: file.relative for file in inputs.files}
     unique = Globals()
+    modules = [*effects.modules.values()]
     places = {ENTRY: ""}
-    for module in analysis.modules:
+    for module in modules:
         if module.name != ENTRY:
             places[module.name] = "." + unique.claim(module_path(relative[module.source.path]))
-    bound = bound_to_processes(analysis.modules, analysis.effects)
+    bound = effects.bound or bound_to_processes(modules, effects)
     paths = {name: package + place for name, place in places.items()}
-    errors = error_types(analysis.modules)
-    for module in analysis.modules:
-        builder = _Module(analysis, module, paths, errors)
+    errors = error_types(modules)
+    for module in modules:
+        builder = _Module(effects, module, paths, errors)
         blocking = builder.source(bound)
-        asynchronous = _Module(analysis, module, paths, errors).source(bound, builder.exported)
+        asynchronous = _Module(effects, module, paths, errors).source(bound, builder.exported)
         for root, source in ((package, blocking), (f"{package}.aio", asynchronous)):
             if module.name == ENTRY:
-                _import_submodules(source, root, [places[m.name] for m in analysis.modules])
+                _import_submodules(source, root, [places[m.name] for m in modules])
             yield Binding(root + places[module.name], source)
 
 
@@ -86,12 +81,12 @@ class _Module:
 
     def __init__(
         self,
-        analysis: Analysis,
+        effects: Effects,
         typed: TypedModule,
         paths: dict[str, str],
         errors: set[tuple[str, str]],
     ) -> None:
-        self.analysis = analysis
+        self.effects = effects
         self.typed = typed
         self.names = Globals()
         python_names = public_names(typed)
@@ -103,7 +98,7 @@ class _Module:
         self.hidden = hidden_builtins(self.names, taken)
         self.module = BindingContext(
             typed=typed,
-            effects=analysis.effects,
+            effects=effects,
             names=self.names,
             python=AstBuilder(typed.source),
             own_exports=plan(typed),
@@ -140,7 +135,7 @@ class _Module:
         body += (
             (make.entity if service.entity else make.service)(service) for service in typed.services
         )
-        if typed.name == ENTRY and not awaits:
+        if typed.name == ENTRY and self.effects.has_lazy_globals and not awaits:
             body.insert(0, self._start())
         definitions = [statement for statement in body if statement is not None]
         self.exported = {name for statement in definitions for name in _defined_names(statement)}
@@ -154,12 +149,15 @@ class _Module:
             listed = ", ".join(f"{name} as {name}" for name in shared)
             definitions[:0] = ast.parse(f"from {module.paths[typed.name]} import {listed}").body
             self.exported |= plain or set()
+        if is_test_file(typed.source.path):
+            missing = module.runtime("meshrt.python.project_package", "missing_from_test")
+            definitions += ast.parse(f"__getattr__ = {missing}").body
         return ast.Module([*self._head(make.left_out), *definitions], [])
 
     def _start(self) -> ast.stmt:
         """Return the statement that loads the program when the package is imported."""
         load = self.module.runtime("meshrt.python.name_lookup", "load_program")
-        modules = [python_name(module.name) for module in self.analysis.modules]
+        modules = [*map(python_name, self.effects.modules)]
         return ast.parse(f"{load}({modules!r})").body[0]
 
     def _head(self, left_out: dict[str, str]) -> list[ast.stmt]:

@@ -36,7 +36,7 @@ from meshc.effects import Effects, analyse
 from meshc.effects.facts import ProgramFacts, facts_of
 from meshc.lower.pyast.global_names import Exports, plan
 from meshc.modules import Project, ProjectModule, load, resolve
-from meshc.modules.project import Parsed, entry_path, package_name, parse_module, python_setup
+from meshc.modules.project import Parsed, entry_path, parse_module
 from meshc.modules.scope import ModuleScope
 from meshc.source import decode_source
 from meshc.syntax import tree
@@ -178,9 +178,7 @@ class Build:
                 name: self._code(module, disabled, measured and not module.scope.entry)
                 for name, module in self._modules.items()
             }
-        program = pipeline.link(
-            codes, effects, warnings, package_name(self._inputs), python_setup(self._inputs)
-        )
+        program = pipeline.link(codes, effects, warnings, self._inputs)
         program.compiler_files = self._store.compiler_files()
         return program, warnings
 

@@ -30,7 +30,7 @@ from meshc.lower.pyast.global_names import Exports
 from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import ENTRY, python_name
-from meshc.modules.project import PythonSetup, package_name, python_setup
+from meshc.modules.project import package_name, python_setup
 from meshc.modules.scope import ModuleScope
 from meshc.optimize.pipeline import ALL_PASSES, generate
 from meshc.source import Span
@@ -46,7 +46,14 @@ from meshc.types import infer
 from meshc.types.environment.global_env import reachable_from
 from meshc.types.main_check import missing_main
 from meshc.types.typed import TypedModule
-from meshrt.loading.loader import NAME_ATTRIBUTE, PACKAGE, PYTHON_ATTRIBUTE, UNTESTED_ATTRIBUTE
+from meshrt.loading.loader import (
+    NAME_ATTRIBUTE,
+    PACKAGE,
+    PYTHON_ATTRIBUTE,
+    UNTESTED_ATTRIBUTE,
+    WRAPPERS_ATTRIBUTE,
+    compile_wrappers,
+)
 
 
 class CompilationFailed(Exception):
@@ -61,14 +68,14 @@ class CompilationFailed(Exception):
 class Analysis:
     """A program that passed all checks: its typed modules in dependency order, and its warnings.
 
-    `package_name` is the name in its manifest, or "". `python` is its `python_setup`.
+    `package_name` is the name in its manifest, or "". `inputs` are its files.
     """
 
     modules: list[TypedModule]
     effects: Effects
     warnings: list[Diagnostic]
     package_name: str
-    python: PythonSetup | None
+    inputs: Inputs
 
 
 def compile_program(
@@ -100,33 +107,48 @@ def program_of(
     shared: ModuleCache | None = None,
     *,
     measured: bool = False,
+    package: str = "",
 ) -> Program:
     """Generate the code for an analysed program. Raises the same errors as `compile_program`.
 
     If `measured` is true, all modules except the entry module get a line table entry for each
-    branch, for coverage.
+    branch, for coverage. `package` is that of `link`.
     """
     with compiling():
         codes = _compile_all(analysis, disabled, shared, measured)
-    return link(codes, analysis.effects, analysis.warnings, analysis.package_name, analysis.python)
+    return link(codes, analysis.effects, analysis.warnings, analysis.inputs, package)
 
 
 def link(
     codes: dict[str, CodeType],
     effects: Effects,
     warnings: list[Diagnostic],
-    package: str,
-    python: PythonSetup | None,
+    inputs: Inputs,
+    package: str = "",
 ) -> Program:
     """Return the program of `codes`, which are keyed by Mesh name and in dependency order.
 
-    `package` is the name in the program's manifest, or "". `python` is its `python_setup`.
+    `package` is the name under which a Python host imports the program's wrappers, or "".
     """
     untested = _untested_modules(effects.modules)
+    wrappers: dict[str, str] = {}
+    if package or effects.bound:
+        # Most programs have no wrappers, and need not import their generator.
+        from meshc.bindings.modules import wrapper_sources
+
+        with compiling():
+            wrappers = wrapper_sources(effects, inputs)
     linked = package_code(
-        {NAME_ATTRIBUTE: package, UNTESTED_ATTRIBUTE: untested, PYTHON_ATTRIBUTE: python}
+        {
+            NAME_ATTRIBUTE: package_name(inputs),
+            UNTESTED_ATTRIBUTE: untested,
+            PYTHON_ATTRIBUTE: python_setup(inputs),
+            WRAPPERS_ATTRIBUTE: (package, wrappers) if effects.bound else None,
+        }
     )
     linked.update((python_name(name), code) for name, code in codes.items())
+    if package:
+        linked |= compile_wrappers(wrappers, package)
     texts = render_warnings(warnings, color=False), render_warnings(warnings, color=True)
     return Program(linked, effects.uses_processes, texts)
 
@@ -226,7 +248,7 @@ def analyse_program(
             require_main(project, modules)
         effects = analyse(modules, is_hosted=is_hosted)
         diagnostics += effects.warnings
-        return Analysis(modules, effects, diagnostics, package_name(inputs), python_setup(inputs))
+        return Analysis(modules, effects, diagnostics, package_name(inputs), inputs)
 
 
 def lower_program(

@@ -19,6 +19,7 @@ offload portable units to another OS process (`meshrt.multicore`).
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
@@ -71,6 +72,8 @@ class Effects:
         using_processes: The subset that uses process operations, and does not merely wait.
         defers_imports: Whether the program can have Python workers. Loading a module then imports
             no Python package.
+        bound: The result of `bound_to_processes` if the program's Python code can import the
+            program's package. Otherwise it is empty.
         worker_calls, python_startup, warnings: The fields of `python_placement.Placement`.
     """
 
@@ -94,6 +97,7 @@ class Effects:
     needing_process: set[Unit] = field(default_factory=set)
     using_processes: set[Unit] = field(default_factory=set)
     defers_imports: bool = False
+    bound: set[Unit] = field(default_factory=set)
     worker_calls: set[tuple[str, int]] = field(default_factory=set)
     python_startup: dict[str, Imports | bool] = field(default_factory=dict)
     warnings: list[Diagnostic] = field(default_factory=list)
@@ -157,6 +161,8 @@ def analyse(
     _colour(program, effects)
     if program.uses_jobs:
         effects.portable = _portable(program, modules)
+    if effects.defers_imports and _calls_other_packages(program):
+        effects.bound = _bound(program, modules, effects.suspending)
     if is_hosted or _is_client(program):
         effects.has_lazy_globals = True
         # A read may now run the initializer. It never changes a colour, because it parks instead.
@@ -166,6 +172,13 @@ def analyse(
         effects.using_processes = _bound(program, modules, ())
     effects.inline_handlers = _inline_handlers(program, modules, effects.suspending)
     return effects
+
+
+def _calls_other_packages(program: ProgramFacts) -> bool:
+    """Return whether a program calls Python code that is not in the standard library."""
+    calls = (call for facts in program.facts.values() for call in facts.python)
+    packages = {name.partition(".")[0] for call in calls for name in call.imports}
+    return not packages <= sys.stdlib_module_names
 
 
 def _is_client(program: ProgramFacts) -> bool:

@@ -440,7 +440,16 @@ def _traceback_lines(failure: BaseException) -> list[str]:
 
     if isinstance(failure, ExportedException):
         return failure.traceback
-    text = "".join(format_exception(failure)).removesuffix("\n")
+    # Omit the frames through which the runtime has called the Python code.
+    callers = "meshrt.python.", "meshrt.process.core.trio_call", "outcome.", "concurrent."
+    first = failure.__traceback__
+    for step in traceback_steps(failure):
+        names = step.tb_frame.f_globals
+        if str(names.get("__name__")).startswith(callers):
+            first = step.tb_next
+        elif "__mesh__" not in names:
+            break
+    text = "".join(format_exception(type(failure), failure, first)).removesuffix("\n")
     return [f"  {line}" for line in text.split("\n")]
 
 

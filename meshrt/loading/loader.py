@@ -37,6 +37,12 @@ UNTESTED_ATTRIBUTE = "__mesh_untested__"
 PYTHON_ATTRIBUTE = "__mesh_python__"
 """The attribute of the Python package `mesh` that holds the result of `python_setup`."""
 
+WRAPPERS_ATTRIBUTE = "__mesh_wrappers__"
+"""The attribute with a host's name for the package or "", and the input of `compile_wrappers`."""
+
+WRAPPER_ROOT = "mesh_wrapper_root"
+"""The placeholder for the name of the package in the names and the source of its modules."""
+
 EVALUATING_LETS: list[None] = []
 """A mutable flag that is non-empty while entities must wait for the top-level `let`s."""
 
@@ -121,6 +127,16 @@ class ProgramFinder:
         code = self.get_code(module.__name__)
         if code is not None:
             exec(code, module.__dict__)
+
+
+def compile_wrappers(sources: Mapping[str, str], package: str) -> dict[str, CodeType]:
+    """Compile the modules through which Python calls a program, as the package `package`."""
+    codes = {}
+    for module, source in sources.items():
+        name = module.replace(WRAPPER_ROOT, package)
+        text = source.replace(WRAPPER_ROOT, package)
+        codes[name] = compile(text, f"<{name}>", "exec", dont_inherit=True)
+    return codes
 
 
 def install(codes: Mapping[str, CodeType]) -> ProgramFinder:

@@ -16,7 +16,7 @@ from functools import cache
 from traceback import format_exception
 from typing import Any, Final
 
-from meshrt.log.formats import json_line, text_line
+from meshrt.log.formats import TEXT_CONTEXT, json_line, text_line
 from meshrt.system.redaction import redact
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import LEVELS, LOG, LOGGER, InvalidSetting, is_json
@@ -61,7 +61,8 @@ def _format_python_record(record: logging.LogRecord) -> str:
     if is_json():
         fields = context() | ({"stack": stack} if stack else {})
         return json_line(level, record.name, message, fields)
-    return "\n  ".join([text_line(level, f"{record.name}: {message}", {}), *stack])
+    labels = {name: value for name, value in context().items() if name in TEXT_CONTEXT}
+    return "\n  ".join([text_line(level, f"{record.name}: {message}", labels), *stack])
 
 
 def context() -> dict[str, Any]:

@@ -25,7 +25,7 @@ import trio
 
 import meshrt
 from meshrt.loading.lazy_globals import LazyLet
-from meshrt.loading.loader import LAZY_GLOBALS, PYTHON_ATTRIBUTE
+from meshrt.loading.loader import LAZY_GLOBALS, PACKAGE
 from meshrt.loading.source_snapshot import installed_snapshots
 from meshrt.multicore.pool import Batch
 from meshrt.multicore.protocol import FUNCTION_CACHE_SIZE, HEADER, WorkerExited, frame
@@ -233,12 +233,12 @@ def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, byt
     for name, module in list(sys.modules.items()):
         names = getattr(module, "__dict__", {})
         # The package `mesh` has the settings without which a Python import may fail.
-        is_needed = "__mesh__" in names or PYTHON_ATTRIBUTE in names
+        is_needed = "__mesh__" in names or name == PACKAGE
         # An alias is another entry for the same module.
         if not is_needed or module.__spec__ is None or module.__name__ != name:
             continue
         loader: Any = module.__spec__.loader
-        codes[name] = loader.get_code(name)
+        codes[name] = loader.get_code(name) or compile("", "<package>", "exec")
         make: Callable[[], None] | None = names.get("__mesh_init__")
         if make is None:
             continue

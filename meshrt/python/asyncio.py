@@ -13,6 +13,7 @@ from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, w
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_thread_work
+from meshrt.python.callers import CALLER, caller_of
 from meshrt.python.errors import exception_to_raise
 from meshrt.python.event_loop import loop
 
@@ -31,6 +32,7 @@ class _Call:
     def __init__(self, process: Process, call: Callable[[], Awaitable[Any]]) -> None:
         self.process = process
         self.call = call
+        self.caller = caller_of(process)
         self.cancelled: Callable[[], Any] | None = None
         self.is_over = False
 
@@ -61,6 +63,7 @@ class _Call:
         self.task.add_done_callback(self.report)
 
     async def run(self) -> Outcome[Any]:
+        CALLER.set(self.caller)
         try:
             return Value(await self.call())
         except asyncio.CancelledError:

@@ -6,6 +6,8 @@ A program imports asyncio when it meets the first such value.
 
 from __future__ import annotations
 
+import sys
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -25,6 +27,10 @@ def is_awaitable(value: object) -> bool:
 
 async def resolve(value: Any, kept: Any = ()) -> Any:
     """Await `value` if it is awaitable, and then each result that is no instance of `kept`."""
+    if "django.db" in sys.modules:
+        from meshrt.python.django_support import release_async_connections
+
+        release_async_connections()
     while is_awaitable(value):
         previous = value
         value = await previous

@@ -15,6 +15,7 @@ from typing import Any, Final
 
 from meshrt.python.guest_code import is_guest_code
 from meshrt.system.connect_policy import CONNECT_POLICY
+from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import DJANGO_DATABASES
 
 _ADDRESS_KEYS: Final = ("ENGINE", "NAME", "HOST", "PORT", "USER", "PASSWORD")
@@ -50,6 +51,13 @@ def shared_test_databases() -> str:
             if _is_test_database(database) and not _is_in_memory(database):
                 databases[alias] = {key: database[key] for key in _ADDRESS_KEYS}
     return json.dumps(databases, default=str)
+
+
+def guard_variables() -> dict[str, str]:
+    """Return the environment variables that keep a worker of a test from the real databases."""
+    if CONNECT_POLICY.mode != "ignore" or DJANGO_DATABASES.is_set():
+        return {}
+    return {DJANGO_DATABASES.name: shared_test_databases()}
 
 
 def _is_in_memory(database: dict[str, Any]) -> bool:
@@ -103,3 +111,9 @@ def release_connections() -> None:
     # Django may not be configured, and no caller is left to receive an error.
     with suppress(Exception):
         sys.modules["django.db"].close_old_connections()
+
+
+def release_async_connections() -> None:
+    """Queue `release_connections` in the one thread in which Django runs all async queries."""
+    if not RUN_MODE.is_simulated:
+        import_module("asgiref.sync").SyncToAsync.single_thread_executor.submit(release_connections)

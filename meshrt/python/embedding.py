@@ -187,7 +187,10 @@ def check_can_wait() -> None:
     check_thread_can_wait()
     notice_fork()
     if scheduler.token is not None and threading.get_ident() == scheduler.thread:
-        raise RuntimeError("this thread runs the Mesh processes and cannot wait for them")
+        raise RuntimeError(
+            "this thread runs the Mesh processes and cannot wait for them. Remove `:here` from "
+            "the function's declaration, or use the package's `aio` module in a `:trio` function"
+        )
 
 
 def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] | None = None) -> R:

@@ -68,13 +68,15 @@ class Portal:
     def __init__(self) -> None:
         self._loop = loop()
         self._requests: asyncio.Queue[_Request | None] = asyncio.Queue()
-        self._loop.call_soon_threadsafe(self._start, threading.get_ident())
+        self._waiting: list[int] = []
+        self._loop.call_soon_threadsafe(self._start)
 
     def call(self, function: Callable[[], Awaitable[Any]]) -> Any:
         """Return `await function()`. The exit of the process that this thread serves cancels it."""
         if threading.current_thread().name == _THREAD_NAME:
             raise RuntimeError("async code cannot block on other async code; await it in Python")
         result: Future[Any] = Future()
+        self._waiting.append(threading.get_ident())
         self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
         # The second hop lets the task take the request first.
         cancel = partial(
@@ -85,6 +87,7 @@ class Portal:
         try:
             return result.result()
         finally:
+            self._waiting.clear()
             if not result.done():
                 cancel()
             # The traceback of an error refers to this frame.
@@ -96,8 +99,8 @@ class Portal:
 
     # These methods run in the asyncio thread.
 
-    def _start(self, thread: int) -> None:
-        WAITING_THREAD.set(thread)
+    def _start(self) -> None:
+        WAITING_THREAD.set(self._waiting)
         self._task = self._loop.create_task(self._serve())
         _tasks.add(self._task)
         self._task.add_done_callback(_tasks.discard)

@@ -1,7 +1,7 @@
 """Calls from Python threads to Mesh functions that need a process.
 
 Each call runs in a new process. That process also converts the result, because only the scheduler's
-thread may read shared Mesh values.
+thread may read shared Mesh values. The call of a step is a job of that step, and stops with it.
 """
 
 from __future__ import annotations
@@ -17,21 +17,28 @@ from sniffio import current_async_library
 from trio.lowlevel import Abort, current_trio_token, reschedule, wait_task_rescheduled
 
 from meshrt.loading import lazy_globals
+from meshrt.process.behaviours import job
+from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.core.entity_runtime import ENTITIES
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
-from meshrt.process.core.suspending import call
+from meshrt.process.core.suspending import Suspending, call
 from meshrt.process.core.test_mode import TEST_MODE
+from meshrt.python.callers import CALLER
 from meshrt.python.embedding import LAST_ANSWERED, check_can_wait, enable_preemption, ensure
-from meshrt.python.errors import MeshPanic
-from meshrt.python.exception_mapping import to_python_exception
+from meshrt.python.errors import CallRejected, MeshPanic
+from meshrt.python.exception_mapping import in_place, to_python_exception
+from meshrt.python.thread_state import WAITING_THREAD
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 R = TypeVar("R")
 
 _STOPPED_MESSAGE: Final = "the Mesh runtime has stopped"
+
+SUBMIT_TO_NODE: Final[list[Callable[[Callable[..., Any], tuple[Any, ...]], Future[Any]]]] = []
+"""In a worker, the function that passes a call to the node. It does not convert the result."""
 
 
 def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
@@ -39,6 +46,9 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
     future: Future[R] = Future()
     future.add_done_callback(_preempt_if_cancelled)
     token = ensure()
+    if scheduler.thread in WAITING_THREAD.get():
+        raise RuntimeError("a `:here` function cannot wait for Mesh processes; remove `:here`")
+    caller = CALLER.get()
     # Like `main`, a call in a program that hosts entities starts after all top-level `let`s.
     # A test serves no other program, and may lack the settings of the code that it does not call.
     needs_lets = (
@@ -47,9 +57,9 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
         and ENTITIES.runtime.will_host()
         and not TEST_MODE.is_active
     )
-    task = convert, function, arguments, needs_lets
+    task = caller and caller.process, convert, function, arguments, needs_lets
     with suppress(trio.RunFinishedError):
-        token.run_sync_soon(scheduler.hooks.in_turn, _begin, future, *task)
+        token.run_sync_soon(scheduler.hooks.in_turn, begin, future, *task)
         return future
     return submit(convert, function, *arguments)
 
@@ -59,14 +69,30 @@ def _preempt_if_cancelled(future: Future[Any]) -> None:
         enable_preemption()
 
 
-def _begin(future: Future[Any], *task: Any) -> None:
-    """Spawn the process for a call. This runs in the scheduler's thread."""
+def stopped_attempt() -> CallRejected:
+    """Return the error for Python code that has outlived its step."""
+    return CallRejected("the attempt of the step that made this call is over", "Refused")
+
+
+def begin(future: Future[Any], owner: Process | None, *task: Any) -> None:
+    """Spawn the process for a call. This runs in the scheduler's thread.
+
+    `owner` is the process of the calling step, if any. `task` has the last arguments of `_work`.
+    """
     if future.cancelled():
         return
     if scheduler.exiting:
         _finish(future, MeshPanic(_STOPPED_MESSAGE))
         return
-    process = spawn(_work, future, *task)
+    if owner is None:
+        process = spawn(_work, future, *task)
+    elif owner.pending_exit is None and step_of(owner) is not None:
+        process = job.start(owner, Suspending(_work), future, *task)
+        # A job can be killed before it starts.
+        process.at_exit(lambda _process: _finish(future, stopped_attempt()))
+    else:
+        _finish(future, stopped_attempt())
+        return
     token = scheduler.token
     assert token is not None
 
@@ -115,8 +141,18 @@ def _finish(future: Future[Any], failure: BaseException) -> None:
 
 def in_process(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> R:
     """Submit a call like `submit`, and block until its result is available."""
+    if SUBMIT_TO_NODE:
+        return _converted(convert, _result_of(SUBMIT_TO_NODE[0](function, arguments)))
     check_can_wait()
-    future = submit(convert, function, *arguments)
+    return _result_of(submit(convert, function, *arguments))
+
+
+def _converted(convert: Callable[[Any], R], value: object) -> R:
+    result: R = in_place(convert, lambda: value)
+    return result
+
+
+def _result_of(future: Future[R]) -> R:
     try:
         return future.result()
     except BaseException:
@@ -128,6 +164,8 @@ async def in_process_async(
     convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any
 ) -> R:
     """Submit a call like `submit`, and await its result in asyncio or Trio."""
+    if SUBMIT_TO_NODE:
+        return _converted(convert, await await_future(SUBMIT_TO_NODE[0](function, arguments)))
     return await await_future(submit(convert, function, *arguments))
 
 

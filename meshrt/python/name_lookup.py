@@ -14,7 +14,13 @@ from importlib import import_module
 from importlib.machinery import all_suffixes
 from importlib.util import module_from_spec
 
-from meshrt.loading.loader import PACKAGE, ProgramFinder, python_setup
+from meshrt.loading.loader import (
+    PACKAGE,
+    WRAPPERS_ATTRIBUTE,
+    ProgramFinder,
+    package_name,
+    python_setup,
+)
 from meshrt.python.exception_mapping import text_with_advice
 from meshrt.python.module_path import add_project
 from meshrt.system.ownership import is_trusted_owner
@@ -220,20 +226,35 @@ def import_wrappers(names: Sequence[str]) -> None:
     """
     finder = next(finder for finder in sys.meta_path if isinstance(finder, ProgramFinder))
 
+    importing = RLock()
+
+    def wait_for(module: ModuleType, attribute: str) -> Any:
+        # Python does not make other threads wait for a module that it is not importing itself.
+        with importing:
+            return object.__getattribute__(module, attribute)
+
     def create(name: str) -> ModuleType:
         if name not in sys.modules:
             spec = finder.find_spec(name)
             assert spec is not None
-            sys.modules[name] = module_from_spec(spec)
+            module = module_from_spec(spec)
+            vars(module)["__getattr__"] = lambda attribute: wait_for(module, attribute)
+            sys.modules[name] = module
             package, _, attribute = name.rpartition(".")
             vars(create(package)).setdefault(attribute, sys.modules[name])
         return sys.modules[name]
 
-    for name in names:
-        finder.exec_module(create(name))
+    with importing:
+        for name in names:
+            finder.exec_module(create(name))
+            vars(sys.modules[name]).pop("__getattr__", None)
 
 
 def _module(importer: dict[str, Any], name: str) -> Any:
+    if hasattr(sys.modules.get(PACKAGE), WRAPPERS_ATTRIBUTE):
+        from meshrt.python.project_package import offer
+
+        offer(package_name())
     setup = python_setup()
     try:
         if setup is not None and setup[2] and name not in sys.stdlib_module_names:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Sequence
 from contextvars import ContextVar
 from typing import Any, Final
 
@@ -14,5 +15,5 @@ class _ThreadState(threading.local):
 
 THREAD: Final = _ThreadState()
 
-WAITING_THREAD: Final[ContextVar[int | None]] = ContextVar("mesh waiting thread", default=None)
-"""The identifier of the thread that blocks on the current asyncio task."""
+WAITING_THREAD: Final[ContextVar[Sequence[int]]] = ContextVar("mesh waiting thread", default=())
+"""Empty, or the identifier of the thread that is blocking on the current asyncio task."""

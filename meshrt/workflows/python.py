@@ -13,6 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
+from functools import partial
 from typing import Any, Final, Generic, Never, NoReturn, Self, TypeVar
 
 from meshrt.entities.interface.runtime import EntityCallFailed
@@ -124,10 +125,7 @@ class _Handle(Generic[T_co]):
                 raise _no_result("", ms)
             return self._convert(unwrap_outcome(outcome))
 
-        def on_timeout(failure: EntityCallFailed) -> NoReturn:
-            raise _no_result(cause_of_timeout(failure.text), ms)
-
-        return convert, Suspending(api.await_run), self.run, ms, on_timeout
+        return convert, Suspending(api.await_run), self.run, ms, partial(_raise_no_result, ms)
 
     def _status(self) -> _Request[RunStatus]:
         def convert(outcome: Any) -> RunStatus:
@@ -204,6 +202,10 @@ class AsyncRunHandle(_Handle[T_co]):
 
 def _raise_timeout(failure: EntityCallFailed) -> NoReturn:
     raise RunTimeout(failure.text)
+
+
+def _raise_no_result(ms: int, failure: EntityCallFailed) -> NoReturn:
+    raise _no_result(cause_of_timeout(failure.text), ms)
 
 
 def _no_result(reason: str, ms: int) -> RunTimeout:

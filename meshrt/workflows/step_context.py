@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from threading import get_ident
 
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.reason import Reason
+from meshrt.process.core.scheduler import scheduler
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules.record import Address, Parent, source_name
 from meshrt.workflows.step_tracebacks import StepTracebacks
@@ -33,6 +35,7 @@ class StepContext(RunningStep):
         self.tracebacks = StepTracebacks()
         self.key = key
         self.attempt = attempt
+        self.outer_attempt = attempt or 1
         self.outermost: StepContext | None = None
         self.starter: Parent | None = None
         self.has_old_keys = False
@@ -55,6 +58,7 @@ class StepContext(RunningStep):
             )
         context = StepContext(self.run, key)
         context.outermost = self.outermost or self
+        context.outer_attempt = self.outer_attempt
         context.holder = self.holder
         context.starter = self.starter
         context.has_old_keys = self.has_old_keys
@@ -63,7 +67,10 @@ class StepContext(RunningStep):
     def block(self, error: str) -> None:
         if (process := self.workers.process) is not None:
             (self.outermost or self).blocking_error = error
-            process.interrupt(Reason("killed", error))
+            if get_ident() == scheduler.thread:
+                process.interrupt(Reason("killed", error))
+            elif (token := scheduler.token) is not None:
+                token.run_sync_soon(self.block, error)
 
     def note_thread(self) -> None:
         (self.outermost or self).has_used_thread = True

@@ -264,3 +264,34 @@ def test_pytest_fixtures_use_only_test_databases_on_postgres(
 def test_unconfigured_django_names_the_key(django_site: Path, tasks: str) -> None:
     write_files(django_site, {"flows/mesh.toml": MANIFEST, "tasks/__init__.py": tasks})
     assert "`[python] django`" in meshc("run", "flows", cwd=django_site).stderr
+
+
+@pytest.mark.external
+def test_worker_of_a_fixture_uses_only_test_databases(django_site: Path) -> None:
+    tests = FIXTURE_TESTS.partition("def test_node_is_refused")[0]
+    files = {
+        "flows/main.mpl": '@python("tasks.write", :process) pub fn write()\n',
+        "flows/steps.mpl": "",
+        "tasks/__init__.py": WRITE,
+        "test_site.py": f"import os\nos.environ['MESH_WORKERS'] = 'always'\n{tests}",
+    }
+    output = run(write_files(django_site, files), "--tb=short")
+    assert "1 passed" in output, output
+
+
+@pytest.mark.external
+def test_worker_replaces_the_broken_connection_of_async_queries(django_site: Path) -> None:
+    (django_site / "flows/main.mpl").write_text(
+        """
+@step @python("asgiref.sync.sync_to_async(getattr(tasks, name))()") fn run(name :: String)
+@step @python("tasks.query") fn query() -> Int
+
+fn main() do
+  for _ in 0..query() + 1 do run("select_and_drop") end
+end
+"""
+    )
+    tasks = f"{TASKS}\ndef select_and_drop():\n    select()\n    drop_connection()\n"
+    write_files(django_site, {"tasks/__init__.py": tasks, "flows/steps.mpl": ""})
+    done = meshc("run", "flows", cwd=django_site)
+    assert (done.returncode, done.stderr) == (0, "")

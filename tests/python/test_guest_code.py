@@ -45,7 +45,7 @@ FILES = {
     "main.mpl": 'import Flow\nfn main() = println("${Flow.one()} ${Flow.call_back()}")\n',
 }
 
-OUTPUT = "1 Err(RuntimeError: Python code that a Mesh program runs cannot call `orders.flow.one`."
+OUTPUT = "1 Err(RuntimeError: this Python code cannot call `orders.flow.one`, because only"
 
 
 @pytest.fixture

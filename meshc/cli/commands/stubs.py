@@ -29,7 +29,9 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
         return reporter.project_error(error)
     reporter.diagnostics(analysis.warnings)
     base = os.path.dirname(os.path.abspath(path)) if output is None else output
-    for relative, text in stub_files(bindings(analysis, inputs, package_name(path))).items():
+    for relative, text in stub_files(
+        bindings(analysis.effects, inputs, package_name(path))
+    ).items():
         file = os.path.join(base, relative)
         try:
             if output is None and os.path.isdir(path) and os.sep in relative:

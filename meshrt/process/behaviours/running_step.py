@@ -96,14 +96,19 @@ class RunningStep:
 
     Attributes:
         holder: The `RequestRow.holder` of its entity calls.
+        outer_attempt: The number of the outermost step's attempt, from 1.
     """
 
     workers: WorkerUse
     key: StepKey
     holder = ""
+    outer_attempt = 1
 
     def block(self, error: str) -> None:
-        """Kill the attempt and block its run without a retry, if a workflow has called the step."""
+        """Kill the attempt and block its run without a retry, if a workflow has called the step.
+
+        Any thread may call this.
+        """
         raise NotImplementedError
 
     def note_thread(self) -> None:

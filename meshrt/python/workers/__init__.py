@@ -3,6 +3,8 @@
 environment  the current directory and the variables that workers follow
 protocol     the messages between a node and a worker
 policy       the placement of calls and the life cycle of workers, without I/O or a clock
+output       the output and the log of a worker
+node_calls   calls from a worker to entities, workflows and other Mesh code
 serving      the code that runs in a worker
 link         the node's sockets to one worker
 driver       the execution of the policy's decisions

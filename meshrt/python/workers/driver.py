@@ -15,22 +15,27 @@ from typing import Any, Final
 import trio
 
 from meshrt import log
+from meshrt.log.handler import context
 from meshrt.multicore.fork_server import Connection, ForkServer
 from meshrt.multicore.protocol import WorkerExited
 from meshrt.multicore.serialization import NotPortable, decode, encode
+from meshrt.node.client.trace_context import current_context
 from meshrt.observe import runtime_metrics as metrics
-from meshrt.process.behaviours.running_step import WorkerUse
+from meshrt.process.behaviours.running_step import RunningStep, WorkerUse, step_of
 from meshrt.process.core.process import Process
 from meshrt.process.core.quiescence import begin_work, end_work
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.timers import Timer
+from meshrt.python.django_support import guard_variables
 from meshrt.python.exception_mapping import import_failure
 from meshrt.python.workers import protocol
 from meshrt.python.workers.environment import Environment
 from meshrt.python.workers.link import Link
+from meshrt.python.workers.node_calls import Responder
+from meshrt.python.workers.output import write_in_node
 from meshrt.python.workers.policy import TICK, Call, Claim, Limits, Pool, Worker
-from meshrt.python.workers.protocol import Target
+from meshrt.python.workers.protocol import Origin, Target
 from meshrt.system.cores import allowed_cores, usable_cores, usable_memory
 from meshrt.system.os_processes import usage_of
 from meshrt.system.settings import WORKER_MAX_MB
@@ -59,6 +64,8 @@ class _Request:
     function: str
     target: Target
     arguments: bytes
+    step: RunningStep | None
+    origin: Origin
     reply: tuple[str, Any] | None = None
 
 
@@ -68,6 +75,7 @@ class _Child:
 
     link: Link
     environment: Environment
+    responder: Responder
     cpu_ticks: int = 0
     reason: str = "crash"
     cause: str = ""
@@ -100,7 +108,11 @@ class Driver:
             raise Panic(f"{function}: cannot send the arguments to a worker: {error}") from None
         claim = Claim("process", use) if target.is_exclusive else self._claim_of(use)
         call = Call(next(self._numbers), claim, target)
-        request = self._requests[call.number] = _Request(call, me, function, target, data)
+        step = step_of(me)
+        key = tuple(step.key) if step else None
+        origin = Origin(key, step.outer_attempt if step else 0, context(), current_context(me))
+        request = _Request(call, me, function, target, data, step, origin)
+        self._requests[call.number] = request
         now = monotonic()
         if self._timer.due > now + TICK:
             scheduler.timers.cancel(self._timer)
@@ -162,6 +174,14 @@ class Driver:
                 call = self._requests[number].call
                 self.pool.finished(worker, call, now)
                 self._conclude(call, (tag, payload))
+            case protocol.OUTPUT:
+                write_in_node(*fields)
+            case protocol.REQUEST:
+                self._start_request(worker, *fields)
+            case protocol.WITHDRAW:
+                self._children[worker].responder.withdraw(*fields)
+            case protocol.BLOCK if (request := self._requests.get(fields[0])) and request.step:
+                request.step.block(fields[1])
             case protocol.PONG:
                 self.pool.pong(worker, fields[0], now)
             case protocol.IMPORTED:
@@ -170,6 +190,12 @@ class Driver:
                 self.pool.ready(worker, now)
             case protocol.SETUP_FAILED:
                 self._children[worker].cause = f"could not start: {fields[0]}"
+
+    def _start_request(self, worker: Worker, number: int, call: int | None, data: bytes) -> None:
+        request = None if call is None else self._requests.get(call)
+        owner = request.process if request and request.step else None
+        is_late = call is not None and request is None
+        self._children[worker].responder.start(number, owner, data, is_late=is_late)
 
     def _tick(self, _timer: Timer) -> None:
         now = monotonic()
@@ -192,7 +218,13 @@ class Driver:
         link = self._children[worker].link
         if changes := self._children[worker].environment.take_changes():
             link.send(protocol.ENVIRONMENT, *changes)
-        link.send(protocol.CALL, call.number, tuple(request.target), request.arguments)
+        link.send(
+            protocol.CALL,
+            call.number,
+            tuple(request.target),
+            request.arguments,
+            tuple(request.origin),
+        )
 
     def ping(self, worker: Worker) -> None:
         self._children[worker].link.send(protocol.PING, monotonic())
@@ -222,15 +254,19 @@ class Driver:
         try:
             environment = Environment()
             link = Link(connection, partial(self._receive, worker))
-            child = self._children[worker] = _Child(link, environment)
+            child = self._children[worker] = _Child(link, environment, Responder(link.send))
             link.send(
-                protocol.START, environment.directory, dict(os.environ), [*map(str, sys.path)]
+                protocol.START,
+                environment.directory,
+                os.environ | guard_variables(),
+                [*map(str, sys.path)],
             )
             with link.deadline:
                 await connection.wait()
             connection.kill()
             cause = await connection.wait()
             link.finish()
+            child.responder.close()
         finally:
             connection.close()
         self._report_exit(worker, child.reason, child.cause or cause)

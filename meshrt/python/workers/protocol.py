@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 # From the node to the worker. The end of the stream asks the worker to stop.
 
@@ -16,7 +16,10 @@ ENVIRONMENT: Final = "environment"
 """The arguments of `environment.apply_changes`."""
 
 CALL: Final = "call"
-"""`(number, target, arguments)`. `target` has the fields of a `Target`."""
+"""`(number, target, arguments, origin)`, with the fields of a `Target` and of an `Origin`."""
+
+RESPONSE: Final = "response"
+"""`(request number, whether it has succeeded, result or exception)`"""
 
 CANCEL: Final = "cancel"
 """`(number)`. The worker still replies when the call is over."""
@@ -41,8 +44,29 @@ RETURNED: Final = "returned"
 RAISED: Final = "raised"
 """`(number, failure)`. `failure` is the result of `exception_mapping.export_failure`."""
 
+OUTPUT: Final = "output"
+"""`(descriptor, text)`"""
+
+REQUEST: Final = "request"
+"""`(request number, call number or None, function and arguments)`. See `node_calls`."""
+
+WITHDRAW: Final = "withdraw"
+"""`(request number)`"""
+
+BLOCK: Final = "block"
+"""`(number, error)`. The call has read a key that its step may not read."""
+
 PONG: Final = "pong"
 """`(seconds since the ping was sent)`"""
+
+
+class Origin(NamedTuple):
+    """The data of a `callers.Caller`, and the caller's span as `Span.context` or ""."""
+
+    key: tuple[str, ...] | None
+    attempt: int
+    log_fields: dict[str, Any]
+    trace: str
 
 
 class Target(NamedTuple):

@@ -25,19 +25,30 @@ from typing import Any, Final
 
 from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.multicore.serialization import NotPortable, decode, encode
+from meshrt.process.behaviours.step_key import StepKey
 from meshrt.python.awaitables import is_awaitable, resolve
+from meshrt.python.callers import CALLER, Caller
 from meshrt.python.django_support import release_connections
 from meshrt.python.event_loop import loop
 from meshrt.python.exception_mapping import export_failure
+from meshrt.python.inbound_calls import SUBMIT_TO_NODE
 from meshrt.python.name_lookup import import_packages, run_setup
 from meshrt.python.workers import protocol
 from meshrt.python.workers.environment import apply_changes
-from meshrt.python.workers.protocol import Target
+from meshrt.python.workers.node_calls import Requests
+from meshrt.python.workers.output import configure_logging, redirect_output
+from meshrt.python.workers.protocol import Origin, Target
 from meshrt.system.forking import close_on_fork
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
 from meshrt.system.settings import PYTHONBREAKPOINT, WORKERS
+from meshrt.system.tracing_switch import is_tracing
 from meshrt.values.panic import Panic
+
+_IS_TRACING: Final = is_tracing()
+if _IS_TRACING:
+    from opentelemetry.context import attach
+    from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 
 # The recursion limit, and a stack on which a thread reaches it without a segmentation fault.
 _DEPTH: Final = 10_000
@@ -114,6 +125,7 @@ class _Call:
     number: int
     target: Target
     arguments: bytes
+    origin: Origin
     is_cancelled: bool = False
 
     @property
@@ -126,13 +138,17 @@ class Server:
 
     def __init__(self, connection: socket.socket) -> None:
         self._connection = connection
-        self._sending = threading.Lock()
+        # A finalizer or a signal handler can print while its thread holds the lock.
+        self._sending = threading.RLock()
         self._calls: dict[int, _Call] = {}
         self._tasks: dict[_Call, asyncio.Future[Any]] = {}
         self._imported: set[Target] = set()
         self._main: SimpleQueue[_Work | None] = SimpleQueue()
         self._idle: list[SimpleQueue[_Call]] = []
         self._loop = loop()
+        self._flush_output = redirect_output(self.send)
+        self._requests = Requests(self.send)
+        SUBMIT_TO_NODE[:] = [self._requests.submit]
 
     def run(self) -> None:
         """Run the main thread until the node closes the connection."""
@@ -164,14 +180,18 @@ class Server:
     def _receive(self, tag: str, *fields: Any) -> None:
         match tag:
             case protocol.CALL:
-                number, target, arguments = fields
-                call = self._calls[number] = _Call(number, Target(*target), arguments)
+                number, target, arguments, origin = fields
+                call = self._calls[number] = _Call(
+                    number, Target(*target), arguments, Origin(*origin)
+                )
                 if call.target in self._imported and not call.target.is_exclusive:
                     self._start(call)
                 else:
                     self._main.put(partial(self._start, call))
             case protocol.ENVIRONMENT:
                 apply_changes(*fields)
+            case protocol.RESPONSE:
+                self._requests.receive(*fields)
             case protocol.CANCEL if cancelled := self._calls.get(fields[0]):
                 cancelled.is_cancelled = True
                 self._loop.call_soon_threadsafe(self._cancel, cancelled)
@@ -188,6 +208,7 @@ class Server:
         try:
             if call.target not in self._imported:
                 import_packages(call.names, call.target.packages)
+                configure_logging()
                 self._imported.add(call.target)
                 self.send(protocol.IMPORTED, tuple(call.target))
             if not call.target.is_exclusive:
@@ -221,6 +242,7 @@ class Server:
         try:
             if call.is_cancelled:
                 raise asyncio.CancelledError
+            self._adopt(call)
             value = call.names[call.target.call](*decode(call.arguments))
             if not is_awaitable(value):
                 return _returned(call, value)
@@ -229,10 +251,23 @@ class Server:
         except BaseException as failure:
             return _raised(failure)
         finally:
+            CALLER.set(None)
             if "django.db" in sys.modules:
                 release_connections()
 
+    def _adopt(self, call: _Call) -> None:
+        """Give this thread, and the task that it may start, the context of the caller."""
+        key, attempt, log_fields, trace = call.origin
+        block = partial(self.send, protocol.BLOCK, call.number)
+        CALLER.set(
+            Caller(StepKey(*key) if key else None, attempt, log_fields, block, call=call.number)
+        )
+        if _IS_TRACING:
+            carrier = {"traceparent": trace.partition(" ")[0]}
+            attach(TraceContextTextMapPropagator().extract(carrier))
+
     def _reply(self, call: _Call, reply: tuple[str, Any] | None) -> None:
+        self._flush_output()
         if reply is not None:
             del self._calls[call.number]
             self.send(reply[0], call.number, reply[1])

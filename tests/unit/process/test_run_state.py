@@ -65,6 +65,7 @@ PROCESS_WIDE = {
     "python.embedding": {
         *("_forked", "_idle_hook_count", "_started", "_starting", "_thread", "_ticker")
     },
+    "python.inbound_calls": {"SUBMIT_TO_NODE"},
     "python.thread": {"_free", "_starts"},
     "sql.sqlite.session": {"_workers"},
     # The launcher sets these once, in the OS process of a node.
