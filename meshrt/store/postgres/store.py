@@ -109,7 +109,8 @@ _NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
 _EXPIRY: Final = tables.EXPIRY.format(expiry="expiry", now=_NOW)
 
 _HOLDER: Final = "coalesce(nullif(holder, ''), encode(found.id, 'escape'))"
-_IS_HELD: Final = tables.IS_HELD.format(
+# The first condition spares most ids, such as UUIDs, the slow regular expression.
+_IS_HELD: Final = f"strpos(substr({_HOLDER}, 33), '-') > 0 AND " + tables.IS_HELD.format(
     find="strpos", text=_HOLDER, uid=f"substring({_HOLDER} FROM '{tables.STEP_UID}')"
 )
 
@@ -569,7 +570,7 @@ def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     def page(table: str, columns: str, key: str, condition: str, written_rows: str) -> str:
         # If two parts of a statement change the same row, either may win.
         return f"""
-            SELECT {columns} FROM _mesh_store_{table} AS found
+            SELECT {columns} FROM _mesh_store_{table}
             WHERE {_PASSED} AND {condition} AND ({key}) NOT IN (SELECT * FROM {written_rows})
             LIMIT {tables.PURGE_LIMIT} FOR UPDATE SKIP LOCKED"""
 
@@ -579,9 +580,10 @@ def _purge(commit: Commit, parameters: _Parameters) -> dict[str, str]:
     states = parameters.table(_ADDRESS, commit.states)
     old_states = page("states", "ctid", "type, key", tombstones, states)
     due = "ctid = ANY(ARRAY(SELECT place FROM due WHERE {}))"
-    columns = f"ctid AS place, {_IS_HELD} AS is_held"
+    # Within this query, the cost of `_IS_HELD` would make the planner scan the table.
+    old_requests = page("requests", "ctid AS place, id, holder", "type, key, id", expired, requests)
     return {
-        "due": page("requests", columns, "type, key, id", expired, requests),
+        "due": f"SELECT place, {_IS_HELD} AS is_held FROM ({old_requests}) AS found",
         "expired": f"DELETE FROM _mesh_store_requests WHERE {due.format('NOT is_held')}",
         "held": tables.RESET_EXPIRY.format(now=_NOW, guard=due.format("is_held")),
         "tombstones": f"DELETE FROM _mesh_store_states WHERE ctid = ANY(ARRAY({old_states}))",

@@ -241,6 +241,7 @@ async def journal_costs(node: Node, first: int, last: int) -> dict[str, list[int
         "read last": partial(store.read_journal, "Cart", b"k", "steps", last, 1000),
         "trim": partial(node.commit, trims=[("Cart", b"k", "steps", first + 2)]),
         "find held": partial(store.load, [], [("Cart", b"k", b"held")]),
+        "renew held": partial(node.commit, purge=0),
         "release": partial(node.commit, released_requests=[("Cart", b"k", b"%d" % last)]),
         "clear": partial(node.commit, cleared=[("Cart", b"z")]),
     }.items():
