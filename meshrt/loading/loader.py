@@ -129,6 +129,11 @@ class ProgramFinder:
             exec(code, module.__dict__)
 
 
+def program_finder() -> ProgramFinder:
+    """Return the finder of the installed program."""
+    return next(f for f in sys.meta_path if isinstance(f, ProgramFinder) and not f.is_of_repl)
+
+
 def compile_wrappers(sources: Mapping[str, str], package: str) -> dict[str, CodeType]:
     """Compile the modules through which Python calls a program, as the package `package`."""
     codes = {}

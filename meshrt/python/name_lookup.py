@@ -19,6 +19,7 @@ from meshrt.loading.loader import (
     WRAPPERS_ATTRIBUTE,
     ProgramFinder,
     package_name,
+    program_finder,
     python_setup,
 )
 from meshrt.python.exception_mapping import text_with_advice
@@ -224,7 +225,7 @@ def import_wrappers(names: Sequence[str]) -> None:
     Python would execute a package before its submodules, although it may depend on them. It would
     also overwrite a function of the package with a submodule of the same name.
     """
-    finder = next(finder for finder in sys.meta_path if isinstance(finder, ProgramFinder))
+    finder = program_finder()
 
     importing = RLock()
 

@@ -17,9 +17,9 @@ from typing import Any, NoReturn
 from meshrt.loading.loader import (
     PACKAGE,
     WRAPPERS_ATTRIBUTE,
-    ProgramFinder,
     compile_wrappers,
     package_name,
+    program_finder,
 )
 from meshrt.system.run_mode import RUN_MODE
 
@@ -58,8 +58,8 @@ def _obstacle() -> str:
         return "that is not simulated. Replace the step with `Test.stub`"
     if not _wrappers()[1]:
         return (
-            "only a program with steps has its Python package. Return the data to the Mesh code "
-            "and make the call there, or pass a Mesh function as a callback"
+            "only a program with steps has its Python package, and not in the REPL. Make the "
+            "call in Mesh code, or pass a Mesh function as a callback"
         )
     for frame, _ in walk_stack(sys._getframe()):
         if frame.f_code.co_name == "<module>" and "__mesh__" in frame.f_globals:
@@ -81,7 +81,7 @@ class _Finder:
         if name == self.package:
             self._obstacle = self._obstacle or _obstacle()
             if not self._obstacle:
-                finder = next(f for f in sys.meta_path if isinstance(f, ProgramFinder))
+                finder = program_finder()
                 finder.add(compile_wrappers(_wrappers()[1], name))
                 return finder.find_spec(name)
         if not self._obstacle or name.partition(".")[0] != self.package:

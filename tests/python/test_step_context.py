@@ -283,3 +283,17 @@ def test_step_of_a_host_calls_the_package_under_its_name(tmp_path: Path, workers
     variables = {**os.environ, "MESH_STORE": "sqlite:store.db", "MESH_WORKERS": workers}
     output = subprocess.check_output([sys.executable, "-c", code], cwd=tmp_path, env=variables)
     assert output == b"Ok(1 10)\n"
+
+
+@pytest.mark.slow
+def test_module_that_imports_the_package_loads_in_the_repl(tmp_path: Path) -> None:
+    write_project(tmp_path)
+    done = forking.run(
+        [*forking.MESHC, "repl", "."],
+        cwd=tmp_path,
+        input='import Flows\nFlows.outcome("plain_key")\n',
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert "Ok(KEY)" in done.stdout, done.stderr

@@ -20,7 +20,7 @@ from meshc.cli.commands.doc import doc
 from meshc.cli.commands.repl_remote import RemoteEvaluator
 from meshc.cli.node_client import cookie_source
 from meshc.discovery import InputFile, ProjectError, discover, project_root
-from meshc.modules.project import python_setup, written_entry
+from meshc.modules.project import package_name, python_setup, written_entry
 from meshc.reporting.reporter import Reporter
 from meshc.tools.repl.commands import command, load
 from meshc.tools.repl.completion import complete
@@ -36,6 +36,7 @@ from meshrt.node.wire.cookies import NoCookie
 from meshrt.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.program.startup import run
+from meshrt.python.project_package import offer
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
 from meshrt.repl.process_queries import run_command
 from meshrt.repl.tracing import Tracer
@@ -97,7 +98,8 @@ def repl(options: argparse.Namespace) -> int:
     try:
         if path is not None and not os.path.exists(path):
             raise ProjectError(f"'{path}' does not exist")
-        python = None if is_file or root is None else python_setup(discover(root, packages=False))
+        project = None if is_file or root is None else discover(root, packages=False)
+        python = None if project is None else python_setup(project)
         session = Session(files(), secrets.randbits(40) if options.node else 0)
         remote_evaluator = (
             None
@@ -110,6 +112,8 @@ def repl(options: argparse.Namespace) -> int:
     install(package_code({PYTHON_ATTRIBUTE: python}))
     # The finder of the session's modules would provide an empty package.
     __import__(PACKAGE)
+    if project is not None:
+        offer(package_name(project))
     if CONNECT.is_set():
         # The user may import entities long before the input that starts the client.
         declare_client()
