@@ -62,6 +62,7 @@ def run_row(run: StoredRun) -> Report:
         "status": run.status,
         "since": instant_text(run.since),
         "operation": pending and str(pending),
+        "attempts": (run.record and run.record.attempts) or None,
         "error": hide_passwords(run.error) or None,
     }
 
