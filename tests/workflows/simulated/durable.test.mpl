@@ -232,7 +232,7 @@ test("a holder that loses the store stops before its successor starts") do
   end)
 end
 
-test("an outage fails calls, and stops steps and holders until the store is back") do
+test("an outage fails calls, and stops holders but not steps until the store is back") do
   Sim.run(1, fn ->
     start_cluster()
     start_job()
@@ -242,9 +242,9 @@ test("an outage fails calls, and stops steps and holders until the store is back
     for name in nodes do
       assert(on(name, fn -> Entity.attempt(fn -> Log.items("job", timeout: 2000) end) end).is_err())
     end
-    assert_eq((tokens(), notes("outcome"), notes("finished")), (before, ["Err(lost)"], ["first"]))
+    assert_eq((tokens(), notes("outcome")), (before, ["Err(lost)"]))
     Sim.heal()
-    check_job("a", 2)
+    check_job("a", 1)
     await_successor(before.last())
     check_exclusive()
   end)
