@@ -7,10 +7,10 @@ C code. They only need to distinguish linear work from quadratic or exponential 
 from __future__ import annotations
 
 import os
-from contextlib import suppress
 from functools import cache
-from pathlib import Path
 from time import process_time
+
+from tests.support.os_processes import descendants, status_fields
 
 _REFERENCE_SECONDS = 0.005
 """CPU time of the calibration loop on the reference machine."""
@@ -18,14 +18,8 @@ _REFERENCE_SECONDS = 0.005
 
 def cpu_seconds(*pids: int) -> float:
     """Return the CPU time of processes and their descendants, or 0 without `/proc`."""
-    total = 0.0
-    for pid in pids:
-        with suppress(OSError):
-            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-            total += sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
-            for children in Path(f"/proc/{pid}/task").glob("*/children"):
-                total += cpu_seconds(*map(int, children.read_text().split()))
-    return total
+    ticks = (status_fields(pid)[11:15] for pid in {*pids, *descendants(*pids)})
+    return sum(int(count) for counts in ticks for count in counts) / os.sysconf("SC_CLK_TCK")
 
 
 def scaled(seconds: float) -> float:
