@@ -28,7 +28,15 @@ from scripts.benchmarks import charts
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import Failed
-from scripts.benchmarks.workflows.systems import SYSTEMS, Result, System, Task, available, running
+from scripts.benchmarks.workflows.systems import (
+    SYSTEMS,
+    Result,
+    System,
+    Task,
+    available,
+    running,
+    take_turns,
+)
 from tests.support.conda_forge import Missing
 from tests.support.postgres import databases
 
@@ -148,14 +156,8 @@ def _measure(systems: list[System], rounds: int, seconds: float) -> Results:
         measures = {system: stack.enter_context(running(system)) for system in systems}
         for task in TASKS:
             wanted = [s for each in PLACEMENTS if task in each.tasks for s in each.systems]
-            results[task] = {system: [] for system in wanted if system in systems}
-            # The warm-up fills connection pools and caches of statements.
-            for system in results[task]:
-                measures[system](task, seconds / 3)
-            for number in range(rounds):
-                # The order alternates, because a system's deferred work can slow down the next.
-                for system in list(results[task])[:: -1 if number % 2 else 1]:
-                    results[task][system].append(measures[system](task, seconds))
+            chosen = {system: measures[system] for system in wanted if system in systems}
+            results[task] = take_turns(chosen, task, rounds, seconds)
     return results
 
 

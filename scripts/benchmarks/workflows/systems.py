@@ -19,7 +19,9 @@ from typing import NamedTuple
 from scripts.benchmarks.command import ROOT
 from scripts.benchmarks.entities.__main__ import DURABLE
 from scripts.benchmarks.remote.sides import Failed
+from tests.support.conda_forge import INSTALL_DIR, programs
 from tests.support.cpu_time import cpu_seconds
+from tests.support.free_ports import free_ports
 from tests.support.postgres import databases
 from tests.support.postgres.server import temporary_server
 
@@ -58,8 +60,27 @@ class Result(NamedTuple):
     commits: float | None
 
 
-Measure = Callable[[Task, float], Result]
-"""A function that runs a task for about the given seconds. It raises `Failed`."""
+@dataclass(frozen=True, slots=True)
+class Measure:
+    """A running system. Calling it runs a task for about the given seconds, or raises `Failed`.
+
+    Attributes:
+        request: The function that runs a task, and returns the numbers of the system's reply.
+        pids: The OS processes of the system and its store, without their descendants.
+        commits: The function that counts the store's commits, or None.
+    """
+
+    request: Callable[[Task, float], list[int]]
+    pids: tuple[int, ...]
+    commits: Callable[[], int] | None
+
+    def __call__(self, task: Task, seconds: float) -> Result:
+        commits = self.commits() if self.commits else 0
+        cpu = cpu_seconds(*self.pids)
+        runs, microseconds = self.request(task, seconds)
+        cpu = cpu_seconds(*self.pids) - cpu
+        commits_per_run = (self.commits() - commits) / runs if self.commits else None
+        return Result(microseconds / 1000 / runs, cpu * 1000 / runs, commits_per_run)
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +90,7 @@ class System:
     Attributes:
         name: Its name for `--system`. For a system other than Mesh, `a-b` runs the module `a_side`
             with the option `b`.
-        store: "postgres", "sqlite", or the name of the system's own server program.
+        store: "postgres", "sqlite", "redis", or the name of the system's own server program.
         packages: The Python packages that a system other than Mesh needs, with its own first.
     """
 
@@ -81,7 +102,7 @@ class System:
     @property
     def has_server(self) -> bool:
         """Whether it has a server of its own, which must be isolated."""
-        return self.store not in ("postgres", "sqlite")
+        return self.store not in ("postgres", "sqlite", "redis")
 
     def versions(self) -> list[str]:
         """Return its package's and server's versions. Raises `LookupError` if it cannot run."""
@@ -143,6 +164,18 @@ class _Store(NamedTuple):
 
 
 @contextmanager
+def _redis(folder: str) -> Iterator[_Store]:
+    program = programs(["redis-server"], INSTALL_DIR / "redis") / "redis-server"
+    (port,) = free_ports(1)
+    options = f"--bind 127.0.0.1 --port {port} --appendonly yes --appendfsync always".split()
+    with subprocess.Popen([program, *options], cwd=folder, stdout=subprocess.DEVNULL) as server:
+        try:
+            yield _Store(f"redis://127.0.0.1:{port}", pids=(server.pid,))
+        finally:
+            server.kill()
+
+
+@contextmanager
 def _store(kind: str) -> Iterator[_Store]:
     if kind == "postgres":
         # A server for each system keeps their CPU times and their transactions apart.
@@ -157,6 +190,10 @@ def _store(kind: str) -> Iterator[_Store]:
             yield _Store(server.url, transactions, (server.process.pid,))
         return
     with tempfile.TemporaryDirectory() as folder:
+        if kind == "redis":
+            with _redis(folder) as store:
+                yield store
+            return
 
         def commits() -> int:
             with closing(sqlite3.connect(f"{folder}/store.db")) as database:
@@ -221,14 +258,21 @@ def running(
             problem = "exited" if has_output else "timed out"
             raise Failed(f"{system.title} {problem}: {errors.read().strip()}")
 
-        def measure(task: Task, seconds: float) -> Result:
-            pids, count = (process.pid, *store.pids), store.commits
-            commits, cpu = count() if count else 0, cpu_seconds(*pids)
-            runs, microseconds = request(task, seconds)
-            cpu = cpu_seconds(*pids) - cpu
-            commits_per_run = (count() - commits) / runs if count else None
-            return Result(microseconds / 1000 / runs, cpu * 1000 / runs, commits_per_run)
-
         # The first run waits until the system has started and has created its tables.
         request(Task("", "direct", 1, 1), 0)
-        yield measure
+        yield Measure(request, (process.pid, *store.pids), store.commits)
+
+
+def take_turns(
+    measures: dict[System, Measure], task: Task, rounds: int, seconds: float
+) -> dict[System, list[Result]]:
+    """Return the result of each round of a task for each system. Raises `Failed`."""
+    results: dict[System, list[Result]] = {system: [] for system in measures}
+    # The warm-up fills connection pools and caches of statements.
+    for measure in measures.values():
+        measure(task, seconds / 3)
+    for number in range(rounds):
+        # The order alternates, because a system's deferred work can slow down the next.
+        for system in list(measures)[:: -1 if number % 2 else 1]:
+            results[system].append(measures[system](task, seconds))
+    return results
