@@ -89,7 +89,7 @@ class Node(Program):
     """
 
     def __init__(self, project: Path, client: str, environment: dict[str, str]) -> None:
-        super().__init__(project, CLIENT=client, MESH_CORES="1", **environment)
+        super().__init__(project, CLIENT=client, **{"MESH_CORES": "1"} | environment)
         self.client = client
         self.name = environment["NODE"]
         self._tags = count()

@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 from tests.cluster.acceptance import run_command, running, say
 from tests.support.postgres.server import temporary_server
-from tests.workflows import costs, faults
+from tests.workflows import costs, faults, pipeline
 from tests.workflows.cluster import Shop
 
 Scenario = Callable[[Shop, float], str]
@@ -55,18 +55,25 @@ _SCENARIOS: dict[str, Scenario] = {
     "long-buffered": _long("buffered"),
 }
 
+_PIPELINES = {"pipeline": pipeline.good_jobs, "bad-jobs": pipeline.bad_jobs}
+
 
 def _run(store: str, names: list[str], scale: float) -> None:
     for name in names:
-        with running(Shop, store, temporary_server) as shop:
-            text = _SCENARIOS[name](shop, scale)
-            shop.assert_no_crashes()
-            say(f"  {name:17}{text}")
+        if name in _PIPELINES:
+            with running(pipeline.Reports, store, temporary_server) as reports:
+                text = _PIPELINES[name](reports, max(round(500 * scale), 30))
+        else:
+            with running(Shop, store, temporary_server) as shop:
+                text = _SCENARIOS[name](shop, scale)
+                shop.assert_no_crashes()
+        say(f"  {name:17}{text}")
 
 
 def main(arguments: list[str]) -> int:
     """Run the scenarios. Return the exit status: 0 if no guarantee was violated."""
-    return run_command("workflows", list(_SCENARIOS), ("outage", "outage-alone"), _run, arguments)
+    names = [*_SCENARIOS, *_PIPELINES]
+    return run_command("workflows", names, ("outage", "outage-alone"), _run, arguments)
 
 
 if __name__ == "__main__":
