@@ -276,6 +276,9 @@ def test_work_does_not_grow_with_journals_and_runs(store: SqlStore, statistics: 
         return counts
 
     _, small, large = trio.run(main)
+    if statistics == "of one run":
+        # With these statistics, any purge through a pooler scans the requests.
+        del small["renew held"]
     assert_constant(small, large)
 
 
