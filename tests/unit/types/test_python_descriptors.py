@@ -1,0 +1,25 @@
+"""Generic code that converts values for Python must know their types."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.unit.types.entity_sources import Check
+
+PROGRAM = """
+@python("repr", :here) fn shown<T>(value :: T) -> String
+struct Box<T> do
+  value :: T
+end
+impl Display for Box do
+  fn to_string(self) = shown(self.value)
+end
+fn main() = println("${[Box { value: VALUE }]}")
+"""
+
+
+@pytest.mark.parametrize(("value", "codes"), [("1", []), ("Some(1)", ["E0030"])])
+def test_impl_that_the_runtime_calls_can_pass_only_scalars(
+    check: Check, value: str, codes: list[str]
+) -> None:
+    assert check(PROGRAM.replace("VALUE", value)).codes == codes
