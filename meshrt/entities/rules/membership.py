@@ -125,12 +125,13 @@ class Membership:
         """Start counting again during a store outage, so that it evicts no member."""
         self._silence.clear()
 
-    def excuse(self, node: str, now: float, seconds: float = _LONGEST_PAUSE) -> None:
+    def excuse(self, node: str, now: float, seconds: float = inf) -> None:
         """Tolerate the silence of the member on `node`, which pauses or must reconnect."""
+        until = now + min(seconds, _LONGEST_PAUSE)
         for member in self.others():
             # A member that has stopped committing must not keep its shards by announcing pauses.
             if member.node == node and self._silence.get(member.id, 0.0) < self.settings.lease:
-                self._excused[member.id] = max(self._excused.get(member.id, now), now + seconds)
+                self._excused[member.id] = max(self._excused.get(member.id, now), until)
 
     def others(self) -> list[Member]:
         """Return the other members."""
