@@ -108,7 +108,8 @@ WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_mesh_st
 _NOW: Final = "(extract(epoch FROM statement_timestamp()) * 1000)::bigint"
 _EXPIRY: Final = tables.EXPIRY.format(expiry="expiry", now=_NOW)
 
-_HOLDER: Final = "coalesce(nullif(holder, ''), encode(found.id, 'escape'))"
+_HOLDER: Final = """coalesce(nullif(holder, ''),
+    CASE WHEN found.id < decode('ff', 'hex') THEN encode(found.id, 'escape') ELSE '' END)"""
 # The first condition spares most ids, such as UUIDs, the slow regular expression.
 _IS_HELD: Final = f"strpos(substr({_HOLDER}, 33), '-') > 0 AND " + tables.IS_HELD.format(
     find="strpos", text=_HOLDER, uid=f"substring({_HOLDER} FROM '{tables.STEP_UID}')"

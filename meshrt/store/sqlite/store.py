@@ -92,7 +92,7 @@ _WRITE_REQUESTS: Final = tables.WRITE_REQUESTS.format(
 _RELEASE_REQUEST: Final = tables.RESET_EXPIRY.format(
     now=_NOW, guard=f"type = ? AND key = ? AND id = ? AND expiry = {NEVER}"
 )
-_HOLDER: Final = "CAST(coalesce(nullif(holder, ''), id) AS blob)"
+_HOLDER: Final = "CAST(coalesce(nullif(holder, ''), iif(id < x'ff', id, '')) AS blob)"
 _IS_HELD: Final = tables.IS_HELD.format(
     find="instr", text=_HOLDER, uid=f"first_match({_HOLDER}, '{tables.STEP_UID}')"
 )

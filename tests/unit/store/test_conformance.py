@@ -878,7 +878,10 @@ async def test_request_is_held_while_its_step_is_pending(nodes: Nodes) -> None:
     node = await nodes.join(1)
     uid = "12ab" * 8
     held = [request(b"\0")._replace(holder=f"{uid}-2"), request(f"é{'0' * 32}-{uid}-2x".encode())]
-    others = [request(b"passed")._replace(holder=f"{uid}-1"), request(b"\xff")]
+    others = [
+        request(b"passed")._replace(holder=f"{uid}-1"),
+        request(b"\xff" + f"{uid}-2".encode()),
+    ]
     ids = [row.id for row in held + others]
     await node.commit(requests=held + others, journal=[entry(n, stream=uid) for n in (0, 1)])
     await node.commit(requests=[request(b"\0")])

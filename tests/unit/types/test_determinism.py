@@ -419,7 +419,11 @@ def test_nested_key_is_found_after_an_edit_of_another_module(
         "pay.mpl": "import Keys\n@step pub fn inner() -> String = Keys.key()",
     }
     read = "Workflow.idempotency_key()"
+    workspace = Workspace(inputs_of({**files, "keys.mpl": ""}))
     for body in ('""', read, "Workflow.id()", read):
         files["keys.mpl"] = f"pub fn key() -> String = {body}"
         errors = errors_of(Build(inputs_of(files), ModuleStore()).check)
         assert [error.code for error in errors] == ["E0088"] * (body == read)
+        workspace.change("keys.mpl", "keys.mpl", files["keys.mpl"])
+        codes = [d.code for analysis in workspace.analyses().values() for d in analysis.diagnostics]
+        assert ("E0088" in codes) == (body == read)
