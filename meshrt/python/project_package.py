@@ -7,6 +7,7 @@ name then exists, and only a call fails.
 
 from __future__ import annotations
 
+import os
 import sys
 from functools import cache, partial
 from importlib.machinery import ModuleSpec
@@ -29,6 +30,9 @@ class _Unavailable(type):
 
     def __getattr__(cls, name: str) -> Any:
         return _member(cls.__name__, name)
+
+    def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> dict[str, str]:
+        return {"type": "any"}
 
     def __call__(cls, *_arguments: object, **_options: object) -> NoReturn:
         raise RuntimeError(f"this Python code cannot call `{cls.__name__}`, because {cls._reason}")
@@ -93,6 +97,17 @@ class _Finder:
 
     def exec_module(self, module: ModuleType) -> None:
         vars(module)["__getattr__"] = partial(_member, self._obstacle, module.__name__)
+
+
+def project_name(path: str) -> str:
+    """Return the name in a project's manifest, or "". A built program may have no manifest."""
+    import tomllib
+
+    try:
+        with open(os.path.join(path, "mesh.toml"), "rb") as file:
+            return str(tomllib.load(file)["package"]["name"])
+    except (OSError, ValueError, KeyError):
+        return ""
 
 
 def provide(package: str, project: str = "") -> None:

@@ -260,7 +260,7 @@ EXECUTED = {
         *("docs/internals/generated-code.md", "docs/internals/scheduler.md"),
         *("docs/guide/from-python.md", "docs/how-to/views.md", "docs/how-to/clients.md"),
         *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md", "docs/how-to/chat.md"),
-        "docs/how-to/django.md",
+        *("docs/how-to/django.md", "docs/how-to/python-steps.md"),
     },
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-go.md"},

@@ -297,3 +297,14 @@ def test_module_that_imports_the_package_loads_in_the_repl(tmp_path: Path) -> No
         check=False,
     )
     assert "Ok(KEY)" in done.stdout, done.stderr
+
+
+@pytest.mark.slow
+def test_module_that_imports_the_package_passes_the_check(tmp_path: Path) -> None:
+    write_project(tmp_path)
+    function = (
+        "from till.bank import Receipt\ndef same(receipt: Receipt) -> Receipt: return receipt\n"
+    )
+    declaration = '@python("work.same") pub fn same(receipt :: Receipt) -> Receipt\n'
+    write_files(tmp_path, {"work.py": WORK + function, "bank.mpl": BANK + declaration})
+    assert meshc(tmp_path, "check --python .").stderr == ""

@@ -24,6 +24,7 @@ from meshc.diagnostics.suggest import suggest
 from meshrt.python.django_support import set_up
 from meshrt.python.module_path import add_project
 from meshrt.python.name_lookup import add_directories
+from meshrt.python.project_package import offer, project_name
 from meshrt.system.run_mode import RUN_MODE
 
 _django_settings = ""
@@ -193,6 +194,7 @@ def main() -> None:
     # As in a running program, an `install` or a `connect` in an imported module has no effect.
     RUN_MODE.is_standalone = True
     add_project(sys.argv[1])
+    offer(project_name(sys.argv[1]))
     if setup := json.loads(sys.argv[2]):
         root, path, _django_settings, _ = setup
         add_directories(os.path.abspath(root), path)
