@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from meshc.build import cache
 from meshc.build.program import Program
-from meshc.cli.dependency_check import directory_of, manifest_warnings, missing_packages
+from meshc.cli.dependency_check import manifest_warnings, missing_packages
 from meshc.discovery import (
     Inputs,
     ProjectError,
@@ -125,15 +125,9 @@ def _findings(
                 *call_cycle_hints(analysis),
             ]
     if python and not any(finding.severity == "error" for finding in diagnostics):
-        from meshc.modules.project import python_setup
         from meshc.tools.python_signatures.checking import check_signatures
-        from meshc.tools.python_signatures.inspector_client import InspectionFailed
 
-        modules = [analysis.typed for analysis in analyses.values()]
-        try:
-            diagnostics += check_signatures(modules, directory_of(inputs), python_setup(inputs))
-        except InspectionFailed as failure:
-            raise ProjectError(str(failure)) from None
+        diagnostics += check_signatures([analysis.typed for analysis in analyses.values()], inputs)
     return diagnostics, workspace.missing_main() if needs_main else None
 
 

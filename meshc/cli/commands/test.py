@@ -12,6 +12,7 @@ from meshc.reporting.reporter import Reporter
 from meshc.tools.testing.console import write_stdout
 from meshc.tools.testing.last_failed import ENTIRE_FILE, load_failed, save_failed
 from meshc.tools.testing.pool import in_parallel
+from meshc.tools.testing.python_check import check_declarations
 from meshc.tools.testing.results import FileResult
 from meshc.tools.testing.runner import Options, Runner
 from meshc.tools.testing.targets import orphaned_snapshots, project_modules, select
@@ -66,6 +67,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
     if options.seed is not None:
         Random(options.seed).shuffle(files)
     run = Runner(options, reporter, project)
+    mismatches = [] if options.listing else check_declarations(run, files)
     if options.failed or options.watch:
         run.failed = load_failed(selection.root)
     if options.failed:
@@ -77,14 +79,16 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
         files = [f for f in files if ENTIRE_FILE in run.failed_in(f) or depends(f)]
     # Run previously failed files first. The sort is stable.
     files.sort(key=lambda file: not run.failed_in(file))
+    if mismatches and (options.fail_fast or not files):
+        return _run_files(run, [], mismatches, started)
     if not files:
         reason = "No tests failed in the last run." if options.failed else "No tests are affected."
         return _nothing(options, reporter, reason)
     if options.coverage and not options.listing:
         with TemporaryDirectory() as directory:
             run.coverage_directory = directory
-            return _run_files(run, files, started)
-    return _run_files(run, files, started)
+            return _run_files(run, files, mismatches, started)
+    return _run_files(run, files, mismatches, started)
 
 
 def _nothing(options: Options, reporter: Reporter, reason: str) -> int:
@@ -104,8 +108,8 @@ def _forget_snapshots(path: str | None, reporter: Reporter) -> None:
         reporter.status(f"  Removed: {file}, whose test file no longer exists")
 
 
-def _run_files(run: Runner, files: list[str], started: float) -> int:
-    """Run the files, write the reports, and return the exit status."""
+def _run_files(run: Runner, files: list[str], mismatches: list[FileResult], started: float) -> int:
+    """Run the files, report them after the `mismatches`, and return the exit status."""
     options, reporter = run.options, run.reporter
     if options.jobs > 1 and len(files) > 1:
         run.prepare(files[0])
@@ -125,12 +129,13 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
             if options.fail_fast and not results[-1].passed:
                 break
     seconds = monotonic() - started
+    if not options.listing:
+        save_failed(run.project.root, results)
+    results = [*mismatches, *results]
     if options.quiet:
         write_stdout("\n")
     if not (options.listing or options.json):
         _summarize(run, results, seconds)
-    if not options.listing:
-        save_failed(run.project.root, results)
     for result in results:
         _annotate(result, reporter)
     if run.coverage_directory:

@@ -6,15 +6,17 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "generate a Mesh declaration for a Python function"
+HELP = "generate Mesh declarations for Python code"
 DESCRIPTION = (
-    "Print a draft Mesh declaration for a Python function, class or value. This imports its "
+    "Print Mesh declarations for a Python module, function, class or value. This imports its "
     "package."
 )
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("name", metavar="NAME", help="qualified Python name, such as requests.get")
+    parser.add_argument(
+        "name", metavar="NAME", help="qualified Python name, such as llm or requests.get"
+    )
 
 
 def execute(options: argparse.Namespace) -> int:

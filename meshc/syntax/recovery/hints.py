@@ -134,7 +134,7 @@ def _definition_hint(p: _ErrorContext) -> str | None:
         return "`@cluster` must be followed by a function"
     if p.name == "!" and p.before == _C[")"] and p.expects("->"):
         return "write the error type after the result type: `-> Int ! String`"
-    if p.starts_with("FOREIGN"):
+    if p.starts_with("FOREIGN") and not p.line_has("struct"):
         return _python_hint(p)
     if p.starts_with("import") and p.name in ("STR", "SSTART"):
         return "import a module by its dotted name, without quotes: `import Dir.File`"
@@ -201,7 +201,7 @@ def _python_hint(p: _ErrorContext) -> str | None:
     if p.name in ("=", "do", "DO_TC", "where", "when"):
         return "a `@python` function has no body or guard; its string specifies the code to call"
     if p.expects("FN"):
-        return "`@python` must be followed by a function without a body, or by `type Name`"
+        return "`@python` must be followed by a function without a body, `type Name` or a struct"
     return None
 
 

@@ -36,7 +36,7 @@ _IMPORTS = frozenset(("import", "from_import"))
 _FOREIGN = frozenset(("python_fn", "python_type"))
 _HEADER_SPACING = "___..___"
 # These decorators stay on the line of the definition or above it, as in the source.
-_ON_ANY_LINE = frozenset(("index", "stored"))
+_ON_ANY_LINE = frozenset(("index", "python", "stored"))
 _ONE_LINERS = frozenset(("field", "signature", "associated", "associated_type"))
 
 

@@ -1,296 +1,308 @@
-"""Generation of draft `@python` declarations, as in `meshc python requests.get`.
+"""Generation of `@python` declarations from annotations, as in `meshc python llm`.
 
-The user is expected to copy and edit the output. Types come from annotations, from a package's
-`.pyi` files, or from mypy's copy of typeshed for the standard library if mypy is installed.
+A function without annotations takes them from its package's `.pyi` files, or from mypy's copy of
+typeshed if mypy is installed.
 """
 
 from __future__ import annotations
 
 import ast
-import os
+import inspect
+import keyword
 import re
-import sys
-from collections.abc import Iterator
-from importlib.util import find_spec
-from typing import Any, NamedTuple
+import typing
+from collections import ChainMap, abc
+from contextlib import suppress
+from datetime import datetime
+from decimal import Decimal
+from enum import Enum
+from types import MethodType, NoneType
+from typing import Any, Final, Literal
 
-from meshc.modules.project import PythonSetup
-from meshc.syntax.token_kinds import KEYWORDS
-from meshc.tools.python_signatures.inspector_client import InspectionFailed, run_queries
+from meshc.syntax.token_kinds import FIELDS, KEYWORDS
+from meshc.tools.python_signatures.annotations import (
+    ANY,
+    NONE,
+    Annotation,
+    Member,
+    Signature,
+    awaited,
+    enum_values,
+    fields_of,
+    is_open,
+    is_record,
+    overloads_of,
+    signature_of,
+)
+from meshc.tools.python_signatures.names import Finder, Missing, stub_scope_of
+from meshc.types.foreign.marshalling import CONVERTIBLE
 
-_SCALARS = {
-    "int": "Int",
-    "float": "Float",
-    "str": "String",
-    "bool": "Bool",
-    "None": "()",
-    "bytes": "Bytes",
-    "datetime": "DateTime",
-    "Decimal": "Decimal",
-    # Protocols and aliases that typeshed uses.
-    "SupportsFloat": "Float",
-    "_SupportsFloatOrIndex": "Float",
-    "SupportsIndex": "Int",
-    **dict.fromkeys(("StrPath", "StrOrBytesPath", "LiteralString", "AnyStr"), "String"),
+_Role = Literal["parameter", "result", "field"]
+
+_SCALARS: Final[dict[Any, str]] = {
+    int: "Int",
+    float: "Float",
+    str: "String",
+    bool: "Bool",
+    NoneType: "()",
+    bytes: "Bytes",
+    datetime: "DateTime",
+    Decimal: "Decimal",
+    typing.SupportsFloat: "Float",
+    typing.SupportsIndex: "Int",
 }
-_COLLECTIONS = {
-    **dict.fromkeys(("list", "List", "Sequence", "Iterable", "Collection", "Sized"), "List"),
-    **dict.fromkeys(("dict", "Dict", "Mapping", "MutableMapping"), "Map"),
-    **dict.fromkeys(("set", "Set", "frozenset", "FrozenSet", "AbstractSet"), "Set"),
-}
-# The classes in these modules are abstract protocols, not concrete types.
-_ABSTRACT = frozenset({"typing", "collections", "types", "abc"})
-_ITERATORS = frozenset({"Iterator", "Generator"})
+_COLLECTIONS: Final = {list: "List", tuple: "List", dict: "Map", set: "Set", frozenset: "Set"}
+_EMPTY_VALUES: Final = {"List": "[]", "Map": "Map.new()", "Set": "Set.new()"}
+_ESCAPES: Final = {"\n": "\\n", "\t": "\\t", '"': '\\"', "\\": "\\\\"}
 
 
-class Unknown(Exception):
-    """The name cannot be resolved. The message explains why."""
+def generate(name: str, finder: Finder) -> str:
+    """Return the declarations for a module, class, function or value. Raises `Missing`."""
+    target = finder.find(name)
+    writer = _Writer(finder, "pub " if inspect.ismodule(target) else "")
+    for dotted in _exports(name, target, finder) if inspect.ismodule(target) else [name]:
+        try:
+            writer.declare(dotted)
+        except Exception as error:
+            # Inspecting an object can run any code of its class.
+            writer.functions.append(f"# Cannot inspect {dotted}: {str(error)!r}")
+    if not (writer.types or writer.functions):
+        raise Missing(f"`{name}` defines no public function or class")
+    return "\n".join([*writer.types, *writer.functions]) + "\n"
 
 
-def propose(name: str, root: str, setup: PythonSetup | None = None) -> str:
-    """Return a declaration for a Python function, class or value. Raises `Unknown`."""
-    try:
-        (description,) = run_queries(root, [["propose", name]], setup)
-    except InspectionFailed as failure:
-        raise Unknown(str(failure)) from None
-    if isinstance(description, str):
-        raise Unknown(description)
-    return _Proposal(description, root).text()
+def _exports(name: str, module: Any, finder: Finder) -> abc.Iterator[str]:
+    """Yield the dotted names of a module's public functions and classes."""
+    exported = getattr(module, "__all__", None)
+    for member in list(exported or vars(module)):
+        value = None
+        with suppress(Missing):
+            value = finder.find(f"{name}.{member}")
+        home = f"{getattr(value, '__module__', '')}."
+        is_own = exported or home.startswith((f"{name}.", f"{module.__name__}."))
+        if is_own and callable(value) and not (member[0] == "_" or typing.get_origin(value)):
+            yield f"{name}.{member}"
 
 
-class _Parameter(NamedTuple):
-    """A parameter with its Python name and Mesh type. `by_name` means keyword-only."""
+class _Writer:
+    """Declarations under construction. `visibility` is "pub " or empty."""
 
-    name: str
-    by_name: bool
-    type: str
+    def __init__(self, finder: Finder, visibility: str) -> None:
+        self.types: list[str] = []
+        self.functions: list[str] = []
+        self._finder = finder
+        self._visibility = visibility
+        self._classes: dict[type, str] = {}
+        self._opaque = {"Python"}
+        self._names = {*KEYWORDS, *CONVERTIBLE, "Fun", "Self", "Never", "Unit", "main"}
 
-    @property
-    def argument(self) -> str:
-        """The source of the argument in the Python call."""
-        return f"{self.name}={_name(self.name)}" if self.by_name else _name(self.name)
+    def declare(self, dotted: str) -> None:
+        """Declare a value, a function, or a class with its constructor and methods."""
+        target = self._finder.find(dotted)
+        if not callable(target):
+            result = self._type((ANY if target is None else Member(type(target)),), "result")
+            name = _unique(_snake_case(dotted), self._names)
+            self.functions.append(f'@python("{dotted}", :here) fn {name} -> {result}')
+        elif not isinstance(target, type):
+            self._function(dotted, target)
+        elif not (issubclass(target, Enum) and self._visibility):
+            is_opaque = self._class(target, dotted) in self._opaque
+            if is_opaque and not (is_open(target) or issubclass(target, BaseException | Enum)):
+                self._function(dotted, target)
+                for name in list(vars(target)):
+                    method = None if name[0] == "_" else getattr(target, name, None)
+                    if callable(method) and inspect.isroutine(method):
+                        self._function(f"{dotted}.{name}", method, f"{_snake_case(dotted)}_")
 
-
-class _Proposal:
-    """A declaration under construction. `types` holds the type declarations it needs, by name."""
-
-    def __init__(self, description: dict[str, Any], root: str) -> None:
-        self.description = description
-        self.types: dict[str, str] = {}
-        self.stub = _stub_of(description["module"], description["qualname"], [root, *sys.path])
-
-    def text(self) -> str:
-        """Return the declaration, preceded by the declarations of its types."""
-        description = self.description
-        owner, _, short_name = description["name"].rpartition(".")
-        if description["parameters"] is None:
-            result = self.mesh_type(description["class"], result=True)
-            return self.lines(
-                f'@python("{description["name"]}", :here) fn {_name(short_name)} -> {result}'
-            )
-        parameters = list(self.parameters())
-        called = description["name"]
-        is_method = bool(parameters) and parameters[0].name == "self"
-        if is_method:
-            # Call the method on its receiver.
-            of = owner.rpartition(".")[2]
-            receiver = _name(of)
-            known_class = owner.removeprefix("builtins.") in ("str", "bytes", "int", "float")
-            type_ = (
-                self.mesh_type(of, result=False)
-                if known_class
-                else self.declare_opaque_type(owner, of)
-            )
-            parameters[0] = _Parameter(receiver, False, type_)
-            called = f"{receiver}.{short_name}"
-        arguments = [parameter.argument for parameter in parameters]
-        text = called
-        if is_method:
-            text = f"{called}({', '.join(arguments[1:])})"
-        elif any(parameter.by_name for parameter in parameters):
-            text = f"{called}({', '.join(arguments)})"
-        result = self.result(short_name)
-        place = ""
-        if description["is_async"]:
-            is_of_trio = description["name"].partition(".")[0] in ("anyio", "trio")
-            place = ", :trio" if is_of_trio else ", :asyncio"
-        arrow = "" if result == "()" else f" -> {result}"
+    def _function(self, dotted: str, function: Any, prefix: str = "") -> None:
+        signature = _signature(function)
+        name = _unique(prefix + _snake_case(dotted), self._names)
+        if signature is None:
+            self.functions.append("# Python provides no signature, so add the parameters by hand.")
+            signature = typing.cast(Signature, signature_of(lambda: None))
+        annotation = signature.result.annotation
+        result = self._type(awaited(annotation), "result")
+        if isinstance(function, type):
+            result = self._class(function, dotted)
+        elif _is_context_manager(function):
+            result = "Python"
+        option = ""
+        if awaited(annotation) != annotation and dotted.startswith(("anyio.", "trio.")):
+            option = ", :trio"
+        elif awaited(annotation) != annotation and result.rstrip("?") in self._opaque:
+            # Without the option, an opaque result would be the awaitable itself.
+            option = ", :asyncio"
+        text, parameters = self._call(dotted, signature)
         declared = ", ".join(
-            f"{_name(parameter.name)} :: {parameter.type}" for parameter in parameters
+            f"{parameter} :: {'Python' if option and 'Fun(' in type_ else type_}"
+            for parameter, type_ in parameters.items()
         )
-        has_signature = description["has_signature"] or self.stub is not None
-        remark = (
-            []
-            if has_signature
-            else ["# Python provides no signature, so add the parameters by hand."]
-        )
-        return self.lines(
-            *remark, f'@python("{text}"{place}) fn {_name(short_name)}({declared}){arrow}'
+        arrow = "" if result == "()" else f" -> {result}"
+        if optional := [key for key, slot in signature.parameters.items() if not slot.is_required]:
+            self.functions.append(f"# Optional parameters: {', '.join(optional)}")
+        self.functions.append(
+            f'@python("{text}"{option}) {self._visibility}fn {name}({declared}){arrow}'
         )
 
-    def lines(self, *lines: str) -> str:
-        return "\n".join([*self.types.values(), *lines])
+    def _call(self, dotted: str, signature: Signature) -> tuple[str, dict[str, str]]:
+        """Return the expression that calls a function, and the types of its required parameters."""
+        path, _, method = dotted.rpartition(".")
+        # A parameter would hide the module of the same name.
+        taken = {*KEYWORDS, *keyword.kwlist, dotted.partition(".")[0]}
+        parameters: dict[str, str] = {}
+        arguments = []
+        for key, slot in signature.parameters.items():
+            kind = signature.python.parameters[key].kind.name
+            if key == "self" and not parameters and (owner := self._finder.find_class(path)):
+                receiver = _unique(_snake_case(path), taken)
+                parameters[receiver] = _SCALARS.get(owner) or self._class(owner, path)
+                dotted = f"{receiver}.{method}"
+            elif slot.is_required and not kind.startswith("VAR_"):
+                name = _unique(_snake_case(key), taken)
+                cls = slot.annotation[0].cls
+                if issubclass(cls, Enum) and len(slot.annotation) == 1 and self._path(cls):
+                    parameters[name] = self._type(enum_values(cls), "parameter")
+                    name = f"{self._path(cls)}({name})"
+                else:
+                    parameters[name] = self._type(slot.annotation, "parameter")
+                arguments.append(f"{key}={name}" if kind == "KEYWORD_ONLY" else name)
+        is_plain = arguments == list(parameters)
+        return dotted if is_plain else f"{dotted}({', '.join(arguments)})", parameters
 
-    def parameters(self) -> Iterator[_Parameter]:
-        """Yield the required parameters."""
-        parameter_rows = self.description["parameters"]
-        if not self.description["has_signature"] and self.stub is not None:
-            arguments = self.stub.args
-            plain = [*arguments.posonlyargs, *arguments.args]
-            optional = len(plain) - len(arguments.defaults)
-            parameter_rows = [
-                [argument.arg, "", at >= optional, None] for at, argument in enumerate(plain)
-            ]
-        for name, kind, is_optional, annotation in parameter_rows:
-            if not is_optional and not kind.startswith("VAR_"):
-                annotation_text = annotation or self.annotation(name)
-                type_ = self.mesh_type(annotation_text, result=False)
-                yield _Parameter(name.strip("_"), kind == "KEYWORD_ONLY", type_)
+    def _type(self, annotation: Annotation, role: _Role) -> str:
+        """Return the Mesh type for an annotation, or `Python` if there is none."""
+        members = [member for member in annotation if member != NONE]
+        classes = {member.cls for member in members}
+        if classes == {int, float}:
+            text = "Float"
+        elif len(members) > 1 and role != "parameter":
+            text = "Json" if classes <= {int, float, str, bool} else "Python"
+        else:
+            # A parameter can use any member of a union, and plain data is the easiest to pass.
+            members.sort(key=lambda m: (m.cls not in _SCALARS, not m.arguments, is_open(m.cls)))
+            text = self._member(members[0], role) if members else "()"
+        return f"{text}?" if NONE in annotation and text[:4] not in ("()", "Fun(") else text
 
-    def result(self, short_name: str) -> str:
-        """Return the result type. For a class, this is the type of its instances."""
-        description = self.description
-        if description["is_type"]:
-            return self.declare_opaque_type(description["name"], short_name)
-        annotation_text = description["result"]
-        if annotation_text is None and self.stub is not None and self.stub.returns is not None:
-            annotation_text = ast.unparse(self.stub.returns)
-        return self.mesh_type(annotation_text, result=True)
+    def _member(self, member: Member, role: _Role) -> str:
+        cls = member.cls
+        parts = member.arguments
+        if cls in _SCALARS or is_open(cls):
+            return _SCALARS.get(cls, "Python")
+        if issubclass(cls, Enum) and role != "parameter":
+            values = enum_values(cls)
+            if len(values) == 1 and values[0].cls in (str, int):
+                return self._type(values, role)
+        if member.is_fixed and len(parts) > 1:
+            return f"({', '.join(self._type(part, role) for part in parts)})"
+        if cls is abc.Callable and parts and role == "parameter":
+            listed = ", ".join(self._type(part, "result") for part in parts[:-1])
+            return f"Fun({listed}) -> {self._type(parts[-1], role)}"
+        items = (*parts, (ANY,), (ANY,))
+        is_abstract = cls.__module__ == "collections.abc"
+        is_iterable = is_abstract and issubclass(cls, abc.Iterable | abc.AsyncIterable)
+        if role == "result" and is_iterable and not issubclass(cls, abc.Sized):
+            return f"Iter<{self._type(items[0], role)}>"
+        for concrete, name in _COLLECTIONS.items():
+            is_converted = role == "result" and parts and issubclass(cls, concrete)
+            if cls is concrete or is_converted or (is_iterable and issubclass(concrete, cls)):
+                used = items[: 2 if concrete is dict else 1]
+                return f"{name}<{', '.join(self._type(item, role) for item in used)}>"
+        return "Python" if is_abstract else self._class(cls, self._path(cls))
 
-    def annotation(self, name: str) -> str | None:
-        """Return a parameter's annotation from the `.pyi` file, if any."""
-        if self.stub is None:
-            return None
-        arguments = self.stub.args
-        for argument in (*arguments.posonlyargs, *arguments.args, *arguments.kwonlyargs):
-            if argument.arg.strip("_") == name.strip("_") and argument.annotation is not None:
-                return ast.unparse(argument.annotation)
-        return None
+    def _path(self, cls: type) -> str:
+        """Return the shortest dotted name of a class, or "" if it has none."""
+        parts = cls.__module__.split(".")
+        paths = (".".join([*parts[: at + 1], cls.__qualname__]) for at in range(len(parts)))
+        valid = (path for path in paths if re.fullmatch(r"[\w.]+", path))
+        return next((path for path in valid if self._finder.find_class(path) is cls), "")
 
-    # ------------------------------------------------------------------ types
+    def _class(self, cls: Any, dotted: str) -> str:
+        """Declare a bound struct or an opaque type for a class, and return its Mesh name."""
+        if cls in self._classes or not dotted:
+            return self._classes.get(cls, "Python")
+        words = dotted.rpartition(".")[2].split("_")
+        name = _unique("".join(word[:1].upper() + word[1:] for word in words), self._names)
+        self._classes[cls] = name
+        fields = fields_of(cls) if is_record(cls) and not issubclass(cls, BaseException) else {}
+        if not fields or not all(
+            k.isidentifier() and "InitVar" not in fields[k].text for k in fields
+        ):
+            self._opaque.add(name)
+            dotted = "dict" if issubclass(cls, dict) and is_record(cls) else dotted
+            self.types.append(f'@python("{dotted}") {self._visibility}type {name}')
+            return name
+        lines = [f'@python("{dotted}")', f"{self._visibility}struct {name} do"]
+        for key, slot in fields.items():
+            optional = (NONE,) if slot.default is None else ()
+            type_ = self._type((*slot.annotation, *optional), "field")
+            default = _literal(slot.default, type_)
+            field = f"{key}_" if key in KEYWORDS and key not in FIELDS else key
+            lines.append(f"  {field} :: {type_}{default and f' = {default}'}")
+        self.types.append("\n".join([*lines, "end"]))
+        return name
 
-    def mesh_type(self, annotation_text: str | None, *, result: bool) -> str:
-        """Convert an annotation to a Mesh type, falling back to the opaque type `Python`."""
-        try:
-            return self._of(ast.parse(annotation_text or "object", mode="eval").body, result)
-        except SyntaxError:
-            return "Python"
 
-    def _of(self, node: ast.expr, result: bool) -> str:
-        if isinstance(node, ast.Constant):
-            return "()" if node.value is None else self.mesh_type(str(node.value), result=result)
-        if isinstance(node, ast.BinOp):
-            return self._union([node.left, node.right], result)
-        if isinstance(node, ast.Subscript):
-            items = node.slice.elts if isinstance(node.slice, ast.Tuple) else [node.slice]
-            return self._generic(ast.unparse(node.value).rpartition(".")[2], items, result)
-        full = ast.unparse(node)
-        name = full.rpartition(".")[2]
-        if name in _SCALARS:
-            return _SCALARS[name]
-        if name in _COLLECTIONS:
-            inner = "Python, Python" if _COLLECTIONS[name] == "Map" else "Python"
-            return f"{_COLLECTIONS[name]}<{inner}>"
-        class_path = full if "." in full else self.description["classes"].get(name)
-        # Use a specific class only for results, because parameters often accept many classes.
-        is_class = (
-            class_path is not None
-            and name[0].isupper()
-            and class_path.partition(".")[0] not in _ABSTRACT
+def _literal(value: Any, type_: str) -> str:
+    """Return the Mesh constant for a default, or "" if there is none."""
+    if type_.endswith("?"):
+        some = _literal(value, type_[:-1])
+        return "None" if value is None else some and f"Some({some})"
+    match type_.partition("<")[0], value.value if isinstance(value, Enum) else value:
+        case "Bool", bool(flag):
+            return str(flag).lower()
+        case "Int", int(number) if abs(number) < 2**63:
+            return str(int(number))
+        case "Float", int(number) | float(number) if abs(number) < 1e308:
+            return repr(float(number))
+        case "Decimal", Decimal() if re.fullmatch(r"-?\d{1,18}", str(value)):
+            return f"Decimal.from({value})"
+        case "String", str(text):
+            special = r'[\x00-\x1f\x7f-\x9f"\\]|[#$](?=\{)'
+            escaped = re.sub(special, lambda m: _ESCAPES.get(m[0], f"\\u{{{ord(m[0]):x}}}"), text)
+            return f'"{escaped}"'
+        case kind, _ if type(value) in _COLLECTIONS and not value:
+            return _EMPTY_VALUES.get(kind, "")
+    return ""
+
+
+def _snake_case(dotted: str) -> str:
+    name = dotted.rpartition(".")[2]
+    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower().strip("_") or "value"
+
+
+def _unique(name: str, taken: set[str]) -> str:
+    """Claim a name, with an underscore or a number if it is taken."""
+    candidates = (name, f"{name}_", *(f"{name}_{number}" for number in range(2, len(taken) + 2)))
+    name = next(candidate for candidate in candidates if candidate not in taken)
+    taken.add(name)
+    return name
+
+
+def _is_context_manager(function: Any) -> bool:
+    """Return whether `contextlib` wraps a generator function, whose annotation is then wrong."""
+    is_wrapped = getattr(function, "__globals__", {}).get("__name__") == "contextlib"
+    return is_wrapped and function.__code__.co_name == "helper"
+
+
+def _signature(function: Any) -> Signature | None:
+    """Return the first overload of a function, its signature, or the signature in its stub."""
+    if inspect.isfunction(constructor := function.__init__) and isinstance(function, type):
+        function = MethodType(constructor, function)
+    signature = next(iter(overloads_of(function)), None) or signature_of(function)
+    if signature and signature.python.return_annotation is not inspect.Signature.empty:
+        return signature
+    owner = getattr(function, "__objclass__", function)
+    scope = stub_scope_of(getattr(owner, "__module__", None) or "builtins")
+    node: Any = ast.Module(scope.statements, [])
+    for name in getattr(function, "__qualname__", "").split("."):
+        node = next(
+            (n for n in getattr(node, "body", ()) if getattr(n, "name", None) == name), None
         )
-        return self.declare_opaque_type(class_path, name) if is_class and result else "Python"
-
-    def _union(self, parts: list[ast.expr], result: bool) -> str:
-        """Convert a union. `T | None` becomes an Option, but Mesh has no other union types."""
-        flat: list[ast.expr] = []
-        while parts:
-            part = parts.pop(0)
-            if isinstance(part, ast.BinOp):
-                parts = [part.left, part.right, *parts]
-            else:
-                flat.append(part)
-        others = [part for part in flat if ast.unparse(part) != "None"]
-        if len(others) != 1:
-            # A parameter can use any member of the union, but a result must stay opaque.
-            member_types = [self._of(part, result) for part in others]
-            return (
-                "Python"
-                if result
-                else next(
-                    (member_type for member_type in member_types if member_type != "Python"),
-                    "Python",
-                )
-            )
-        some = self._of(others[0], result)
-        return some if len(flat) == 1 else f"{some}?"
-
-    def _generic(self, name: str, items: list[ast.expr], result: bool) -> str:
-        if name == "Optional":
-            return f"{self._of(items[0], result)}?"
-        if name == "Union":
-            return self._union(items, result)
-        if name in ("tuple", "Tuple"):
-            if len(items) == 2 and ast.unparse(items[1]) == "...":
-                return f"List<{self._of(items[0], result)}>"
-            return f"({', '.join(self._of(item, result) for item in items)})"
-        if name in _ITERATORS and result:
-            return f"Iter<{self._of(items[0], result)}>"
-        if name == "Callable" and len(items) == 2 and isinstance(items[0], ast.List):
-            params = ", ".join(self._of(item, result) for item in items[0].elts)
-            return f"Fun({params}) -> {self._of(items[1], result)}"
-        kind = _COLLECTIONS.get(name)
-        if kind is None:
-            return "Python"
-        return f"{kind}<{', '.join(self._of(item, result) for item in items)}>"
-
-    def declare_opaque_type(self, full: str, name: str) -> str:
-        """Declare an opaque type for a Python class, and return its Mesh name."""
-        mesh_name = "".join(part[:1].upper() + part[1:] for part in name.split("_"))
-        self.types[mesh_name] = f'@python("{full}") type {mesh_name}'
-        return mesh_name
-
-
-def _name(name: str) -> str:
-    """Convert a Python name to a valid Mesh function or parameter name."""
-    name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower()
-    return f"{name}_" if name in KEYWORDS else name
-
-
-def _stub_of(
-    module: str, qualname: str, places: list[str]
-) -> ast.FunctionDef | ast.AsyncFunctionDef | None:
-    """Return a function's definition from a `.pyi` file, or None."""
-    for path in _stub_files(module, [place for place in places if place]):
-        try:
-            with open(path, encoding="utf-8") as file:
-                body = ast.parse(file.read()).body
-        except (OSError, SyntaxError):
-            continue
-        *classes, name = qualname.split(".")
-        for part in classes:
-            inside = [
-                statement.body
-                for statement in body
-                if isinstance(statement, ast.ClassDef) and statement.name == part
-            ]
-            body = inside[0] if inside else []
-        for statement in body:
-            if (
-                isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef)
-                and statement.name == name
-            ):
-                return statement
-    return None
-
-
-def _stub_files(module: str, places: list[str]) -> list[str]:
-    """Return the candidate paths of a module's stub file."""
-    inside = module.replace(".", os.sep)
-    package, _, rest = inside.partition(os.sep)
-    roots = [os.path.join(path, name) for path in places for name in (package, f"{package}-stubs")]
-    mypy = find_spec("mypy")
-    if mypy is not None and mypy.origin is not None:
-        typeshed = os.path.join(os.path.dirname(mypy.origin), "typeshed", "stdlib")
-        roots.append(os.path.join(typeshed, package))
-    below = [os.path.join(root, rest) if rest else root for root in roots]
-    return [path for base in below for path in (f"{base}.pyi", os.path.join(base, "__init__.pyi"))]
+    if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+        return signature
+    node.decorator_list = []
+    defined = ChainMap({}, scope)
+    # `exec` inherits this module's `from __future__ import annotations`.
+    exec(ast.unparse(node), {}, defined)
+    stub = defined[node.name]
+    return signature_of(MethodType(stub, owner) if inspect.ismethod(function) else stub, scope)

@@ -3,6 +3,7 @@
 targets           finds test files and builds a program for each
 runner            runs one test file in its own OS process
 pool              runs several test files in parallel
+python_check      checks the `@python` declarations before the tests
 results           result types
 console           unbuffered writes to standard output
 events            `--json` output

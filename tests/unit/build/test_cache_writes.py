@@ -16,7 +16,7 @@ from meshc.build import artifact, cache
 from meshc.build.program import Program
 from meshc.cli.commands.fmt_cache import FormattedSources
 from meshc.syntax import grammar
-from meshc.tools.python_signatures import checking
+from meshc.tools.python_signatures import inspector_client
 from meshc.tools.testing.last_failed import save_failed
 
 PROGRAM = Program({}, False, ("", ""))
@@ -46,7 +46,7 @@ CACHES: dict[str, Callable[[], None]] = {
     "formatter": save_formatted_source,
     "failed tests": lambda: save_failed(".", []),
     "grammar": lambda: grammar._store("lean", {}),
-    "signatures": lambda: checking._write(checking._cache_path([], "."), []),
+    "signatures": lambda: inspector_client._remember(b"", [], 0),
 }
 WRITERS = {**CACHES, "executable": lambda: artifact.write_runnable(PROGRAM, "out")}
 

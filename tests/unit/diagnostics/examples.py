@@ -18,8 +18,9 @@ EMITTED_CODES = [
 def reported(files: dict[str, str]) -> list[Diagnostic]:
     """Return the diagnostics for a project, including those for its `@python` declarations."""
     inputs = [InputFile(path, path, text.encode()) for path, text in sorted(files.items())]
+    project = Inputs("project", False, None, inputs)
     try:
-        analysis = analyse_program(Inputs("project", False, None, inputs))
+        analysis = analyse_program(project)
     except CompilationFailed as failed:
         return failed.diagnostics
-    return analysis.warnings + check_signatures(analysis.modules, "project")
+    return analysis.warnings + check_signatures(analysis.modules, project)
