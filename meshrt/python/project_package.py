@@ -29,7 +29,7 @@ class _Unavailable(type):
     """The metaclass of each name. A class also works in annotations and in `except` clauses."""
 
     def __getattr__(cls, name: str) -> Any:
-        return _member(cls.__name__, name)
+        return _member(cls._reason, cls.__name__, name)
 
     def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> dict[str, str]:
         return {"type": "any"}
