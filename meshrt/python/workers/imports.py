@@ -52,11 +52,13 @@ def prepare(*, in_node: Imports, movable: Imports, elsewhere: Imports, needs_set
     local = _flatten(in_node)
     remote = _flatten(elsewhere)
     if not uses_workers():
-        # The imports may depend on the set-up, which a test with stubbed steps does not need.
-        if not (TEST_MODE.is_active and setup_name()):
-            local += remote
-            needs_setup = True
-        _import_here(local, needs_setup)
+        _import_here(local, needs_setup or not TEST_MODE.is_active)
+        # A test with stubbed steps needs neither their packages nor the set-up.
+        if not TEST_MODE.is_active:
+            _import_here(remote, needs_setup=False)
+        elif not setup_name():
+            with suppress(Panic):
+                _import_here(remote, needs_setup=False)
         return
     CALLED_NAMES.update(name for _, name in local)
     while kept := tuple(entry for entry in movable if stays_in_node(entry[1])):
