@@ -17,7 +17,6 @@ compiler therefore describes each type as a constant (`meshc.lower.foreign.descr
 from __future__ import annotations
 
 from collections import deque
-from enum import Enum
 from functools import partial
 from types import NoneType
 
@@ -246,8 +245,7 @@ def _python_function(function: Any, type_: tuple[Any, ...]) -> Any:
 def to_mesh(value: Any, type_: Any = None) -> Any:
     """Convert a Python value to the type with the descriptor `type_`, or raise `Mismatch`."""
     if type_.__class__ is str and type_ in _LEAF_READERS:
-        is_enum = value.__class__ not in _SCALAR_CLASSES and isinstance(value, Enum)
-        return _LEAF_READERS[type_](value.value if is_enum else value)
+        return _LEAF_READERS[type_](value)
     kind, *parts = type_ if type_.__class__ is tuple else (type_,)
     match kind:
         case "Type":
