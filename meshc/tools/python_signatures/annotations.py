@@ -73,7 +73,7 @@ def normalize(hint: Any, scope: abc.Mapping[str, Any], outer: tuple[Any, ...] = 
         return inner(str)
     if type(origin).__name__ == "TypeAliasType":
         return inner(_evaluate("alias.__value__", {"alias": origin}), scope_of(origin.__module__))
-    # A descriptor, such as SQLAlchemy's `Mapped[int]`, stands for other values than itself.
+    # A descriptor stands for other values than itself.
     if not isinstance(origin, type) or origin in (Any, type) or hasattr(origin, "__get__"):
         return (ANY,)
     if origin.__module__ == project_package.__name__:
@@ -208,6 +208,9 @@ def fields_of(cls: Any) -> dict[str, Slot]:
                 continue
             is_required, default = _default(cls, name, str(hint), (declared or {}).get(name))
             slot = _slot(f"{name}: ", hint, base, scope)
+            if inspect.isfunction(getattr(type(vars(base).get(name)), "__get__", None)):
+                # The annotation may be that of the descriptor, as SQLAlchemy's `Mapped[int]` is.
+                slot = slot._replace(annotation=(ANY,))
             fields[name] = slot._replace(is_required=is_required, default=default)
     return fields
 

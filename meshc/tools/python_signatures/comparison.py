@@ -109,7 +109,12 @@ class Comparison:
             return [Finding(mesh.place, message, slot.origin)]
         if not to_python and NONE in members and attempts[members.index(NONE)] is None:
             message = f"`{mesh.text}` cannot hold the `None` that Python may provide"
-            return [Finding(mesh.place, message, slot.origin, f"declare `{mesh.text}?`")]
+            # An argument can rule out the `None` of a library's function, as in `frame.to_json()`.
+            code = getattr(slot.owner, "__code__", None)
+            is_certain = code is None or "-packages/" not in code.co_filename
+            return [
+                Finding(mesh.place, message, slot.origin, f"declare `{mesh.text}?`", is_certain)
+            ]
         return best(fitting)
 
     def _part(self, mesh: MeshType, part: Annotation, slot: Slot, to_python: bool) -> list[Finding]:

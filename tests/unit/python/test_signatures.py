@@ -159,7 +159,7 @@ struct User do id :: Int end
 @python("pandas.read_csv") fn a1(path :: String) -> Frame
 @python("pandas.DataFrame") fn a2(rows :: List<Map<String, Int>>) -> Frame
 @python("frame.to_csv(index=False)") fn a3(frame :: Frame) -> String
-@python("frame.to_json(orient='records')") fn a4(frame :: Frame) -> String
+@python("frame.to_json(orient='records')") fn a4(frame :: Frame) -> String # String
 @python("frame.to_dict('records')") fn a5(frame :: Frame) -> List<User>
 @python("frame.dropna().sort_values(by)") fn a6(frame :: Frame, by :: List<String>) -> Frame
 @python("frame.columns") fn a7(frame :: Frame) -> List<String>
@@ -209,7 +209,7 @@ def assert_marked_errors(project: Path, declarations: str, python: str) -> None:
         (lines[declarations.count("\n", 0, d.span.start)], d.source.text[slice(*d.span)], d.code)
         for d in findings(project, source, python)
     } == {
-        (line, text, "E0090")
+        (line, text, "W0006" if "to_json" in line else "E0090")
         for line in lines
         for text in line.partition(" # ")[2].split("; ")
         if text
