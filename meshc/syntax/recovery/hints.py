@@ -194,8 +194,8 @@ def _durable_hint(p: _ErrorContext) -> str | None:
 
 def _python_hint(p: _ErrorContext) -> str | None:
     """Return a hint for an error in a `@python` declaration."""
-    if p.name == "@":
-        return f"write `@{p.word(p.at + 1)}` before `@python`"
+    if (decorator := p.kinds.find(_C["@"], p.start + 1, p.at + 1)) >= 0:
+        return f"write `@{p.word(decorator + 1)}` before `@python`"
     if p.name == "SSTART":
         return "interpolation is not allowed here; the Python code can use the parameters by name"
     if p.name in ("=", "do", "DO_TC", "where", "when"):
