@@ -62,7 +62,7 @@ def test_read_cast_and_call_with_id_are_accepted(check: Check, code: str) -> Non
         ('A.put("k", 1)', 1),
         ('Job.map(["k"], add)', 1),
         ('A.get("k")', 0),
-        ('A.put("k", 1, id: Workflow.idempotency_key())', 0),
+        ('A.put("k", 1, id: "i")', 0),
         ('add_once("k")', 0),
     ],
 )
