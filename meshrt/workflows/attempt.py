@@ -294,7 +294,7 @@ class Attempt:
         verdict: Verdict = SUSPENDED
         while verdict == SUSPENDED:
             command.must_yield = self._must_yield
-            verdict = yield from self._advance(me, (step and self._postponement()) or command)
+            verdict = yield from self._advance(me, (step and self._postponement(step)) or command)
         self._has_begun = True
         self._is_spinning = False
         if verdict == PROCEED and self.record.member != self._driver.membership.me.id:
@@ -302,11 +302,15 @@ class Attempt:
             yield from self.release(me)
         return verdict == PROCEED
 
-    def _postponement(self) -> commands.Postpone | None:
+    @property
+    def _is_isolated(self) -> bool:
         record = self.record
-        position = self._position + len(self._entries)
-        is_isolated = position == record.position and lane_of(record.crashes) == ISOLATED
-        return postponement((record.uid, position), is_isolated=is_isolated)
+        is_first = self._position + len(self._entries) == record.position
+        return is_first and lane_of(record.crashes) == ISOLATED
+
+    def _postponement(self, step: Step) -> commands.Postpone | None:
+        call = self.record.uid, self._position + len(self._entries)
+        return postponement(call, step, is_isolated=self._is_isolated)
 
     def _retry(self, me: Process, error: str) -> Generator[Any, Any, Verdict]:
         backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)
@@ -370,7 +374,9 @@ class Attempt:
         assert process is not None
         logs.label(process, self._address, step.name)
         self.step_process = process
-        live = LiveStep((record.uid, self._position), step, context, process)
+        live = LiveStep(
+            (record.uid, self._position), step, context, process, is_isolated=self._is_isolated
+        )
         if step.failover is None:
             self._live = live
         if step.interruptible:

@@ -28,6 +28,9 @@ _MAX_EXCUSED_STALLS: Final = 16
 _MIN_DELAY: Final = 1.0
 _MAX_DELAY: Final = 30.0
 
+# The postponement of a step that an isolated attempt excludes.
+_EXCLUSION_MS: Final = 5000
+
 
 class LiveStep:
     """An attempt, which registers itself under the `uid` of its run and its position.
@@ -38,7 +41,13 @@ class LiveStep:
     """
 
     def __init__(
-        self, call: tuple[str, int], step: Step, context: StepContext, process: Process
+        self,
+        call: tuple[str, int],
+        step: Step,
+        context: StepContext,
+        process: Process,
+        *,
+        is_isolated: bool,
     ) -> None:
         self.context = context
         self.cause = "its process has exited"
@@ -46,13 +55,17 @@ class LiveStep:
         self.started_at = monotonic()
         self.deadline = self.started_at + (step.timeout or inf) / 1000 + _PATIENCE
         self._call = call
+        self._name = step.name
         _live[call] = self
+        if is_isolated:
+            _isolated[self] = None
         when_quiescent(process, self._forget)
 
     def _forget(self, _process: Process) -> None:
         del _live[self._call]
+        _isolated.pop(self, None)
         if self.context.has_used_thread:
-            _thread_used_at.value = monotonic()
+            _thread_users[self._name] = monotonic()
 
     def may_have_caused(self, loss: Loss) -> bool:
         """Return whether the loss of its member counts as a crash of the attempt."""
@@ -77,24 +90,41 @@ class LiveStep:
 
 
 _live: Final[dict[tuple[str, int], LiveStep]] = per_run({})
-_thread_used_at: Final[RunLocal[float]] = RunLocal()
+_isolated: Final[dict[LiveStep, None]] = per_run({})
+_reserved_until: Final[RunLocal[float]] = RunLocal()
+# The time at which the last attempt with a thread became quiescent, by the name of its step.
+_thread_users: Final[dict[str, float]] = per_run({})
 
 
-def postponement(call: tuple[str, int], *, is_isolated: bool) -> Postpone | None:
-    """Return the command for a call whose next attempt must not start on this node yet."""
+def postponement(call: tuple[str, int], step: Step, *, is_isolated: bool) -> Postpone | None:
+    """Return the command for a call whose next attempt must not start on this node yet.
+
+    An isolated attempt and the steps that use threads exclude each other, so that the former is
+    never blamed for a stall that one of the latter has caused.
+    """
+    now = monotonic()
     if (earlier := _live.get(call)) is not None:
-        if monotonic() < earlier.deadline:
+        if now < earlier.deadline:
             return Postpone(earlier.status, earlier.delay)
         remedy = "Restart its node, and give the call a timeout of its own or the option `:process`"
         return Postpone(f"{earlier.status}. {remedy}", None)
-    for other in _live.values() if is_isolated else ():
-        if other.is_suspect and monotonic() < other.deadline:
-            text = "it must run alone, but another step that may have stalled its node executes"
-            return Postpone(text, other.delay)
+    if is_isolated:
+        for other in _live.values():
+            if (other.is_suspect or other.context.has_used_thread) and now < other.deadline:
+                # Without a reservation, a steady flow of such steps would never leave a gap.
+                _reserved_until.value = now + other.delay / 1000 + _MIN_DELAY
+                text = "it must run alone, but another step that can stall its node executes"
+                return Postpone(text, other.delay)
+        _reserved_until.value = now + _MIN_DELAY
+    elif step.name in _thread_users and (
+        now < (_reserved_until.value or -inf) or any(now < other.deadline for other in _isolated)
+    ):
+        text = "it calls Python in the node, where a step that may have stalled it must run alone"
+        return Postpone(text, _EXCLUSION_MS)
     return None
 
 
 def _has_thread_user(since: float) -> bool:
     """Return whether an attempt that has called Python in a thread was live after that time."""
-    is_recent = (_thread_used_at.value or -inf) > since
+    is_recent = any(time > since for time in _thread_users.values())
     return is_recent or any(step.context.has_used_thread for step in _live.values())

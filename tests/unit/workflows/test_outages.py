@@ -127,6 +127,23 @@ def test_isolated_run_waits_for_the_thread_of_another_suspect(program: Program) 
     assert pay.running
 
 
+def test_isolated_attempt_and_steps_with_threads_exclude_each_other(program: Program) -> None:
+    copy = program.step("copy", is_slow=True)
+    parse = program.step("parse", is_slow=True)
+    innocent = program.run(copy)
+    stall_until_evicted(program, copy)
+    stall_until_evicted(program, copy)
+    culprit = program.run(parse, name="other")
+    stall_until_evicted(program, copy, parse)
+    program.advance(6000)
+    assert (len(copy.running), parse.running) == (1, [])
+    assert "must run alone" in culprit.record.error
+    copy.finish()
+    program.wait(1000)
+    program.advance(6000)
+    assert (innocent.result, len(parse.running)) == (Ok(None), 1)
+
+
 def test_node_that_was_cut_off_takes_back_its_crash(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
