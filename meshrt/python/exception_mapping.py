@@ -35,8 +35,9 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# The messages with which each library reports that its code runs outside its loop.
-_LOOP_ERRORS = {
+# The messages of code that runs outside its loop or thread, by the option that corrects that.
+_PLACEMENT_ERRORS = {
+    "process": ("signal only works in main thread",),
     "trio": ("must be called from async context", "Task got bad yield"),
     "asyncio": ("no running event loop", "There is no current event loop"),
 }
@@ -50,8 +51,8 @@ def text_of(failure: BaseException) -> str:
         message = "<exception str() failed>"
     if isinstance(failure, Mismatch | ExportedException):
         return message
-    if isinstance(failure, RuntimeError):
-        for option, starts in _LOOP_ERRORS.items():
+    if isinstance(failure, RuntimeError | ValueError):
+        for option, starts in _PLACEMENT_ERRORS.items():
             if message.startswith(starts):
                 message = f"{message.removesuffix('.')}; declare the function with `:{option}`"
     name = failure.__class__.__name__
