@@ -29,6 +29,7 @@ class Caller:
         block: The step's `RunningStep.block`.
         process: In a node, the process of the step.
         call: In a worker, the number of the call.
+        is_over: A function that returns whether the step or the worker's call is over.
     """
 
     key: StepKey | None
@@ -37,6 +38,7 @@ class Caller:
     block: Callable[[str], object] = lambda _error: None
     process: Process | None = None
     call: int | None = None
+    is_over: Callable[[], bool] = lambda: False
 
 
 CALLER: Final[ContextVar[Caller | None]] = ContextVar("mesh caller", default=None)
@@ -47,7 +49,14 @@ def caller_of(process: Process) -> Caller | None:
     step = step_of(process)
     if step is None:
         return None
-    return Caller(step.key, step.outer_attempt, context(), step.block, process)
+    return Caller(
+        step.key,
+        step.outer_attempt,
+        context(),
+        step.block,
+        process,
+        is_over=lambda: step.workers.is_over,
+    )
 
 
 def current_caller() -> Caller | None:

@@ -53,6 +53,12 @@ def current_step() -> Step:
             "`with meshrt.python.fake_step():`. A new thread does not inherit the step, so pass it "
             "the result of `current_step()`"
         )
+    if caller.is_over():
+        # A long-lived task would use the key of the step that started it for all later steps.
+        raise NotInStep(
+            "the step that started this task or thread is over. Call `current_step()` in the "
+            "step's function, and pass on the result"
+        )
     return Step(caller.attempt, caller.key, caller.block)
 
 

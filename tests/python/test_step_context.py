@@ -42,7 +42,7 @@ FLOWS = """
 @python("work.run"OPTION) fn python(name :: String) -> String
 
 @step(retries: 1) fn act(name :: String) -> String do
-  let text = python(name).replace(Workflow.idempotency_key("a"), "A")
+  let text = name.split("+").map(python).join(" ").replace(Workflow.idempotency_key("a"), "A")
   text.replace(Workflow.idempotency_key(), "KEY")
 end
 @step fn inner(name :: String) -> String = python(name)
@@ -68,7 +68,7 @@ end
 """
 
 WORK = """
-import contextvars, logging, os, threading
+import contextvars, logging, os, sys, threading
 from concurrent.futures import ThreadPoolExecutor
 
 from meshrt.python import current_step
@@ -124,7 +124,19 @@ def errors():
 def late():
     return f"{old_context.run(error_of, Account.add, 'ann', 1)} {Account.add('ann', 0).total}"
 
+def stale():
+    return old_context.run(error_of, current_step)
+
+tenant = contextvars.ContextVar("tenant", default="none")
+
+def set_tenant():
+    tenant.set("ann")
+    return "set"
+
+get_tenant = tenant.get
+
 def talk():
+    assert sys.stdout.mode == "w"
     print("one", end=" ")
     thread = threading.Thread(target=print, args=["other"])
     thread.start()
@@ -191,7 +203,8 @@ def test_step_reads_its_keys_and_calls_the_project(tmp_path: Path, option: str) 
     write_project(tmp_path, option)
     done = meshc(
         tmp_path,
-        "run . -- keys async_keys calls async_calls errors late swallow",
+        "run . -- keys async_keys calls async_calls errors late stale set_tenant+get_tenant "
+        "get_tenant swallow",
         MESH_CRASH="full",
     )
     *lines, swallowed = done.stdout.splitlines()
@@ -201,6 +214,9 @@ def test_step_reads_its_keys_and_calls_the_project(tmp_path: Path, option: str) 
         "Ok(1 10)",
         "Ok(StringException IdReused RunNotFound RunTimeout NotInStep)",
         "Ok(CallRejected 5)",
+        "Ok(NotInStep)",
+        "Ok(set ann)",
+        "Ok(none)",
     ]
     assert swallowed.startswith("Err(Blocked(") and "has no idempotency key" in swallowed
     assert "assert step.attempt > 1" in done.stderr

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from contextvars import Context
 from math import ceil, inf
 from time import monotonic
 from typing import Any, Final
@@ -28,6 +29,7 @@ class WorkerUse:
         is_obstructed: Whether its worker is unresponsive, possibly because of another attempt.
         is_over: Whether the step has returned. Its jobs may still run.
         on_finish: A function to call when the attempt is over, or None.
+        variables: The context variables of its last Python call in a thread of the node.
     """
 
     def __init__(self) -> None:
@@ -38,6 +40,7 @@ class WorkerUse:
         self.is_obstructed = False
         self.is_over = False
         self.on_finish: Callable[[WorkerUse], None] | None = None
+        self.variables = Context()
         self._rates: dict[object, float] = {}
         self._delay = 0.0
         self._charged_at = 0.0

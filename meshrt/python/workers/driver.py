@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Generator, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
 from math import inf
@@ -38,7 +38,7 @@ from meshrt.python.workers.policy import TICK, Call, Claim, Limits, Pool, Worker
 from meshrt.python.workers.protocol import Origin, Target
 from meshrt.system.cores import allowed_cores, usable_cores, usable_memory
 from meshrt.system.os_processes import usage_of
-from meshrt.system.settings import WORKER_MAX_MB
+from meshrt.system.settings import NODE_INDEX, WORKER_MAX_MB
 from meshrt.values.panic import Panic
 
 # The interval of ticks without calls, and the time that the fork server has to load, in seconds.
@@ -79,6 +79,7 @@ class _Child:
     cpu_ticks: int = 0
     reason: str = "crash"
     cause: str = ""
+    released: list[int] = field(default_factory=list)
 
 
 class Driver:
@@ -110,7 +111,8 @@ class Driver:
         call = Call(next(self._numbers), claim, target)
         step = step_of(me)
         key = tuple(step.key) if step else None
-        origin = Origin(key, step.outer_attempt if step else 0, context(), current_context(me))
+        attempt = step.outer_attempt if step else 0
+        origin = Origin(key, attempt, context(), current_context(me), claim.number)
         request = _Request(call, me, function, target, data, step, origin)
         self._requests[call.number] = request
         now = monotonic()
@@ -143,11 +145,15 @@ class Driver:
         claim = self._claims.get(use)
         if claim is None:
             claim = self._claims[use] = Claim("alone" if use.is_alone else "shared", use)
+            claim.number = next(self._numbers)
             use.on_finish = self._release
         return claim
 
     def _release(self, use: WorkerUse) -> None:
-        self.pool.release(self._claims.pop(use), monotonic())
+        claim = self._claims.pop(use)
+        if claim.worker is not None and (child := self._children.get(claim.worker)):
+            child.released.append(claim.number)
+        self.pool.release(claim, monotonic())
 
     def _abandon(self, request: _Request) -> None:
         call = request.call
@@ -215,16 +221,18 @@ class Driver:
 
     def send(self, worker: Worker, call: Call) -> None:
         request = self._requests[call.number]
-        link = self._children[worker].link
-        if changes := self._children[worker].environment.take_changes():
-            link.send(protocol.ENVIRONMENT, *changes)
-        link.send(
+        child = self._children[worker]
+        if changes := child.environment.take_changes():
+            child.link.send(protocol.ENVIRONMENT, *changes)
+        child.link.send(
             protocol.CALL,
             call.number,
             tuple(request.target),
             request.arguments,
             tuple(request.origin),
+            child.released,
         )
+        child.released = []
 
     def ping(self, worker: Worker) -> None:
         self._children[worker].link.send(protocol.PING, monotonic())
@@ -312,10 +320,12 @@ class Driver:
 
 def _limits() -> Limits:
     memory = usable_memory()
+    # The nodes of a local cluster divide the memory as they do the cores.
+    total = memory * 3 / 4 * (min(usable_cores() / allowed_cores(), 1) if NODE_INDEX.get() else 1)
     if limit := WORKER_MAX_MB.get() << 20:
-        return Limits(usable_cores(), limit, 2 * limit, max(2 * limit, memory * 3 / 4))
+        return Limits(usable_cores(), limit, 2 * limit, max(2 * limit, total))
     # Other nodes on this machine may use its other cores.
-    return Limits(usable_cores(), memory / 2 / allowed_cores(), inf, memory * 3 / 4)
+    return Limits(usable_cores(), memory / 2 / allowed_cores(), inf, total)
 
 
 _driver: RunLocal[Driver] = RunLocal()

@@ -28,6 +28,8 @@ _MAX_PENDING: Final = 1 << 16
 class _Stream(io.TextIOWrapper):
     """A standard stream with a line buffer for each thread."""
 
+    mode = "w"
+
     def __init__(self, descriptor: int, send: Callable[..., None]) -> None:
         file = io.FileIO(descriptor, "w", closefd=False)
         super().__init__(file, "utf-8", "backslashreplace", line_buffering=True)

@@ -70,6 +70,7 @@ class Claim:
 
     Attributes:
         waiting: The calls that were made before it got a worker.
+        number: Its identity in the worker, or 0 for a `:process` call.
         loss: The reason why it has lost its worker, or "".
     """
 
@@ -79,6 +80,7 @@ class Claim:
     waiting: list[Call] = field(default_factory=list)
     loss: str = ""
     is_released: bool = False
+    number: int = 0
 
 
 @dataclass(eq=False, slots=True)

@@ -16,7 +16,11 @@ ENVIRONMENT: Final = "environment"
 """The arguments of `environment.apply_changes`."""
 
 CALL: Final = "call"
-"""`(number, target, arguments, origin)`, with the fields of a `Target` and of an `Origin`."""
+"""`(number, target, arguments, origin, released)`.
+
+`target` and `origin` have the fields of a `Target` and an `Origin`. `released` has the numbers of
+the claims that have been released since the last call.
+"""
 
 RESPONSE: Final = "response"
 """`(request number, whether it has succeeded, result or exception)`"""
@@ -61,12 +65,16 @@ PONG: Final = "pong"
 
 
 class Origin(NamedTuple):
-    """The data of a `callers.Caller`, and the caller's span as `Span.context` or ""."""
+    """The data of a `callers.Caller`, and the caller's span as `Span.context` or "".
+
+    `claim` is the same for the calls of one attempt, and 0 for a `:process` call.
+    """
 
     key: tuple[str, ...] | None
     attempt: int
     log_fields: dict[str, Any]
     trace: str
+    claim: int
 
 
 class Target(NamedTuple):

@@ -16,7 +16,8 @@ import sys
 import threading
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from dataclasses import dataclass
+from contextvars import Context
+from dataclasses import dataclass, field
 from functools import partial
 from math import inf
 from queue import SimpleQueue
@@ -127,6 +128,7 @@ class _Call:
     arguments: bytes
     origin: Origin
     is_cancelled: bool = False
+    context: Context = field(default_factory=Context)
 
     @property
     def names(self) -> dict[str, Any]:
@@ -142,6 +144,7 @@ class Server:
         self._sending = threading.RLock()
         self._calls: dict[int, _Call] = {}
         self._tasks: dict[_Call, asyncio.Future[Any]] = {}
+        self._contexts: dict[int, Context] = {}
         self._imported: set[Target] = set()
         self._main: SimpleQueue[_Work | None] = SimpleQueue()
         self._idle: list[SimpleQueue[_Call]] = []
@@ -180,10 +183,16 @@ class Server:
     def _receive(self, tag: str, *fields: Any) -> None:
         match tag:
             case protocol.CALL:
-                number, target, arguments, origin = fields
+                number, target, arguments, origin, released = fields
+                for claim in released:
+                    self._contexts.pop(claim, None)
                 call = self._calls[number] = _Call(
                     number, Target(*target), arguments, Origin(*origin)
                 )
+                if claim := call.origin.claim:
+                    # Two jobs of an attempt could not enter the same context at once.
+                    call.context = self._contexts.get(claim, call.context).copy()
+                    self._contexts[claim] = call.context
                 if call.target in self._imported and not call.target.is_exclusive:
                     self._start(call)
                 else:
@@ -219,7 +228,7 @@ class Server:
             text = f"the Python worker cannot start the call: {failure!r}"
             self._reply(call, _raised(failure if isinstance(failure, Panic) else Panic(text)))
         else:
-            self._reply(call, self._execute(call))
+            self._reply(call, call.context.run(self._execute, call))
 
     def _take_thread(self) -> SimpleQueue[_Call]:
         with suppress(IndexError):
@@ -231,7 +240,7 @@ class Server:
     def _serve(self, calls: SimpleQueue[_Call]) -> None:
         while True:
             call = calls.get()
-            reply = self._execute(call)
+            reply = call.context.run(self._execute, call)
             # The caller's next call must find this thread idle.
             self._idle.append(calls)
             self._reply(call, reply)
@@ -251,17 +260,17 @@ class Server:
         except BaseException as failure:
             return _raised(failure)
         finally:
-            CALLER.set(None)
             if "django.db" in sys.modules:
                 release_connections()
 
     def _adopt(self, call: _Call) -> None:
         """Give this thread, and the task that it may start, the context of the caller."""
-        key, attempt, log_fields, trace = call.origin
-        block = partial(self.send, protocol.BLOCK, call.number)
-        CALLER.set(
-            Caller(StepKey(*key) if key else None, attempt, log_fields, block, call=call.number)
-        )
+        key, attempt, log_fields, trace, _ = call.origin
+        number = call.number
+        caller = Caller(StepKey(*key) if key else None, attempt, log_fields, call=number)
+        caller.block = partial(self.send, protocol.BLOCK, number)
+        caller.is_over = lambda: number not in self._calls
+        CALLER.set(caller)
         if _IS_TRACING:
             carrier = {"traceparent": trace.partition(" ")[0]}
             attach(TraceContextTextMapPropagator().extract(carrier))
