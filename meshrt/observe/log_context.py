@@ -11,8 +11,8 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 
-# The process that logged last and its name, because finding a name can take a walk of the stack.
-_last: Final[RunLocal[tuple[Process, str]]] = RunLocal()
+# The number and the name of the process that logged last. Finding a name can walk the stack.
+_last: Final[RunLocal[tuple[int, str]]] = RunLocal()
 
 
 def install() -> None:
@@ -24,7 +24,7 @@ def _running_process() -> dict[str, str]:
     process = scheduler.running
     if not isinstance(process, Process) or get_ident() != scheduler.thread:
         return {}
-    if _last.value is None or _last.value[0] is not process or not _last.value[1]:
-        _last.value = process, definition(process)[1]
+    if _last.value is None or _last.value[0] != process.number or not _last.value[1]:
+        _last.value = process.number, definition(process)[1]
     name = "main" if process is scheduler.main else _last.value[1]
     return {"pid": str(process), "process": name} if name else {"pid": str(process)}
