@@ -1,6 +1,6 @@
 pub fn approval() -> Signal<Bool> = Signal.of("approval")
 
-@step pub fn post(action :: String, cents :: Int) -> () ! String do
+fn submit(action :: String, cents :: Int) -> () ! String do
   let request = Http.build(:post, "${Env.get("PROVIDER", "http://localhost:8080")}/${action}")
     |> Http.header("Idempotency-Key", Workflow.idempotency_key())
     |> Http.json(json { order: Workflow.id(), cents: cents })
@@ -12,7 +12,9 @@ pub fn approval() -> Signal<Bool> = Signal.of("approval")
   end
 end
 
-@step(retries: 100) fn undo(action :: String, cents :: Int) = post(action, cents).unwrap()
+@step pub fn post(action :: String, cents :: Int) -> () ! String = submit(action, cents)
+
+@step(retries: 100) pub fn undo(action :: String, cents :: Int) = submit(action, cents).unwrap()
 
 fn perform(action :: String, opposite :: String, cents :: Int) -> () ! String do
   let outcome = Workflow.attempt(fn -> post(action, cents) end)

@@ -1,4 +1,4 @@
-from Orders import approval, checkout, post
+from Orders import approval, checkout, post, undo
 
 @entity service Requests do
   fn init() -> List<String> = []
@@ -14,7 +14,7 @@ end
 
 # Place an order with a provider that declines one action, and never answers another.
 fn place(cents :: Int, declined :: String, silent :: String) do
-  Test.stub(post, fn action, _cents ->
+  let provider = fn action, _cents ->
     Requests.add(action)
     if action == silent do
       Workflow.retry("no answer")
@@ -24,7 +24,9 @@ fn place(cents :: Int, declined :: String, silent :: String) do
     else
       Ok(())
     end
-  end)
+  end
+  Test.stub(post, provider)
+  Test.stub(undo, fn action, cents -> provider(action, cents).unwrap() end)
   Workflow.start("order", checkout, cents)
 end
 

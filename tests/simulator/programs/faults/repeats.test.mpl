@@ -33,7 +33,12 @@ test("a repeated step keeps its key and needs no retry") do
   end)
 end
 
-@step fn pack(item :: String) = ship(item)
+@step fn wrap(item :: String) -> Int do
+  Sim.note("wrapped ${item}", "")
+  1
+end
+
+@step fn pack(item :: String) = wrap(item)
 
 @workflow fn forward(item :: String) -> Int = pack(item)
 
@@ -44,9 +49,9 @@ test("an aimed repeat affects only the run that has reached the event") do
     assert_eq(Sim.on("a", fn -> ship("letter") end), Ok(1))
     assert_eq(await_delivery(0), Ok(Ok(1)))
     assert_eq(Sim.history("shipped parcel").length(), 1)
-    Sim.at("after step ship", Sim.repeat)
+    Sim.at("after step wrap", Sim.repeat)
     Sim.on("a", fn -> Workflow.await(Workflow.start("1", forward, "box"), 60000) end).unwrap()
-    assert_eq(Sim.history("shipped box").length(), 2)
+    assert_eq(Sim.history("wrapped box").length(), 2)
   end)
 end
 
