@@ -17,7 +17,7 @@ import pytest
 
 import meshc.importer
 from meshrt.python import GroupHandle, Inbox, Mismatch, receive, send, start
-from meshrt.values import NONE, Some
+from meshrt.values import NONE, Err, Some
 from tests.support.python_host import python_host
 
 AT = datetime(2024, 1, 2, 3, 4, 5, 6, tzinfo=UTC)
@@ -46,6 +46,10 @@ def test_optional_field_is_none_or_its_value_on_every_route(nested: Any, consent
     send(inbox.pid, customer)
     seen += [failure.value.error, inbox.get(60)[0], inbox.get(60)]
     assert [*map(dataclasses.astuple, seen)] == [(consent, AT, ["new"])] * 11
+
+
+def test_variant_is_not_flattened_to_a_dict_without_its_name(nested: Any) -> None:
+    assert not dataclasses.is_dataclass(nested.End())
 
 
 def test_record_behaves_like_a_frozen_dataclass(nested: Any) -> None:
@@ -94,7 +98,7 @@ def test_nested_options_stay_distinct(nested: Any) -> None:
     ):
         patch = nested.Patch(value, value)
         assert (patch.age, patch.extra, nested.show(patch)) == (value, value, text)
-    assert not NONE
+    assert not NONE and not Err("declined")
     with pytest.raises(TypeError, match="ambiguous"):
         bool(Some(None))
 
