@@ -1,11 +1,13 @@
-"""Reflection on dataclasses, pydantic models and `TypedDict`s."""
+"""Reflection on dataclasses, pydantic models, `TypedDict`s and named tuples."""
 
 from __future__ import annotations
 
 import dataclasses
 import sys
 from contextlib import suppress
+from datetime import date
 from enum import Enum
+from pathlib import PurePath
 from types import NoneType, SimpleNamespace, UnionType
 from typing import (
     Annotated,
@@ -18,6 +20,7 @@ from typing import (
     get_origin,
     get_type_hints,
 )
+from uuid import UUID
 
 
 class ClassField(NamedTuple):
@@ -51,9 +54,21 @@ def fields_of_class(cls: Any) -> dict[str, ClassField] | None:
             marker = get_origin(hint := _hint(cls, name))
             is_required = name in cls.__required_keys__ and marker is not NotRequired
             fields[name] = ClassField(hint, is_required or marker is Required, None, name)
+    elif issubclass(cls, tuple) and hasattr(cls, "_fields") and hasattr(cls, "_field_defaults"):
+        for name in cls._fields:
+            defaults = cls._field_defaults
+            fields[name] = ClassField(
+                _hint(cls, name), name not in defaults, defaults.get(name), name
+            )
     else:
         return None
     return fields
+
+
+def is_text_class(cls: type) -> bool:
+    """Return whether Mesh holds the instances of a class as `String`s, which loses nothing."""
+    is_url = cls.__module__ == "pydantic.networks" and cls.__name__.endswith("Url")
+    return is_url or cls is date or issubclass(cls, UUID | PurePath)
 
 
 def _model_fields(cls: Any) -> Any:
@@ -79,6 +94,8 @@ def values_of(instance: Any) -> dict[str, Any]:
     """Return the fields of a dataclass or a model, including those of a subclass and extra ones."""
     if dataclasses.is_dataclass(instance):
         names = [field.name for field in dataclasses.fields(instance)]
+    elif isinstance(instance, tuple) and hasattr(instance, "_fields"):
+        names = instance._fields
     else:
         names = type(instance).model_fields
     values = {name: getattr(instance, name) for name in names if hasattr(instance, name)}
@@ -103,11 +120,13 @@ def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any])
 
 
 def _adapt(value: Any, hint: Any) -> Any:
-    """Create the enumerations, tuples and frozen sets that `hint` names, which Mesh lacks."""
+    """Create the classes that `hint` names and Mesh lacks, such as enumerations and UUIDs."""
     if value is None or hint is type(value):
         return value
     if isinstance(hint, type) and issubclass(hint, Enum):
         return hint(value)
+    if type(value) is str and isinstance(hint, type) and is_text_class(hint):
+        return getattr(hint, "fromisoformat", hint)(value)
     origin = get_origin(hint)
     parts = [part for part in get_args(hint) if part is not NoneType]
     is_optional = origin in (Union, UnionType) and len(parts) == 1

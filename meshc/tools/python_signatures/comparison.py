@@ -33,6 +33,7 @@ from meshc.tools.python_signatures.annotations import (
 )
 from meshc.tools.python_signatures.names import Finder
 from meshc.tools.python_signatures.queries import Finding, MeshType
+from meshrt.python.class_fields import is_text_class
 
 
 class _Conversion(NamedTuple):
@@ -132,9 +133,12 @@ class Comparison:
             return [] if own is None or _may_overlap(own, cls) else None
         if mesh.kind == "sum":
             return None if cls in _SCALARS or member.arguments or issubclass(cls, Enum) else []
-        if issubclass(cls, Enum) and (isinstance(slot.owner, type) or not to_python):
-            # A member converts to its value, but only a field converts a value to its member.
-            return self._part(mesh, enum_values(cls), slot, to_python)
+        # These classes convert to plain values, but only a field converts those back.
+        if isinstance(slot.owner, type) or not to_python:
+            if issubclass(cls, Enum):
+                return self._part(mesh, enum_values(cls), slot, to_python)
+            if mesh.kind == "String" and is_text_class(cls):
+                return []
         if to_python and is_model(slot.owner) and not (cls in _PRIMITIVES or member.arguments):
             # pydantic creates values such as dates, URLs and nested models from plain data.
             return []

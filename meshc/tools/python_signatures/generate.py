@@ -36,6 +36,7 @@ from meshc.tools.python_signatures.annotations import (
 )
 from meshc.tools.python_signatures.names import Finder, Missing, stub_scope_of
 from meshc.types.foreign.marshalling import CONVERTIBLE
+from meshrt.python.class_fields import is_text_class
 
 _Role = Literal["parameter", "result", "field"]
 
@@ -186,6 +187,11 @@ class _Writer:
     def _member(self, member: Member, role: _Role) -> str:
         cls = member.cls
         parts = member.arguments
+        # An opaque field would keep its struct out of workflows and workers.
+        if role == "field" and is_text_class(cls):
+            return "String"
+        if role == "field" and cls is dict and parts in ((), ((Member(str),), (ANY,))):
+            return "Map<String, Json>"
         if cls in _SCALARS or is_open(cls):
             return _SCALARS.get(cls, "Python")
         if issubclass(cls, Enum) and role != "parameter":

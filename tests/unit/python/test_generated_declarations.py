@@ -139,3 +139,34 @@ def test_unknown_name_is_an_error() -> None:
 def test_invalid_binding_of_a_struct_is_rejected(decorators: str, message: str) -> None:
     source = f"{decorators}\npub struct B do\n  x :: Int\nend\nfn main() = ()"
     assert [diagnostic.message for diagnostic in reported({"main.mpl": source})] == [message]
+
+
+ORDERS = """
+import dataclasses, datetime, pathlib, typing, uuid
+class Line(typing.NamedTuple):
+    file: pathlib.Path
+    count: int = 1
+@dataclasses.dataclass
+class Order:
+    id: uuid.UUID
+    due: datetime.date | None
+    lines: list[Line]
+    extra: dict[str, typing.Any]
+def load() -> Order:
+    return Order(uuid.UUID(int=1), datetime.date(2030, 1, 2), [Line(pathlib.Path("a"))], {"b": [1]})
+def is_same(order: Order) -> bool:
+    return order == load() and type(order.lines[0]) is Line
+"""
+
+
+@pytest.mark.slow
+def test_model_with_common_classes_can_pass_between_steps(tmp_path: Path) -> None:
+    main = """import Orders
+@step fn load() = Orders.load()
+@step fn is_same(order :: Orders.Order) = Orders.is_same(order)
+fn main() = println("${load().due} ${is_same(load())}")
+"""
+    write_files(tmp_path, {"orders.py": ORDERS, "main.mpl": main})
+    (tmp_path / "orders.mpl").write_text(meshc("python", "orders", cwd=tmp_path).stdout)
+    assert meshc("check", "--python", ".", cwd=tmp_path).stderr == ""
+    assert meshc("run", ".", cwd=tmp_path).stdout == "Some(2030-01-02) true\n"
