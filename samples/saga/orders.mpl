@@ -31,6 +31,5 @@ end
     return Err("not approved")
   end
   perform("charge", "refund", cents)?
-  perform("ship", "recall", cents)?
-  Ok("shipped")
+  perform("ship", "recall", cents).map(fn _ -> "shipped" end)
 end
