@@ -24,7 +24,12 @@ from uuid import UUID
 
 
 class ClassField(NamedTuple):
-    """A field of a class. `parameter` is its name in the constructor, or None if it has none."""
+    """A field of a class.
+
+    Attributes:
+        hint: Its annotation, or None if that names no class that Mesh lacks.
+        parameter: Its name in the constructor, or None if it has none.
+    """
 
     hint: Any
     is_required: bool
@@ -62,7 +67,16 @@ def fields_of_class(cls: Any) -> dict[str, ClassField] | None:
             )
     else:
         return None
-    return fields
+    return {
+        name: field if _needs_adapting(field.hint) else field._replace(hint=None)
+        for name, field in fields.items()
+    }
+
+
+def _needs_adapting(hint: Any) -> bool:
+    if isinstance(hint, type):
+        return issubclass(hint, Enum) or is_text_class(hint)
+    return get_origin(hint) in (tuple, frozenset) or any(map(_needs_adapting, get_args(hint)))
 
 
 def is_text_class(cls: type) -> bool:
@@ -104,7 +118,9 @@ def values_of(instance: Any) -> dict[str, Any]:
 
 def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any]) -> Any:
     """Create an instance from the values of its fields. Raises what the class's validation does."""
-    values = {name: _adapt(value, fields[name].hint) for name, value in values.items()}
+    for name, value in values.items():
+        if (hint := fields[name].hint) is not None:
+            values[name] = _adapt(value, hint)
     if issubclass(cls, dict):
         return {k: v for k, v in values.items() if v is not None or fields[k].is_required}
     if hasattr(cls, "model_fields") and (

@@ -214,8 +214,10 @@ def _wrap(value: Any, arguments: tuple[Any, ...]) -> Any:
     cls = _record_class(mesh_class)
     parts = mesh_class.mesh_parts(value)
     if hasattr(mesh_class, "mesh_bound_class"):
-        typed = zip(parts, _substitute(cls.mesh_types, arguments), strict=True)
-        return binding_of(mesh_class).create(value, [to_python(*pair) for pair in typed])
+        types = _substitute(cls.mesh_types, arguments) if cls.mesh_parameters else cls.mesh_types
+        typed = zip(parts, types, strict=True)
+        fields = [part if type_ in _NATIVE else to_python(part, type_) for part, type_ in typed]
+        return binding_of(mesh_class).create(value, fields)
     if cls.mesh_singleton is not None:
         return cls.mesh_singleton
     record = object.__new__(cls)

@@ -14,7 +14,7 @@ class Environment:
 
     def __init__(self) -> None:
         self.directory = _directory()
-        self._variables = _variables()
+        self._variables = dict(_variables())
 
     def take_changes(self) -> tuple[str, Variables] | None:
         """Return the arguments for `apply_changes`, or None if nothing has changed."""
@@ -23,6 +23,8 @@ class Environment:
         old = self._variables
         if directory == self.directory and new == old:
             return None
+        # Another thread may change them meanwhile.
+        new = dict(new)
         variables = {name: new.get(name) for name in old | new if old.get(name) != new.get(name)}
         changes = "" if directory == self.directory else directory, variables
         self.directory = directory
@@ -49,5 +51,6 @@ def _directory() -> str:
 
 
 def _variables() -> dict[bytes, bytes]:
-    # A copy through the public mapping would cost each call a microsecond for each variable.
-    return dict(vars(os.environ)["_data"])
+    # A comparison through the public mapping would cost each call a microsecond for each variable.
+    variables: dict[bytes, bytes] = vars(os.environ)["_data"]
+    return variables
