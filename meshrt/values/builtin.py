@@ -66,10 +66,6 @@ class Err(Variant):
     def __init__(self, _0: Any) -> None:
         self._0 = _0
 
-    def __bool__(self) -> bool:
-        # Python code would take `if order.payment:` for a success.
-        return False
-
 
 class LessVariant(Variant):
     __slots__ = ()

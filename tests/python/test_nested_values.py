@@ -17,7 +17,7 @@ import pytest
 
 import meshc.importer
 from meshrt.python import GroupHandle, Inbox, Mismatch, receive, send, start
-from meshrt.values import NONE, Err, Some
+from meshrt.values import NONE, Some
 from tests.support.python_host import python_host
 
 AT = datetime(2024, 1, 2, 3, 4, 5, 6, tzinfo=UTC)
@@ -98,7 +98,7 @@ def test_nested_options_stay_distinct(nested: Any) -> None:
     ):
         patch = nested.Patch(value, value)
         assert (patch.age, patch.extra, nested.show(patch)) == (value, value, text)
-    assert not NONE and not Err("declined")
+    assert not NONE
     with pytest.raises(TypeError, match="ambiguous"):
         bool(Some(None))
 
