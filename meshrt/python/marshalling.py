@@ -148,6 +148,22 @@ def _substitute(type_: Any, arguments: tuple[Any, ...]) -> Any:
 # ---------------------------------------------------------------- from Mesh to Python
 
 
+class _FalseErr(Err):
+    """An `Err` for Python code, which would take `if order.payment:` for a success.
+
+    `Err` itself must be true, because the runtime writes `refusal or action`.
+    """
+
+    __slots__ = ()
+    __class__ = Err  # type: ignore[assignment]
+
+    def __bool__(self) -> bool:
+        return False
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _FalseErr, (self._0,)
+
+
 def to_python(value: Any, type_: Any = None) -> Any:
     """Convert a Mesh value to Python values at every depth.
 
@@ -177,8 +193,10 @@ def to_python(value: Any, type_: Any = None) -> Any:
         item = to_python(value._0, first)
         # Without the wrapper, `Some(None)` would become `None`.
         return Some(item) if item is None or item.__class__ is Some else item
-    if cls is Ok or cls is Err:
-        return cls(to_python(value._0, first if cls is Ok else last))
+    if cls is Ok:
+        return Ok(to_python(value._0, first))
+    if cls is Err:
+        return _FalseErr(to_python(value._0, last))
     if cls is List or cls is Set or cls is Queue:
         items = list(value) if first in _NATIVE else [to_python(item, first) for item in value]
         return items if cls is List else set_of(items) if cls is Set else deque(items)

@@ -243,6 +243,9 @@ class Variant(_Composite):
     mesh_stored_name: ClassVar[str]
 
     def __init_subclass__(cls) -> None:
+        if "__class__" in cls.__dict__:
+            # The subclass for Python code declares no variant.
+            return
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
         cls.__match_args__ = slots  # type: ignore[misc]
         cls.mesh_parts = staticmethod(_parts_getter(slots))

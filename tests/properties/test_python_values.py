@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 import meshc.importer
+from meshrt.python.classes import MeshType
 from meshrt.terms.stored import encode_state
 from meshrt.values import Err, Ok, Some
 from tests.support.python_host import python_host
@@ -60,9 +61,9 @@ end deriving(Eq, Hash, Debug)
 
 def rebuilt(value: Any, leaves: list[str]) -> Any:
     """Copy a value through its public interface, and collect the class names of its leaves."""
-    cls: Any = type(value)
-    if dataclasses.is_dataclass(value):
-        return cls(*[rebuilt(getattr(value, f.name), leaves) for f in dataclasses.fields(value)])
+    cls: Any = value.__class__
+    if dataclasses.is_dataclass(value) or isinstance(cls, MeshType):
+        return cls(*[rebuilt(getattr(value, name), leaves) for name in cls.__match_args__])
     if cls in (list, tuple, set, frozenset, deque):
         return cls([rebuilt(item, leaves) for item in value])
     if isinstance(value, dict):

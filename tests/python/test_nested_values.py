@@ -17,7 +17,8 @@ import pytest
 
 import meshc.importer
 from meshrt.python import GroupHandle, Inbox, Mismatch, receive, send, start
-from meshrt.values import NONE, Some
+from meshrt.python.marshalling import to_mesh, to_python
+from meshrt.values import NONE, Err, Ok, Some
 from tests.support.python_host import python_host
 
 AT = datetime(2024, 1, 2, 3, 4, 5, 6, tzinfo=UTC)
@@ -46,6 +47,13 @@ def test_optional_field_is_none_or_its_value_on_every_route(nested: Any, consent
     send(inbox.pid, customer)
     seen += [failure.value.error, inbox.get(60)[0], inbox.get(60)]
     assert [*map(dataclasses.astuple, seen)] == [(consent, AT, ["new"])] * 11
+
+
+def test_err_is_false_only_for_python() -> None:
+    declined = to_python(Err("declined"))
+    assert to_python(Ok(False)) and not declined and not copy.deepcopy(declined)
+    assert {declined, pickle.loads(pickle.dumps(declined))} == {Err("declined")}
+    assert type(to_mesh(declined)) is Err
 
 
 def test_variant_is_not_flattened_to_a_dict_without_its_name(nested: Any) -> None:
