@@ -17,7 +17,8 @@ import socket
 import sys
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, NoReturn
+from io import FileIO
+from typing import Any, Final, NamedTuple, NoReturn
 
 from meshrt.loading.lazy_globals import LazyLet
 from meshrt.loading.loader import LAZY_GLOBALS, install, start_logging
@@ -27,6 +28,9 @@ from meshrt.multicore.serialization import decode
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.settings import is_json
+
+# The bytes of a stack that are reported. They fit into the buffer of any socket.
+_MAX_STACK: Final = 7000
 
 
 class NeedsScheduler(BaseException):
@@ -55,45 +59,64 @@ def main(descriptor: int, depth: int, work: Callable[[socket.socket], None]) -> 
             gc.collect()
             gc.freeze()
             connection.sendall(frame(True))
-            requests, life = _fork_workers(connection)
+            requests, life, stack = _fork_workers(connection)
         _become_worker(requests, life)
+        faulthandler.enable(stack, all_threads=False)
         work(socket.socket(fileno=requests))
 
 
-def _fork_workers(connection: socket.socket) -> tuple[int, int]:
-    """Fork a worker for each request. Return only in a worker, with its two sockets."""
-    lifelines: dict[int, socket.socket] = {}
-    signal.signal(signal.SIGCHLD, lambda *_: _report_exits(lifelines))
+class _Worker(NamedTuple):
+    """The lifeline of a worker, and the pipe that receives its stack if it crashes.
+
+    The many small writes of `faulthandler` would fill the lifeline, whose signal would then kill
+    the worker as soon as there was room again.
+    """
+
+    lifeline: socket.socket
+    stack: FileIO
+
+
+def _fork_workers(connection: socket.socket) -> tuple[int, int, int]:
+    """Fork a worker for each request. Return only in a worker, with its sockets and its pipe."""
+    workers: dict[int, _Worker] = {}
+    signal.signal(signal.SIGCHLD, lambda *_: _report_exits(workers))
     while True:
         _, ends, _, _ = socket.recv_fds(connection, 1, 2)
         if not ends:
             raise WorkerExited
         requests, life = ends
-        try:
-            pid = os.fork()
-        except OSError:
-            os.close(life)
-        else:
-            if pid == 0:
-                signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-                for lifeline in lifelines.values():
-                    lifeline.close()
-                return requests, life
-            lifelines[pid] = socket.socket(fileno=life)
-        os.close(requests)
+        with suppress(OSError):
+            stack, stack_output = os.pipe()
+            ends += stack, stack_output
+            os.set_blocking(stack, False)
+            os.set_blocking(stack_output, False)
+            if (pid := os.fork()) == 0:
+                break
+            workers[pid] = _Worker(socket.socket(fileno=life), FileIO(stack))
+            ends = [requests, stack_output]
+        for descriptor in ends:
+            os.close(descriptor)
         # The new worker may have exited before it was registered.
-        _report_exits(lifelines)
+        _report_exits(workers)
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    for worker in workers.values():
+        worker.lifeline.close()
+        worker.stack.close()
+    os.close(stack)
+    return requests, life, stack_output
 
 
-def _report_exits(lifelines: dict[int, socket.socket]) -> None:
-    for pid in [*lifelines]:
+def _report_exits(workers: dict[int, _Worker]) -> None:
+    for pid in [*workers]:
         with suppress(OSError):
             has_exited, status = os.waitpid(pid, os.WNOHANG)
             if has_exited:
                 with suppress(OSError):
                     os.killpg(pid, signal.SIGKILL)
-                with lifelines.pop(pid) as lifeline:
-                    lifeline.send(b"\nexit %d" % os.waitstatus_to_exitcode(status))
+                lifeline, stack = workers.pop(pid)
+                with lifeline, stack:
+                    report = stack.read(_MAX_STACK) or b""
+                    lifeline.send(b"%b\nexit %d" % (report, os.waitstatus_to_exitcode(status)))
                     # A child that has left the group may still have a copy of the socket.
                     lifeline.shutdown(socket.SHUT_WR)
 
@@ -102,7 +125,6 @@ def _become_worker(requests: int, life: int) -> None:
     os.setpgid(0, 0)
     _exit_with_parent(life)
     os.write(life, b"%d\n" % os.getpid())
-    faulthandler.enable(life, all_threads=False)
     os.set_inheritable(requests, False)
     os.set_inheritable(life, False)
     with open(os.devnull) as null:

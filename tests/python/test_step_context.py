@@ -268,7 +268,7 @@ def test_worker_prints_whole_lines_in_order_and_loses_none(tmp_path: Path) -> No
     assert "hidden" not in done.stderr
 
 
-@pytest.mark.slow
+@pytest.mark.external
 @pytest.mark.parametrize("option", ["worker", "thread"])
 def test_logs_and_spans_of_python_belong_to_the_step(tmp_path: Path, option: str) -> None:
     write_project(tmp_path, option)

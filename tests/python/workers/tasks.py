@@ -83,7 +83,10 @@ def victim():
     return "survived"
 
 
-def segfault():
+def segfault(depth=90):
+    # The report of a deep stack takes hundreds of writes.
+    if depth:
+        segfault(depth - 1)
     wait_for("victim")
     ctypes.string_at(0)
 
