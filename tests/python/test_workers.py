@@ -138,6 +138,25 @@ def test_ordinary_python_works_in_a_worker(project: Project) -> None:
     assert "atexit" in project.notes() and (project.root / "unflushed").read_text() == "data"
 
 
+def test_attempt_does_not_inherit_the_directory_of_an_earlier_one(project: Project) -> None:
+    (project.root / "scratch").mkdir()
+    lines = project.run(
+        "println(visit(false))\nprintln(directory())\nprintln(visit(true))",
+        """
+        @python("os.chdir('scratch')") fn enter()
+        @python("os.rmdir(os.getcwd())") fn delete()
+        @python("os.getcwd") fn current() -> String
+        @step fn directory() -> String = current()
+        @step fn visit(deletes :: Bool) -> String do
+          enter()
+          if deletes do delete() end
+          current()
+        end
+        """,
+    )
+    assert lines == [str(project.root / "scratch"), str(project.root), str(project.root)]
+
+
 @pytest.mark.parametrize(
     ("step", "name", "cause"),
     [

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 
 Variables = dict[bytes, bytes | None]
 """Changed variables. None means that the variable was removed."""
@@ -41,6 +42,27 @@ def apply_changes(directory: str, variables: Variables) -> None:
             os.environb.pop(name, None)
         else:
             os.environb[name] = value
+
+
+class HomeDirectory:
+    """The directory in which a worker's attempts start, even if an earlier attempt has left it."""
+
+    def __init__(self) -> None:
+        self.path = _directory()
+
+    @contextmanager
+    def following(self) -> Iterator[None]:
+        """Keep the directory to which the block changes."""
+        before = _directory()
+        yield
+        if (after := _directory()) not in (before, ""):
+            self.path = after
+
+    def restore(self, is_idle: bool) -> None:
+        """Change to this directory, unless an attempt may still need the current one."""
+        if is_idle or not _directory():
+            with suppress(OSError):
+                os.chdir(self.path)
 
 
 def _directory() -> str:

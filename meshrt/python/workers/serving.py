@@ -35,7 +35,7 @@ from meshrt.python.exception_mapping import export_failure
 from meshrt.python.inbound_calls import SUBMIT_TO_NODE
 from meshrt.python.name_lookup import import_packages, run_setup
 from meshrt.python.workers import protocol
-from meshrt.python.workers.environment import apply_changes
+from meshrt.python.workers.environment import HomeDirectory, apply_changes
 from meshrt.python.workers.node_calls import Requests
 from meshrt.python.workers.output import configure_logging, redirect_output
 from meshrt.python.workers.protocol import Origin, Target
@@ -149,6 +149,7 @@ class Server:
         self._main: SimpleQueue[_Work | None] = SimpleQueue()
         self._idle: list[SimpleQueue[_Call]] = []
         self._loop = loop()
+        self._home = HomeDirectory()
         self._flush_output = redirect_output(self.send)
         self._requests = Requests(self.send)
         SUBMIT_TO_NODE[:] = [self._requests.submit]
@@ -157,7 +158,8 @@ class Server:
         """Run the main thread until the node closes the connection."""
         threading.Thread(target=self._read, name="mesh-worker", daemon=True).start()
         try:
-            run_setup()
+            with self._home.following():
+                run_setup()
         except Panic as failure:
             self.send(protocol.SETUP_FAILED, failure.message)
             self._connection.shutdown(socket.SHUT_WR)
@@ -186,6 +188,7 @@ class Server:
                 number, target, arguments, origin, released = fields
                 for claim in released:
                     self._contexts.pop(claim, None)
+                self._home.restore(is_idle=not (self._contexts or self._calls))
                 call = self._calls[number] = _Call(
                     number, Target(*target), arguments, Origin(*origin)
                 )
@@ -199,6 +202,7 @@ class Server:
                     self._main.put(partial(self._start, call))
             case protocol.ENVIRONMENT:
                 apply_changes(*fields)
+                self._home.path = fields[0] or self._home.path
             case protocol.RESPONSE:
                 self._requests.receive(*fields)
             case protocol.CANCEL if cancelled := self._calls.get(fields[0]):
@@ -216,7 +220,8 @@ class Server:
     def _start(self, call: _Call) -> None:
         try:
             if call.target not in self._imported:
-                import_packages(call.names, call.target.packages)
+                with self._home.following():
+                    import_packages(call.names, call.target.packages)
                 configure_logging()
                 self._imported.add(call.target)
                 self.send(protocol.IMPORTED, tuple(call.target))
