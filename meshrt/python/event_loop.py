@@ -41,6 +41,15 @@ def loop() -> asyncio.AbstractEventLoop:
         return _loop
 
 
+def discard_closed_loop() -> None:
+    """Unset this thread's event loop if it is closed, so that a later call does not get it."""
+    # `get_event_loop` would create a loop in the main thread, which forked children would share.
+    policy = getattr(asyncio.events, "_event_loop_policy", None)
+    current = getattr(getattr(policy, "_local", None), "_loop", None)
+    if current is not None and current.is_closed():
+        asyncio.set_event_loop(None)
+
+
 def _forget_loop() -> None:
     global _loop, _starting
     _loop = None

@@ -157,6 +157,11 @@ def test_attempt_does_not_inherit_the_directory_of_an_earlier_one(project: Proje
     assert lines == [str(project.root / "scratch"), str(project.root), str(project.root)]
 
 
+def test_call_does_not_inherit_a_closed_event_loop(project: Project) -> None:
+    calls = 'println(plain("close_loop"))\nprintln(text(exclusive("close_loop")))\n'
+    assert project.run(calls * 2) == ["ran"] * 4
+
+
 @pytest.mark.parametrize(
     ("step", "name", "cause"),
     [

@@ -30,7 +30,7 @@ from meshrt.process.behaviours.step_key import StepKey
 from meshrt.python.awaitables import is_awaitable, resolve
 from meshrt.python.callers import CALLER, Caller
 from meshrt.python.django_support import release_connections
-from meshrt.python.event_loop import loop
+from meshrt.python.event_loop import discard_closed_loop, loop
 from meshrt.python.exception_mapping import export_failure
 from meshrt.python.inbound_calls import SUBMIT_TO_NODE
 from meshrt.python.name_lookup import import_packages, run_setup
@@ -265,6 +265,7 @@ class Server:
         except BaseException as failure:
             return _raised(failure)
         finally:
+            discard_closed_loop()
             if "django.db" in sys.modules:
                 release_connections()
 

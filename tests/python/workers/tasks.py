@@ -160,3 +160,14 @@ def overlap():
         Path("first").write_text(pid())
         time.sleep(600)
     return str(Path("/proc", Path("first").read_text()).exists())
+
+
+def close_loop():
+    try:
+        loop = asyncio.get_event_loop()
+    except RuntimeError:
+        loop = asyncio.new_event_loop()
+        asyncio.set_event_loop(loop)
+    result = loop.run_until_complete(asyncio.sleep(0, "ran"))
+    loop.close()
+    return result
