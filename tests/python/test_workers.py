@@ -162,6 +162,10 @@ def test_call_does_not_inherit_a_closed_event_loop(project: Project) -> None:
     assert project.run(calls * 2) == ["ran"] * 4
 
 
+def test_forked_child_can_catch_an_interrupt(project: Project) -> None:
+    assert project.run('println(plain("interrupt_child"))') == ["42"]
+
+
 @pytest.mark.parametrize(
     ("step", "name", "cause"),
     [

@@ -117,7 +117,8 @@ def _ignore(_number: int, _frame: object) -> None:
 def _reset_signals() -> None:
     for number in _STOP_SIGNALS:
         if signal.getsignal(number) is _ignore:
-            signal.signal(number, signal.SIG_DFL)
+            default = signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL
+            signal.signal(number, default)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
 
 

@@ -171,3 +171,13 @@ def close_loop():
     result = loop.run_until_complete(asyncio.sleep(0, "ran"))
     loop.close()
     return result
+
+
+def interrupt_child():
+    if (child := os.fork()) == 0:
+        try:
+            signal.raise_signal(signal.SIGINT)
+        except KeyboardInterrupt:
+            os._exit(42)
+        os._exit(0)
+    return str(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
