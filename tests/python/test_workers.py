@@ -166,6 +166,10 @@ def test_forked_child_can_catch_an_interrupt(project: Project) -> None:
     assert project.run('println(plain("interrupt_child"))') == ["42"]
 
 
+def test_replaced_standard_output_is_flushed_after_a_call(project: Project) -> None:
+    assert project.run('println(plain("wrap_output"))') == ["printed", "returned"]
+
+
 @pytest.mark.parametrize(
     ("step", "name", "cause"),
     [

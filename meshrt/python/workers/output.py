@@ -66,6 +66,11 @@ def redirect_output(send: Callable[..., None]) -> Callable[[], None]:
     def flush() -> None:
         for stream in streams:
             stream.flush_thread(get_ident())
+        # Scripts wrap `sys.stdout.buffer` to choose an encoding, and such a wrapper buffers blocks.
+        for current in sys.stdout, sys.stderr:
+            if type(current) is io.TextIOWrapper:
+                with suppress(OSError, ValueError):
+                    current.flush()
 
     return flush
 

@@ -3,6 +3,7 @@
 import asyncio
 import atexit
 import ctypes
+import io
 import multiprocessing
 import os
 import re
@@ -181,3 +182,9 @@ def interrupt_child():
             os._exit(42)
         os._exit(0)
     return str(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+
+
+def wrap_output():
+    sys.stdout = io.TextIOWrapper(sys.stdout.buffer, encoding="utf-8")
+    print("printed")
+    return "returned"
