@@ -170,6 +170,17 @@ def test_replaced_standard_output_is_flushed_after_a_call(project: Project) -> N
     assert project.run('println(plain("wrap_output"))') == ["printed", "returned"]
 
 
+def test_record_of_the_root_logger_names_the_run(project: Project) -> None:
+    project.write(
+        'Workflow.await(Workflow.start("a", warned), 100000)\nexit(0)',
+        """
+        @step @python("logging.warning('careful')") fn warn()
+        @workflow fn warned() = warn()
+        """,
+    )
+    assert "careful workflow=warned workflow_run=a" in project.start().communicate(timeout=60)[1]
+
+
 @pytest.mark.parametrize(
     ("step", "name", "cause"),
     [

@@ -11,8 +11,8 @@ import io
 import logging
 import os
 import sys
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from threading import get_ident
 from typing import Any, Final
 
@@ -79,14 +79,18 @@ def _write(stream: Any, text: str, _report: bool) -> None:
     stream.write(text)
 
 
-def configure_logging() -> None:
-    """Configure `logging` after an import, as a node does after all its imports."""
-    configure.cache_clear()
-    configure()
+@contextmanager
+def configure_logging() -> Iterator[None]:
+    """Configure `logging` after the block's imports, as a node does after all its imports."""
     if not is_json():
-        # The `basicConfig` of a later import has no effect if the root logger has a handler.
+        # The `basicConfig` of an import has no effect if the root logger has a handler.
         logging.lastResort = HANDLER
         logging.root.removeHandler(HANDLER)
+    try:
+        yield
+    finally:
+        configure.cache_clear()
+        configure()
 
 
 def write_in_node(descriptor: int, text: str) -> None:

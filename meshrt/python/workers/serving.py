@@ -221,9 +221,8 @@ class Server:
     def _start(self, call: _Call) -> None:
         try:
             if call.target not in self._imported:
-                with self._home.following():
+                with self._home.following(), configure_logging():
                     import_packages(call.names, call.target.packages)
-                configure_logging()
                 self._imported.add(call.target)
                 self.send(protocol.IMPORTED, tuple(call.target))
             if not call.target.is_exclusive:
