@@ -2,7 +2,7 @@
 
 A program keeps running while an edit has errors. A new worker, a restarted node or an `import` in a
 function must not load that edit. Files that the program writes itself are exempt. It lists them in
-a log, from which the watcher also learns that they are no reason for a restart.
+a log, from which the watcher also learns that they must not cause a restart.
 """
 
 from __future__ import annotations

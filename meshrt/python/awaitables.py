@@ -26,7 +26,7 @@ def is_awaitable(value: object) -> bool:
 
 
 async def resolve(value: Any, kept: Any = ()) -> Any:
-    """Await `value` if it is awaitable, and then each result that is no instance of `kept`."""
+    """Await `value` if it is awaitable, and then each result that is not an instance of `kept`."""
     if "django.db" in sys.modules:
         from meshrt.python.django_support import release_async_connections
 

@@ -24,7 +24,7 @@ class Environment:
         old = self._variables
         if directory == self.directory and new == old:
             return None
-        # Another thread may change them meanwhile.
+        # Another thread may change them concurrently.
         new = dict(new)
         variables = {name: new.get(name) for name in old | new if old.get(name) != new.get(name)}
         changes = "" if directory == self.directory else directory, variables

@@ -48,7 +48,7 @@ def _shared_package(of_step: str, of_node: str) -> str:
 
     node = packages_of(of_node)
     common = packages_of(of_step).imported & node.imported
-    # Most files import the same few libraries, so that alone is no sign of shared state.
+    # Most files import the same few libraries, so that alone does not imply shared state.
     return min(common & (named | node.changed) or filter(own_locations, common), default="")
 
 
