@@ -12,7 +12,9 @@ from types import NoneType, SimpleNamespace, UnionType
 from typing import (
     Annotated,
     Any,
+    Literal,
     NamedTuple,
+    NewType,
     NotRequired,
     Required,
     Union,
@@ -73,7 +75,24 @@ def fields_of_class(cls: Any) -> dict[str, ClassField] | None:
     }
 
 
+def _unwrapped(hint: Any) -> Any:
+    """Return the type behind a `NewType`, an alias, or a `Literal` whose values have one class."""
+    if isinstance(hint, NewType):
+        return _unwrapped(hint.__supertype__)
+    if type(hint).__name__ == "TypeAliasType":
+        # An alias is evaluated lazily, and may name a class that only type checkers import.
+        with suppress(Exception):
+            return _unwrapped(hint.__value__)
+    if get_origin(hint) is Literal and len({*map(type, get_args(hint))}) == 1:
+        return type(get_args(hint)[0])
+    return hint
+
+
 def _needs_adapting(hint: Any) -> bool:
+    if type(hint).__name__ == "TypeAliasType":
+        # It may be recursive.
+        return True
+    hint = _unwrapped(hint)
     if isinstance(hint, type):
         return issubclass(hint, Enum) or is_text_class(hint)
     return get_origin(hint) in (tuple, frozenset) or any(map(_needs_adapting, get_args(hint)))
@@ -137,6 +156,7 @@ def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any])
 
 def _adapt(value: Any, hint: Any) -> Any:
     """Create the classes that `hint` names and Mesh lacks, such as enumerations and UUIDs."""
+    hint = _unwrapped(hint)
     if value is None or hint is type(value):
         return value
     if isinstance(hint, type) and issubclass(hint, Enum):

@@ -6,16 +6,21 @@ import ast
 import copy
 import sys
 from collections.abc import Iterator
+from dataclasses import make_dataclass
+from http import HTTPMethod
 from importlib import import_module
 from pathlib import Path
-from typing import Any, get_type_hints
+from typing import Any, Literal, NewType, get_type_hints
+from uuid import UUID
 
 import pytest
+from typing_extensions import TypeAliasType
 
 import meshc.importer
 from meshc.cli import main
 from meshrt.python import Inbox, MeshError, Mismatch, send
 from meshrt.python.bound_classes import binding_of
+from meshrt.python.class_fields import fields_of_class, instantiate
 from meshrt.python.marshalling import to_mesh, to_python
 from meshrt.values import NONE, Panic
 from meshrt.values.unknown_fields import ExtendedConstructor
@@ -136,3 +141,18 @@ def test_binding_changes_no_stored_name_digest_or_schema() -> None:
     )
     assert any("define_schema(" in line for line in plain)
     assert plain ^ with_class == {"    mesh_bound_class = 'notes.Note'"}
+
+
+@pytest.mark.parametrize(
+    ("hint", "expected"),
+    [
+        (NewType("UserId", UUID), UUID(int=1)),
+        (Literal[HTTPMethod.GET, HTTPMethod.PUT], HTTPMethod.PUT),
+        (TypeAliasType("File", Path | None), Path("a")),
+        (Literal["a", "b"], "a"),
+    ],
+)
+def test_indirect_annotation_restores_its_class(hint: Any, expected: object) -> None:
+    cls = make_dataclass("Record", [("items", list[hint])])
+    [item] = instantiate(cls, fields_of_class(cls) or {}, {"items": [str(expected)]}).items
+    assert (type(item), item) == (type(expected), expected)
