@@ -142,6 +142,9 @@ def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any])
             values[name] = _adapt(value, hint)
     if issubclass(cls, dict):
         return {k: v for k, v in values.items() if v is not None or fields[k].is_required}
+    if hasattr(cls, "model_fields"):
+        # An update through `model_dump(exclude_unset=True)` would otherwise erase these fields.
+        values = {k: v for k, v in values.items() if not (v is None is fields[k].default)}
     if hasattr(cls, "model_fields") and (
         not cls.model_config.get("validate_by_alias", True)
         or any(not isinstance(f.validation_alias, str | None) for f in cls.model_fields.values())

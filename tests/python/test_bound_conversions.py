@@ -156,3 +156,13 @@ def test_indirect_annotation_restores_its_class(hint: Any, expected: object) -> 
     cls = make_dataclass("Record", [("items", list[hint])])
     [item] = instantiate(cls, fields_of_class(cls) or {}, {"items": [str(expected)]}).items
     assert (type(item), item) == (type(expected), expected)
+
+
+@pytest.mark.external
+def test_none_leaves_a_pydantic_field_unset_if_that_is_its_default() -> None:
+    text = str | None
+    cls = import_module("pydantic").create_model(
+        "User", a=(text, None), b=(text, ""), c=(text, ...)
+    )
+    user = instantiate(cls, fields_of_class(cls) or {}, dict.fromkeys("abc"))
+    assert user.model_dump(exclude_unset=True) == {"b": None, "c": None}
