@@ -125,8 +125,8 @@ def test_ordinary_python_works_in_a_worker(project: Project) -> None:
         show(start("in_job", "pid"))
         println(text(exclusive("pid")))
         for name in ["fail", "leave", "ordinary"] do show(start("plain", name)) end
-        for name in ["meet_threads", "meet_tasks"] do
-          println("${Job.map(List.repeat(name, 64), fn n -> plain(n) end).uniq().length()}")
+        for name in ["meet_threads", "meet_tasks", "meet_offloaded"] do
+          println("${Job.map(List.repeat(name, 64), fn n -> plain(n) end).uniq()}")
         end
         println("${double("x".repeat(3000000)).length()}")
         """,
@@ -134,7 +134,7 @@ def test_ordinary_python_works_in_a_worker(project: Project) -> None:
     )
     assert shared == again and len({int(shared), int(own), project.processes[0].pid}) == 3
     assert lines[:2] == ["Err ValueError: no", "Err SystemExit: 3"]
-    assert lines[2:] == [f"7 -15 '' {sys.prefix}", "1", "1", "6000000"]
+    assert lines[2:] == [f"7 -15 '' {sys.prefix}", *["[Ok(met)]"] * 3, "6000000"]
     assert "atexit" in project.notes() and (project.root / "unflushed").read_text() == "data"
 
 
@@ -289,11 +289,12 @@ def test_running_worker_follows_the_environment_of_its_node(project: Project) ->
 
 
 @pytest.mark.slow
-def test_retry_waits_until_the_overdue_call_is_gone(project: Project) -> None:
+@pytest.mark.parametrize("name", ["overlap", "overlap_offloaded"])
+def test_retry_waits_until_the_overdue_call_is_gone(project: Project, name: str) -> None:
     lines = project.run(
         'start("plain", "neighbour")\nshow(Workflow.start("a", retried))',
-        """
-        @step(retries: 1, timeout: 500) fn twice() -> String = text(python("overlap"))
+        f"""
+        @step(retries: 1, timeout: 500) fn twice() -> String = text(python("{name}"))
         @workflow fn retried() -> String = twice()
         """,
     )

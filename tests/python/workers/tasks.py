@@ -79,6 +79,15 @@ async def meet_tasks():
     return "met"
 
 
+async def meet_offloaded():
+    await asyncio.to_thread(THREADS.wait, 60)
+    return "met"
+
+
+async def overlap_offloaded():
+    return await asyncio.to_thread(run, "overlap")
+
+
 def victim():
     wait_for("victim", 2)
     return "survived"
