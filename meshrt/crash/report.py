@@ -449,7 +449,11 @@ def _traceback_lines(failure: BaseException) -> list[str]:
             first = step.tb_next
         elif "__mesh__" not in names:
             break
-    text = "".join(format_exception(type(failure), failure, first)).removesuffix("\n")
+    try:
+        text = "".join(format_exception(type(failure), failure, first)).removesuffix("\n")
+    except Exception as error:
+        # The attributes of an exception can run arbitrary code.
+        text = f"(the traceback cannot be formatted: {type(error).__name__})"
     return [f"  {line}" for line in text.split("\n")]
 
 

@@ -254,6 +254,12 @@ def test_step_finishes_if_all_os_processes_get_sigterm(project: Project) -> None
 
 
 @pytest.mark.slow
+def test_exception_with_a_broken_getattr_is_reported(project: Project) -> None:
+    lines = project.run('show(start("plain", "fail_without_attributes"))')
+    assert lines == ["Err ResponseError: no"]
+
+
+@pytest.mark.slow
 def test_fork_server_is_replaced(project: Project) -> None:
     assert project.run('show(start("plain", "kill_fork_server"))') == ["survived"]
 

@@ -88,6 +88,15 @@ async def overlap_offloaded():
     return await asyncio.to_thread(run, "overlap")
 
 
+class ResponseError(Exception):
+    def __getattr__(self, name):
+        raise KeyError(name)
+
+
+def fail_without_attributes():
+    raise ResponseError("no")
+
+
 def victim():
     wait_for("victim", 2)
     return "survived"
