@@ -260,6 +260,11 @@ def test_exception_with_a_broken_getattr_is_reported(project: Project) -> None:
 
 
 @pytest.mark.slow
+def test_signal_handler_can_print_during_a_long_message(project: Project) -> None:
+    assert "printed" in project.run('println(text(exclusive("print_among_signals")))')
+
+
+@pytest.mark.slow
 def test_fork_server_is_replaced(project: Project) -> None:
     assert project.run('show(start("plain", "kill_fork_server"))') == ["survived"]
 

@@ -64,6 +64,10 @@ _NICENESS: Final = 5
 _OOM_SCORE: Final = "1000"
 
 _STOP_SIGNALS: Final = (signal.SIGTERM, signal.SIGINT)
+_ALL_SIGNALS: Final = frozenset(signal.valid_signals())
+
+# Linux does not split a write of this size to a Unix socket.
+_ATOMIC_BYTES: Final = 32 << 10
 
 # The fork server has not yet tuned the collector for Mesh code, which creates few cycles.
 _GC_THRESHOLDS: Final = gc.get_threshold()
@@ -192,7 +196,16 @@ class Server:
         """Send a message to the node from any thread."""
         data = frame(message)
         with self._sending, suppress(OSError):
-            self._connection.sendall(data)
+            if len(data) <= _ATOMIC_BYTES:
+                self._connection.sendall(data)
+                return
+            # A signal handler that prints or raises must not run in the middle of a message.
+            mask = signal.pthread_sigmask(signal.SIG_BLOCK, ())
+            try:
+                signal.pthread_sigmask(signal.SIG_BLOCK, _ALL_SIGNALS)
+                self._connection.sendall(data)
+            finally:
+                signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
     def _read(self) -> None:
         try:

@@ -97,6 +97,15 @@ def fail_without_attributes():
     raise ResponseError("no")
 
 
+def print_among_signals():
+    signal.signal(signal.SIGALRM, lambda *_: print("tick"))
+    for delay in range(1, 21):
+        signal.setitimer(signal.ITIMER_REAL, delay / 10_000)
+        sys.stdout.write("x" * 400_000 + "\n")
+    signal.setitimer(signal.ITIMER_REAL, 0)
+    return "printed"
+
+
 def victim():
     wait_for("victim", 2)
     return "survived"
