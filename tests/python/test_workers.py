@@ -265,6 +265,11 @@ def test_signal_handler_can_print_during_a_long_message(project: Project) -> Non
 
 
 @pytest.mark.slow
+def test_forked_child_exits_when_it_leaves_the_call(project: Project) -> None:
+    assert project.run('show(start("plain", "fork_children"))') == ["[3, 1, 0]"]
+
+
+@pytest.mark.slow
 def test_fork_server_is_replaced(project: Project) -> None:
     assert project.run('show(start("plain", "kill_fork_server"))') == ["survived"]
 

@@ -25,6 +25,7 @@ from queue import SimpleQueue
 from time import monotonic
 from typing import Any, Final
 
+from meshrt.crash.python_traceback import python_traceback
 from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.multicore.serialization import NotPortable, decode, encode
 from meshrt.process.behaviours.step_key import StepKey
@@ -163,6 +164,7 @@ class Server:
 
     def __init__(self, connection: socket.socket) -> None:
         self._connection = connection
+        self._pid = os.getpid()
         # A finalizer or a signal handler can print while its thread holds the lock.
         self._sending = threading.RLock()
         self._calls: dict[int, _Call] = {}
@@ -295,6 +297,8 @@ class Server:
             self._loop.call_soon_threadsafe(self._start_task, call, value)
             return None
         except BaseException as failure:
+            if os.getpid() != self._pid:
+                _exit_child(failure)
             return _raised(failure)
         finally:
             discard_closed_loop()
@@ -315,6 +319,8 @@ class Server:
 
     def _reply(self, call: _Call, reply: tuple[str, Any] | None) -> None:
         self._flush_output()
+        if os.getpid() != self._pid:
+            _exit_child(SystemExit())
         if reply is not None:
             del self._calls[call.number]
             self.send(reply[0], call.number, reply[1])
@@ -344,6 +350,16 @@ class Server:
         if call in self._tasks:
             # A task that is cancelled before its first step would never reply.
             self._loop.call_soon(self._tasks[call].cancel)
+
+
+def _exit_child(failure: BaseException) -> None:
+    """Exit a child of `os.fork` that has left its call, because it would wait for another."""
+    code = failure.code if isinstance(failure, SystemExit) else python_traceback(failure)
+    with suppress(Exception):
+        if not isinstance(code, int | None):
+            sys.stderr.write(f"{code}\n")
+        sys.stdout.flush()
+    os._exit((code or 0) if isinstance(code, int | None) else 1)
 
 
 def _returned(call: _Call, value: object) -> tuple[str, Any]:

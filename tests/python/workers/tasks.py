@@ -106,6 +106,15 @@ def print_among_signals():
     return "printed"
 
 
+def fork_children():
+    statuses = []
+    for function in leave, fail, pid:
+        if (child := os.fork()) == 0:
+            return function()
+        statuses.append(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+    return str(statuses)
+
+
 def victim():
     wait_for("victim", 2)
     return "survived"
