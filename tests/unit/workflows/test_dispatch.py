@@ -73,8 +73,11 @@ def test_unlimited_workflow_needs_and_takes_no_slot(program: Program) -> None:
     assert len(pay.running) == 3
 
 
-def test_stop_finishes_the_running_step_and_begins_no_other(program: Program) -> None:
-    pay = program.step("pay", is_slow=True)
+@pytest.mark.parametrize("failover", [None, Failover(str, True, False)])
+def test_stop_finishes_the_running_step_and_begins_no_other(
+    program: Program, failover: Failover | None
+) -> None:
+    pay = program.step("pay", is_slow=True, failover=failover)
     flow = program.workflow(pay, program.step("ship"))
     runs = [program.start(flow, id_) for id_ in "ab"]
     stopped = program.leave()
