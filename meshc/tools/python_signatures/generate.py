@@ -81,7 +81,9 @@ def _exports(name: str, module: Any, finder: Finder) -> abc.Iterator[str]:
             value = finder.find(f"{name}.{member}")
         home = f"{getattr(value, '__module__', '')}."
         is_own = exported or home.startswith((f"{name}.", f"{module.__name__}."))
-        if is_own and callable(value) and not (member[0] == "_" or typing.get_origin(value)):
+        # pydantic adds names such as `Page[Job]` to a module.
+        is_public = member.isidentifier() and member[0] != "_"
+        if is_own and is_public and callable(value) and not typing.get_origin(value):
             yield f"{name}.{member}"
 
 

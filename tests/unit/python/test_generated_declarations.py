@@ -48,6 +48,7 @@ async def connect() -> Client:
 async def roles() -> AsyncIterator[Role]:
     yield Role.USER
 def _private(): ...
+globals()["Page[Job]"] = type("Page[Job]", (), {})
 """
 DECLARATIONS = r"""@python("llm.Usage")
 pub struct Usage do
