@@ -118,12 +118,22 @@ def run_setup() -> None:
     with _setting_up:
         if setup_name() in _finished_setups or (function := find_setup()) is None:
             return
+        from decimal import DefaultContext, getcontext, setcontext
+
         from meshrt.python.awaitables import awaited
 
+        before = getcontext().copy()
         try:
             awaited(function())
         except (Exception, SystemExit) as failure:
             raise _setup_failure(text_with_advice(failure)) from failure
+        after, *harmless = [(c.prec, c.rounding) for c in (getcontext(), before, DefaultContext)]
+        if after not in harmless:
+            setcontext(before)
+            raise _setup_failure(
+                "it changes `decimal.getcontext()`, which steps do not inherit. Change "
+                "`decimal.DefaultContext` instead"
+            )
         _finished_setups.add(setup_name())
 
 
@@ -165,7 +175,9 @@ def _resolve(importer: dict[str, Any], dotted: str) -> Any:
         except AttributeError:
             try:
                 target = import_module(path)
-            except ImportError:
+            except ImportError as failure:
+                if not f"{path}.".startswith(f"{failure.name}.") or type(failure) is ImportError:
+                    raise Panic(f"cannot import `{path}`: {text_with_advice(failure)}") from failure
                 before = path.rpartition(".")[0]
                 raise Panic(f"`{before}` has no `{part}`") from None
     return target

@@ -186,3 +186,21 @@ def test_invalid_setup_prevents_main(tmp_path: Path, setup: str, message: str) -
     done = python(tmp_path)
     assert (done.returncode, done.stdout) == (1, "")
     assert f"`[python] setup` of mesh.toml, failed: {message}" in done.stderr
+
+
+@pytest.mark.parametrize("context", ["getcontext()", "DefaultContext"])
+def test_rounding_of_the_setup_is_not_ignored(tmp_path: Path, context: str) -> None:
+    settings = f"import decimal\ndef configure(): decimal.{context}.rounding = 'ROUND_HALF_UP'"
+    mailer = "import decimal\ndef send(): return int(decimal.Decimal('2.5').quantize(1))"
+    create(tmp_path, SEND + MAIN, "settings.configure", settings=settings, mailer=mailer)
+    done = python(tmp_path)
+    if context == "DefaultContext":
+        assert done.stdout == "3 3\n"
+    else:
+        assert not done.stdout and "Change `decimal.DefaultContext`" in done.stderr
+
+
+def test_failed_import_in_a_submodule_is_named(tmp_path: Path) -> None:
+    create(tmp_path, SEND.replace("mailer", "app.mailer") + MAIN, **{"app/mailer": "import absent"})
+    error = "cannot import `app.mailer`: ModuleNotFoundError: No module named 'absent'"
+    assert error in python(tmp_path).stderr
