@@ -76,7 +76,7 @@ def fields_of_class(cls: Any) -> dict[str, ClassField] | None:
 
 
 def _unwrapped(hint: Any) -> Any:
-    """Return the type behind a `NewType`, an alias, or a `Literal` whose values have one class."""
+    """Return the underlying type of a `NewType`, an alias, or a `Literal` of one class."""
     if isinstance(hint, NewType):
         return _unwrapped(hint.__supertype__)
     if type(hint).__name__ == "TypeAliasType":

@@ -1,4 +1,4 @@
-"""Normal form of Python's annotations, fields and signatures.
+"""Normal form of Python annotations, fields and signatures.
 
 An annotation becomes a union of classes with type arguments. Anything that does not determine a
 class, such as `Any`, a type variable or an unresolvable name, becomes `object`.
@@ -73,7 +73,7 @@ def normalize(hint: Any, scope: abc.Mapping[str, Any], outer: tuple[Any, ...] = 
         return inner(str)
     if type(origin).__name__ == "TypeAliasType":
         return inner(_evaluate("alias.__value__", {"alias": origin}), scope_of(origin.__module__))
-    # A descriptor stands for other values than itself.
+    # A descriptor returns values of another class than its own.
     if not isinstance(origin, type) or origin in (Any, type) or hasattr(origin, "__get__"):
         return (ANY,)
     if origin.__module__ == project_package.__name__:

@@ -306,7 +306,7 @@ class Server:
                 release_connections()
 
     def _adopt(self, call: _Call) -> None:
-        """Give this thread, and the task that it may start, the context of the caller."""
+        """Set the caller's context for this thread, and for the task that it may start."""
         key, attempt, log_fields, trace, _ = call.origin
         number = call.number
         caller = Caller(StepKey(*key) if key else None, attempt, log_fields, call=number)
