@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from importlib.util import cache_from_source
 from pathlib import Path
@@ -67,10 +67,7 @@ class FileWatcher:
             last = edits
             pause(SECONDS / 3 if edits else max(SECONDS, 5 * (process_time() - started)))
         self._files = files
-        for path in edits:
-            # Python trusts its bytecode after an edit of the same size within the same second.
-            with suppress(OSError):
-                os.remove(cache_from_source(path))
+        _drop_bytecode(edits)
         self._report("")
         self._report(f"Changed: {', '.join(sorted(map(os.path.relpath, edits)))}")
         return set(edits)
@@ -83,6 +80,7 @@ class FileWatcher:
     def forget_writes(self) -> None:
         """Watch the files again that the program has written. It must have exited."""
         self._edits(self._scan())
+        _drop_bytecode(written(self._log.fileno()))
         self._log.truncate(0)
 
     def _edits(self, files: dict[str, bytes]) -> dict[str, bytes | None]:
@@ -148,6 +146,13 @@ class FileWatcher:
             data = Path(path).read_bytes()
             file = _File(stamp, data, frozenset(re.findall(r"\w+", data.decode(errors="replace"))))
         return file
+
+
+def _drop_bytecode(paths: Iterable[str]) -> None:
+    # Python trusts its bytecode after a change of the same size within the same second.
+    for path in paths:
+        with suppress(OSError):
+            os.remove(cache_from_source(path))
 
 
 def _entries(directory: str, suffixes: tuple[str, ...]) -> list[os.DirEntry[str]]:

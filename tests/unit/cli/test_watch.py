@@ -102,6 +102,15 @@ def test_burst_of_edits_is_one_change_and_drops_stale_bytecode(tmp_path: Path) -
     assert not os.path.exists(bytecode)
 
 
+def test_next_program_does_not_get_the_bytecode_of_a_generated_module(tmp_path: Path) -> None:
+    generated = write_files(tmp_path, {"generated.py": "A = 1"}) / "generated.py"
+    bytecode = py_compile.compile(str(generated))
+    watcher = FileWatcher(str(tmp_path), print)
+    os.write(watcher.snapshot().log, bytes(generated) + b"\0")
+    watcher.forget_writes()
+    assert not os.path.exists(bytecode)
+
+
 @pytest.mark.parametrize("option", ["--json", "--pdb", "--debug=1", "--profile=out"])
 def test_incompatible_option_is_rejected(option: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", "--watch", option, "nowhere"]) == 2
