@@ -34,6 +34,7 @@ from meshrt.node.bootstrap import is_configured
 from meshrt.node.wire.messages import Send
 from meshrt.observe.runtime_metrics import ENTITY_TURN_TIMEOUTS
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
+from meshrt.process.behaviours.job import NEEDS_IDS
 from meshrt.process.behaviours.running_step import step_of
 from meshrt.process.core.current_node import CURRENT_NODE
 from meshrt.process.core.entity_runtime import ENTITY_RECEIVER
@@ -293,6 +294,8 @@ class Driver:
         host = self.host
         if call.fields.id is not None and (step := step_of(me)) is not None:
             call.holder = step.holder
+        if me in NEEDS_IDS:
+            call.is_read_only = not call.is_repeatable
         if (turn := enclosing_turn(me)) is not None:
             call.is_read_only = not call.is_repeatable
             if not (yield from self._await_earlier_turns(me, turn, call.deadline)):

@@ -57,7 +57,7 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
         and ENTITIES.runtime.will_host()
         and not TEST_MODE.is_active
     )
-    task = caller and caller.process, convert, function, arguments, needs_lets
+    task = caller and caller.process, caller is not None, convert, function, arguments, needs_lets
     with suppress(trio.RunFinishedError):
         token.run_sync_soon(scheduler.hooks.in_turn, begin, future, *task)
         return future
@@ -74,10 +74,14 @@ def stopped_attempt() -> CallRejected:
     return CallRejected("the attempt of the step that made this call is over", "Refused")
 
 
-def begin(future: Future[Any], owner: Process | None, *task: Any) -> None:
+def begin(future: Future[Any], owner: Process | None, needs_ids: bool, *task: Any) -> None:
     """Spawn the process for a call. This runs in the scheduler's thread.
 
-    `owner` is the process of the calling step, if any. `task` has the last arguments of `_work`.
+    Args:
+        future: The receiver of the result.
+        owner: The process of the calling step, if that is known.
+        needs_ids: Whether a retry can repeat the call. See `job.NEEDS_IDS`.
+        task: The last arguments of `_work`.
     """
     if future.cancelled():
         return
@@ -93,6 +97,8 @@ def begin(future: Future[Any], owner: Process | None, *task: Any) -> None:
     else:
         _finish(future, stopped_attempt())
         return
+    if needs_ids:
+        job.require_ids(process)
     token = scheduler.token
     assert token is not None
 

@@ -31,8 +31,15 @@ end
       (total + amount, Ok(Receipt { total: total + amount }))
     end
   end
+
+  cast Bump() do |total| total + 1 end
 end
 
+pub fn add_in_job(name :: String) -> Int do
+  Job.await(Job.async(fn -> Account.add(name, 1) end)).unwrap().unwrap().total
+end
+
+pub fn go() -> Signal<Int> = Signal.of("go")
 @workflow pub fn double(n :: Int) -> Int = n * 2
 @workflow pub fn slow() = Workflow.sleep(1000000)
 pub fn key() -> String = Workflow.idempotency_key()
@@ -74,7 +81,7 @@ from concurrent.futures import ThreadPoolExecutor
 from meshrt.python import current_step
 from till import version
 from till.aio import bank as aio
-from till.bank import Account, double, key, slow
+from till.bank import Account, add_in_job, double, go, key, slow
 
 logging.basicConfig(level=logging.INFO)
 
@@ -110,7 +117,20 @@ def calls():
 
 async def async_calls():
     run = await aio.double.start("e", 5)
-    return f"{(await aio.Account.add('bob', 1)).total} {await run.result(60000)}"
+    receipt = await aio.Account.add("bob", 1, id=current_step().idempotency_key())
+    return f"{receipt.total} {await run.result(60000)}"
+
+def without_ids():
+    changes = [
+        lambda: Account.add("eve", 1),
+        lambda: Account.bump("eve"),
+        lambda: add_in_job("eve"),
+        lambda: slow.start("t").signal(go(), 1),
+    ]
+    return f"{' '.join(map(error_of, changes))} {Account.add('eve', 0).total}"
+
+def in_other_thread():
+    return ThreadPoolExecutor().submit(error_of, Account.add, "eve", 1).result()
 
 def errors():
     return " ".join([
@@ -220,6 +240,15 @@ def test_step_reads_its_keys_and_calls_the_project(tmp_path: Path, option: str) 
     ]
     assert swallowed.startswith("Err(Blocked(") and "has no idempotency key" in swallowed
     assert "assert step.attempt > 1" in done.stderr
+
+
+@pytest.mark.parametrize("option", ["worker", "thread"])
+def test_change_without_an_id_is_rejected(tmp_path: Path, option: str) -> None:
+    write_project(tmp_path, option)
+    in_worker = option == "worker"
+    lines = meshc(tmp_path, "run . -- without_ids" + " in_other_thread" * in_worker).stdout
+    expected = "Ok(CallRejected CallRejected MeshPanic CallRejected 0)\n"
+    assert lines == expected + "Ok(CallRejected)\n" * in_worker
 
 
 @pytest.mark.slow

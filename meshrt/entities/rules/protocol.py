@@ -88,8 +88,8 @@ class Request(NamedTuple):
             client's call, it is the client's floor.
         epoch: The epoch in which the caller believes that the receiver owns the shard.
         timeout: The remaining time, in seconds.
-        is_read_only: Whether the turn fails if it changes anything. The caller is a handler, which
-            may run again, and has given no `id:`.
+        is_read_only: Whether the turn fails if it changes anything. The caller is a handler or the
+            Python code of a step, which may run again, and has given no `id:`.
         is_retained: Whether the row of its `id:` is kept until a turn releases it. This also
             applies to a row that an earlier request has left.
         client, client_number: The id of the client for which the member calls, or 0, and the

@@ -55,8 +55,9 @@ _OVERHEAD: Final = 64
 _MAX_INLINE_BYTES: Final = 1024
 
 _NEEDS_ID: Final = (
-    "it changes the entity, and was sent by a handler or one of its jobs without an `id:`. A "
-    "handler can run more than once, so use a cast in the handler itself, or pass an `id:`"
+    "it changes the entity, and was sent without an `id:` by code that can run more than once. In "
+    "a handler or its job, use a cast in the handler itself, or pass an `id:`. In the Python code "
+    "of a step, pass `id=current_step().idempotency_key(name)`"
 )
 
 _CHANGING_POLL: Final = "the handler of a long poll must not change the entity"

@@ -35,6 +35,15 @@ _OWNER: Final = 0
 STEPS: Final[dict[Process, Any]] = per_run({})
 """The `running_step.RUNNING_STEPS`. A job keeps the entry that its owner had at its start."""
 
+NEEDS_IDS: Final[set[Process]] = per_run(set())
+"""The processes that may change an entity only with an `id:`, because their work can be repeated."""
+
+
+def require_ids(process: Process) -> None:
+    """Add a process and its future jobs to `NEEDS_IDS`."""
+    NEEDS_IDS.add(process)
+    process.at_exit(NEEDS_IDS.discard)
+
 
 class Job(Pid):
     """The role of a process that runs a job.
@@ -92,6 +101,8 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
     process.role = job
     if owner in STEPS:
         STEPS[process] = STEPS[owner]
+    if owner in NEEDS_IDS:
+        require_ids(process)
     process.at_exit(job.on_exit)
     begin_work(owner)
     owner.monitor(_OWNER, job)

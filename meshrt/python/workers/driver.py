@@ -201,7 +201,10 @@ class Driver:
         request = None if call is None else self._requests.get(call)
         owner = request.process if request and request.step else None
         is_late = call is not None and request is None
-        self._children[worker].responder.start(number, owner, data, is_late=is_late)
+        # A thread that has not inherited its call may belong to any step of the worker.
+        needs_ids = any(self._requests[running.number].step for running in worker.calls)
+        responder = self._children[worker].responder
+        responder.start(number, owner, data, is_late=is_late, needs_ids=needs_ids)
 
     def _tick(self, _timer: Timer) -> None:
         now = monotonic()

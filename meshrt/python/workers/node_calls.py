@@ -92,7 +92,9 @@ class Responder:
         self._send = send
         self._open: dict[int, Future[bytes]] = {}
 
-    def start(self, number: int, owner: Process | None, data: bytes, *, is_late: bool) -> None:
+    def start(
+        self, number: int, owner: Process | None, data: bytes, *, is_late: bool, needs_ids: bool
+    ) -> None:
         """Run a `REQUEST` as a job of `owner`, if any. Refuse it if its Python call is over."""
         future = self._open[number] = Future()
         future.add_done_callback(partial(self._respond, number))
@@ -103,7 +105,7 @@ class Responder:
         except Exception as failure:
             future.set_exception(failure)
         else:
-            begin(future, owner, _encode_result, function, arguments, False)
+            begin(future, owner, needs_ids, _encode_result, function, arguments, False)
 
     def withdraw(self, number: int) -> None:
         """Kill the process of a request, unless it has finished."""

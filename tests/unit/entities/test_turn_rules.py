@@ -64,7 +64,7 @@ def test_handler_needs_an_id_to_change_another_entity(
     call_out = counter.call("ask", ask, suspends=True)
     reply, count = result_of(body)
     if kind == "write":
-        assert (count, "or one of its jobs without an `id:`" in reply) == (0, True)
+        assert (count, "was sent without an `id:`" in reply) == (0, True)
     else:
         assert reply == count == (kind != "read")
 
