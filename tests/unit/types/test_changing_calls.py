@@ -1,4 +1,4 @@
-"""Calls from a handler or a step that change an entity without an `id:` (E0061, W0011)."""
+"""Calls from a handler or a step that change an entity without a fitting `id:` or key."""
 
 from __future__ import annotations
 
@@ -85,6 +85,45 @@ def test_only_a_signal_to_a_run_needs_an_id_in_a_step(check: Check, code: str, c
     definitions = 'fn go() -> Signal<Int> = Signal.of("go")\n@workflow fn flow() = 1\n'
     step = f"@step fn work(run :: Run<Int>) do\nlet _ = {code}\nend\n"
     assert check(definitions + step).codes == ["W0011"] * count
+
+
+KEY = "Workflow.idempotency_key()"
+
+
+@pytest.mark.parametrize(
+    ("code", "count"),
+    [
+        ("for n in ns do pay(n) end", 1),
+        ("ns.map(pay)", 1),
+        (f"let _ = ns |> Job.map(fn _ -> println({KEY}) end)", 1),
+        ("pay(0)\nwhile ns.length() > 0 do pay(1) end", 1),
+        ("pay_all(ns)", 1),
+        ("pay(0)", 0),
+        (f"[{KEY}].map(println)", 0),
+        ("Job.async(fn -> pay(0) end)", 0),
+        (f"let key = {KEY}\nfor _ in ns do println(key) end", 0),
+        ('for n in ns do Workflow.idempotency_key("${n}") end', 0),
+        (f'for n in ns do "${{{KEY}}}-${{n}}" end', 0),
+        (f'for n in ns do {KEY} <> "${{n}}" end', 0),
+        (f'for n in ns do A.add("${{n}}", 1, id: {KEY}) end', 0),
+    ],
+)
+def test_loop_with_one_key_gets_a_warning(check: Check, code: str, count: int) -> None:
+    program = f"""
+fn pay(_n :: Int) = println({KEY})
+fn pay_all(ns :: List<Int>) -> () do
+  if ns.length() > 0 do
+    pay(ns[0])
+    pay_all(ns.drop(1))
+  end
+end
+@step fn work(ns :: List<Int>) do
+let _ = ns
+{code}
+()
+end
+"""
+    assert check(entity(ADD) + program).codes == ["W0013"] * count
 
 
 def test_change_in_a_later_clause_of_a_step_gets_a_warning(check: Check) -> None:

@@ -1,4 +1,4 @@
-"""The check that no step calls another step that reads its idempotency key (E0088).
+"""The checks of idempotency keys: reads in a nested step (E0088), and in a loop (W0013).
 
 The runtime blocks the runs whose calls `meshc.types.declarations.reachable_code` cannot see.
 """
@@ -6,7 +6,7 @@ The runtime blocks the runs whose calls `meshc.types.declarations.reachable_code
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import cache
+from functools import cache, partial
 from typing import Final
 
 from meshc.source import Span
@@ -22,17 +22,21 @@ from meshc.types.declarations.reachable_code import (
 )
 from meshc.types.durable.determinism.possible_code import PossibleCode
 from meshc.types.environment.refs import FunctionRef, LibraryRef
+from meshc.types.terms.term import TFun, prune
 from meshc.types.typed import TypedModule
 
 _KEY: Final = "Workflow.idempotency_key"
 _DERIVED_KEY: Final = f"{_KEY}/1"
+
+# The library functions that call their callback for each item of a collection.
+_ITERATING: Final = ("List.", "Map.", "Set.", "Iter.", "Job.map")
 
 _Search = Callable[[FunctionRef], Sequence[Use]]
 """A function that returns a step's own reads of the key, and its calls of steps."""
 
 
 def check_step_keys(cx: Context, others: Mapping[str, TypedModule]) -> None:
-    """Report the nested steps that read a key, and set `may_have_nested_keys` of each step.
+    """Report the unsafe reads of keys, and set `may_have_nested_keys` of each step.
 
     `others` are the modules that were checked earlier.
     """
@@ -62,6 +66,8 @@ def check_step_keys(cx: Context, others: Mapping[str, TypedModule]) -> None:
             if (span := read.path[0].node.span) not in reported:
                 reported.add(span)
                 _report(cx, step.ref.name, inner.name, read)
+        if any(_is_plain_read(use) for use in evident(step.ref)):
+            _check_loops(cx, step.ref.name, clauses_of(step.ref), modules)
         step.may_have_nested_keys = (
             bool(reported)
             or any(_nested_reads(step.ref, possible))
@@ -75,6 +81,70 @@ def _is_relevant(use: Use, modules: Modules) -> bool:
     if isinstance(ref, FunctionRef) and ref.module in modules:
         return any(step.ref == ref for step in modules[ref.module].steps)
     return isinstance(ref, LibraryRef) and ref.function.name in (_KEY, _DERIVED_KEY)
+
+
+def _is_plain_read(use: Use) -> bool:
+    return isinstance(use.ref, LibraryRef) and use.ref.function.name == _KEY
+
+
+def _check_loops(cx: Context, step: str, clauses: list[tree.Clause], modules: Modules) -> None:
+    """Warn about the first loop of a step whose iterations all get the same key."""
+    search = partial(uses, modules=modules, with_values=True, enters=is_ordinary)
+    reached = list(search(cx.typed, clauses))
+    harmless = {
+        part.callee
+        for use in reached
+        for part in _safe_uses(use.node)
+        if isinstance(part, tree.Call)
+    }
+    for loop in reached:
+        for read in search(loop.module, _repeated_parts(loop)):
+            if _is_plain_read(read) and read.node not in harmless:
+                first, *rest = *loop.labels("this repeats"), *read.labels("this reads the key")
+                cx.error(
+                    "W0013",
+                    f"step `{step}` uses the same idempotency key in each iteration of a loop",
+                    first.span,
+                    label=first.text,
+                    labels=rest,
+                    notes=["another system would ignore every effect except the first"],
+                    helps=[
+                        f"use `{_KEY}(name)` with a name for each effect",
+                        "if the loop retries one effect, read the key before the loop",
+                    ],
+                    warning=True,
+                )
+                return
+
+
+def _repeated_parts(use: Use) -> list[tree.Node]:
+    """Return the body of a loop, the callbacks of an iteration, or a recursive callee."""
+    match node := use.node:
+        case tree.For() | tree.While():
+            return [node.body]
+        case tree.Call() | tree.Pipe():
+            callee, arguments = use.module.application(node)
+            if isinstance(callee, LibraryRef) and callee.function.name.startswith(_ITERATING):
+                types = use.module.types
+                return [a for a in arguments if a in types and isinstance(prune(types[a]), TFun)]
+            if isinstance(callee, FunctionRef) and any(c.name == callee.name for c in use.path):
+                return [node.callee]
+    return []
+
+
+def _safe_uses(node: tree.Node) -> Sequence[object]:
+    """Return the operands that become part of a longer key, or the `id:` of an entity call.
+
+    An entity rejects an `id:` that it knows from a different request.
+    """
+    match node:
+        case tree.Interpolation() if sum(not isinstance(part, str) for part in node.parts) > 1:
+            return node.parts
+        case tree.Binary(op="<>"):
+            return node.left, node.right
+        case tree.Call() | tree.Pipe():
+            return [keyword.value for keyword in node.keywords if keyword.name == "id"]
+    return ()
 
 
 def _derives_keys(reached: Iterable[Use]) -> bool:
