@@ -68,6 +68,9 @@ from meshrt.workflows.rules.slots import Slot, lane_of
 from meshrt.workflows.step_context import StepContext
 from meshrt.workflows.steps import run_attempt
 
+# The lazy imports of this module, for `meshrt.node.preload`.
+__mesh_preload__ = ("meshrt.workflows.upgrade",)
+
 # The backoff before the first retry and its limit, in milliseconds. It doubles each time.
 _FIRST_BACKOFF: Final = 1000
 _MAX_BACKOFF: Final = 600_000
@@ -338,10 +341,18 @@ class Attempt:
             yield from self._retry(me, error)
         return self._conclude(operation, journal.CANCELLED)
 
-    def _context_of(self, step: Step, number: int) -> StepContext:
+    def _key_of(self, me: Process, step: Step) -> Generator[Any, Any, StepKey]:
+        text = f"{self.record.uid}-{self._position}"
+        if not self._has_old_keys:
+            return StepKey(text)
+        from meshrt.workflows.upgrade import may_have_changed_keys
+
+        check = partial(may_have_changed_keys, step=step.name)
+        has_changed = yield from client.query(me, self._driver, check)
+        return StepKey(text, CHANGED_KEYS if has_changed else "", name_refusal=CHANGED_KEYS)
+
+    def _context_of(self, step: Step, key: StepKey, number: int) -> StepContext:
         record = self.record
-        name_refusal = CHANGED_KEYS if self._has_old_keys else ""
-        key = StepKey(f"{record.uid}-{self._position}", name_refusal=name_refusal)
         context = StepContext(self._address, key, number)
         context.has_old_keys = self._has_old_keys
         # Clustered work may never return, so its ids and runs would never expire.
@@ -356,7 +367,7 @@ class Attempt:
         """Return `Ok(result)` or `Err(reason)` of one attempt, or None if it was interrupted."""
         record = self.record
         number = self._earlier_attempts + 1
-        context = self._context_of(step, number)
+        context = self._context_of(step, (yield from self._key_of(me, step)), number)
         context.workers.is_alone = record.isolated_position == self._position
         title = logs.title(self._address, step.name)
         call = Suspending(run_attempt), step, context, arguments

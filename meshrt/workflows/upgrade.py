@@ -10,6 +10,8 @@ from contextlib import suppress
 from typing import Final
 
 from meshrt import log
+from meshrt.entities.interface.schemas import History, complete
+from meshrt.schema.registry import current_schema
 from meshrt.store.interface import StateRow, decode_key
 from meshrt.store.queries import row_pages, run_lists
 from meshrt.store.tables import SqlStore
@@ -52,3 +54,14 @@ async def log_nested_keys(store: SqlStore, steps: set[str]) -> None:
     if lines := await calls_with_nested_keys(store, steps):
         for line in *lines[:_MAX_LOGGED], f"{ADVICE}. `meshc compat` lists all {len(lines)}":
             log.write("warning", line, logger="mesh.workflows")
+
+
+async def may_have_changed_keys(store: SqlStore, step: str) -> bool:
+    """Return whether an earlier build had `step`, and another step that this build lacks.
+
+    The former may have called the latter, and may now build its own keys. Raises `StoreError`.
+    """
+    history = History(store)
+    await complete(history.read())
+    own = current_schema().steps.keys()
+    return any(step in old.steps and old.steps.keys() - own for old in history.schemas.values())

@@ -67,3 +67,13 @@ def test_compat_lists_the_calls_with_nested_keys(tmp_path: Path, call: str, stat
     done = meshc(old.setting, "compat", str(tmp_path), status=status)
     assert listed(done.stdout) == ["nested"] and done.stdout.count("warning") == 1
     assert ("E0088" in done.stderr) == bool(status)
+
+
+def test_call_is_blocked_if_its_nested_step_has_become_a_function(tmp_path: Path) -> None:
+    store = OldStore(f"sqlite:{tmp_path}/store.db", 4).setting
+    source = (FOLDER / "main.mpl").read_text().replace("@step fn inner", "fn inner")
+    (tmp_path / "main.mpl").write_text(source.replace("ids.split(\" \")", '["nested"]'))
+    first = meshc(store, "run", str(tmp_path)).stdout
+    assert "may have called was removed" in first and "effect nested" not in first
+    meshc(store, "workflows", "resume", "flow", "nested")
+    assert "result Ok(Ok(0))" in meshc(store, "run", str(tmp_path)).stdout

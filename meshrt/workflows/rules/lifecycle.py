@@ -65,9 +65,9 @@ NOT_FOUND: Final = "the run does not exist"
 """The reason why a request to an unknown run is refused."""
 
 CHANGED_KEYS: Final = (
-    "its step began under Mesh 0.3.0 and now uses `Workflow.idempotency_key(name)`, so it could "
-    "repeat an effect under another key. Check the effects of the earlier attempts. A resumption "
-    "continues with the new keys"
+    "its step began under Mesh 0.3.0. It now uses `Workflow.idempotency_key(name)`, or a step that "
+    "it may have called was removed, so it could repeat an effect under another key. Check the "
+    "effects of the earlier attempts. A resumption continues with the new keys"
 )
 """The error of a run whose step has been rewritten since an attempt with `Record.has_old_keys`."""
 
