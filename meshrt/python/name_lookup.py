@@ -22,6 +22,7 @@ from meshrt.loading.loader import (
     program_finder,
     python_setup,
 )
+from meshrt.python.decimal_context import SharedDecimalChanges
 from meshrt.python.exception_mapping import text_with_advice
 from meshrt.python.module_path import add_project
 from meshrt.system.ownership import is_trusted_owner
@@ -118,23 +119,21 @@ def run_setup() -> None:
     with _setting_up:
         if setup_name() in _finished_setups or (function := find_setup()) is None:
             return
-        from decimal import DefaultContext, getcontext, setcontext
+        from meshrt.python.awaitables import awaited, is_awaitable
 
-        from meshrt.python.awaitables import awaited
-
-        before = getcontext().copy()
         try:
-            awaited(function())
+            with SharedDecimalChanges():
+                result = function()
+            if is_awaitable(result):
+                awaited(_finish_setup(result))
         except (Exception, SystemExit) as failure:
             raise _setup_failure(text_with_advice(failure)) from failure
-        after, *harmless = [(c.prec, c.rounding) for c in (getcontext(), before, DefaultContext)]
-        if after not in harmless:
-            setcontext(before)
-            raise _setup_failure(
-                "it changes `decimal.getcontext()`, which steps do not inherit. Change "
-                "`decimal.DefaultContext` instead"
-            )
         _finished_setups.add(setup_name())
+
+
+async def _finish_setup(awaitable: Any) -> Any:
+    with SharedDecimalChanges():
+        return await awaitable
 
 
 def _setup_failure(text: str) -> Panic:
@@ -149,7 +148,7 @@ def declared_class(dotted: str, module: str) -> Any:
         dotted = f"builtins.{dotted}"
     elif first not in sys.modules:
         _find_project(importer, first)
-    return _resolve(importer, dotted)
+    return _import(importer, dotted)
 
 
 def lazy_classes(module: str, classes: dict[str, str]) -> Callable[[str], Any]:
@@ -165,6 +164,11 @@ def lazy_classes(module: str, classes: dict[str, str]) -> Callable[[str], Any]:
 
 
 def _resolve(importer: dict[str, Any], dotted: str) -> Any:
+    with SharedDecimalChanges():
+        return _import(importer, dotted)
+
+
+def _import(importer: dict[str, Any], dotted: str) -> Any:
     first, *rest = dotted.split(".")
     target: Any = _module(importer, first)
     path = first

@@ -39,6 +39,10 @@ class _Exact:
             Emax=decimal.MAX_EMAX,
             Emin=decimal.MIN_EMIN,
             rounding=decimal.ROUND_HALF_UP,
+            # Python code may have changed the defaults of these.
+            capitals=1,
+            clamp=0,
+            traps=[decimal.DivisionByZero, decimal.InvalidOperation, decimal.Overflow],
         )
 
 

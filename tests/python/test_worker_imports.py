@@ -188,16 +188,37 @@ def test_invalid_setup_prevents_main(tmp_path: Path, setup: str, message: str) -
     assert f"`[python] setup` of mesh.toml, failed: {message}" in done.stderr
 
 
-@pytest.mark.parametrize("context", ["getcontext()", "DefaultContext"])
-def test_rounding_of_the_setup_is_not_ignored(tmp_path: Path, context: str) -> None:
-    settings = f"import decimal\ndef configure(): decimal.{context}.rounding = 'ROUND_HALF_UP'"
+ROUND_UP = "decimal.getcontext().rounding = 'ROUND_HALF_UP'"
+
+
+@pytest.mark.parametrize("workers", ["auto", pytest.param("never", marks=pytest.mark.slow)])
+@pytest.mark.parametrize(
+    "settings",
+    [
+        f"{ROUND_UP}\nconfigure = int",
+        f"async def configure(): {ROUND_UP}",
+        pytest.param(f"def configure(): {ROUND_UP}", marks=pytest.mark.slow),
+        pytest.param(
+            "def configure(): decimal.DefaultContext.rounding = 'ROUND_HALF_UP'",
+            marks=pytest.mark.slow,
+        ),
+    ],
+)
+def test_steps_round_as_configured(tmp_path: Path, settings: str, workers: str) -> None:
     mailer = "import decimal\ndef send(): return int(decimal.Decimal('2.5').quantize(1))"
+    settings = f"import decimal\n{settings}"
     create(tmp_path, SEND + MAIN, "settings.configure", settings=settings, mailer=mailer)
-    done = python(tmp_path)
-    if context == "DefaultContext":
-        assert done.stdout == "3 3\n"
-    else:
-        assert not done.stdout and "Change `decimal.DefaultContext`" in done.stderr
+    assert python(tmp_path, MESH_WORKERS=workers).stdout == "3 3\n"
+
+
+def test_decimal_operators_ignore_the_traps_of_python_code(tmp_path: Path) -> None:
+    settings = "from decimal import *\ngetcontext().traps[Inexact] = True\nHALF = Decimal('0.5')"
+    main = """
+@python("settings.HALF + 0") fn half() -> Decimal
+fn main() = println("${Decimal.round(half() + Decimal.from(2), 0)}")
+"""
+    create(tmp_path, main, settings=settings)
+    assert python(tmp_path).stdout == "3\n"
 
 
 def test_failed_import_in_a_submodule_is_named(tmp_path: Path) -> None:
