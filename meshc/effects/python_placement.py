@@ -89,7 +89,7 @@ def place_python(program: ProgramFacts, modules: Sequence[TypedModule]) -> Place
         "in_node": _imports(call for call in calls if call in in_node),
         "movable": _imports(movable),
         "elsewhere": _imports(call for call in calls if call not in in_node),
-        "needs_setup": any(_packages(c) for c in in_steps if c.key not in placement.worker_calls),
+        "needs_setup": any(map(_packages, in_node)),
     }
     return placement
 

@@ -99,7 +99,7 @@ def setup_name() -> str:
     return "" if setup is None else setup[3]
 
 
-def find_setup() -> Callable[[], object] | None:
+def _find_setup() -> Callable[[], object] | None:
     """Import the function that `[python] setup` names, if there is one. Panics if that fails."""
     if not (dotted := setup_name()):
         return None
@@ -117,7 +117,7 @@ def find_setup() -> Callable[[], object] | None:
 def run_setup() -> None:
     """Call the function of `[python] setup`, unless a call has succeeded. Panics if it fails."""
     with _setting_up:
-        if setup_name() in _finished_setups or (function := find_setup()) is None:
+        if setup_name() in _finished_setups or (function := _find_setup()) is None:
             return
         from meshrt.python.awaitables import awaited, is_awaitable
 

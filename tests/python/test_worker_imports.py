@@ -176,10 +176,23 @@ def test_setup_runs_in_builds_tests_and_hosts(tmp_path: Path) -> None:
     assert done.stdout == "1\n", done.stderr
 
 
-@pytest.mark.slow
+def test_setup_precedes_the_calls_of_main(tmp_path: Path) -> None:
+    main = """
+@step @python("other.zero") fn zero() -> Int
+@python("mailer.send") fn mail() -> Int
+fn main() = println("${mail()} ${zero()}")
+"""
+    create(tmp_path, main, "settings.configure", other="zero = int")
+    assert python(tmp_path).stdout == "1 0\n"
+
+
 @pytest.mark.parametrize(
     ("setup", "message"),
-    [("settings.typo", "`settings` has no `typo`"), ("settings.count", "it is not a function")],
+    [
+        pytest.param("settings.typo", "`settings` has no `typo`", marks=pytest.mark.slow),
+        pytest.param("settings.count", "it is not a function", marks=pytest.mark.slow),
+        ("math.sqrt", "TypeError"),
+    ],
 )
 def test_invalid_setup_prevents_main(tmp_path: Path, setup: str, message: str) -> None:
     create(tmp_path, SEND + 'fn main() = println("started")', setup)

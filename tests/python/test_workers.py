@@ -276,10 +276,12 @@ def test_fork_server_is_replaced(project: Project) -> None:
 
 @pytest.mark.slow
 def test_failed_setup_blocks_the_run_with_its_error(project: Project) -> None:
-    manifest = '[package]\nname = "app"\nversion = "1.0.0"\n[python]\nsetup = "tasks.fail"\n'
+    manifest = '[package]\nname = "app"\nversion = "1.0.0"\n[python]\nsetup = "boot.start"\n'
     (project.root / "mesh.toml").write_text(manifest)
+    # Only its first call succeeds, which is that of the check at the start.
+    (project.root / "boot.py").write_text("def start():\n    open('started', 'x').close()")
     [line] = project.run('show(start("plain", "pid"))')
-    assert line.startswith("Blocked") and "tasks.fail" in line and "ValueError: no" in line
+    assert line.startswith("Blocked") and "boot.start" in line and "FileExistsError" in line
 
 
 @pytest.mark.slow

@@ -1,7 +1,7 @@
 """The Python imports of a program with workers, before its `main` starts.
 
-The node imports the packages that it calls. A short-lived child imports the others, so that a
-faulty deployment fails at its start and not in a step.
+The node imports the packages that it calls. A short-lived child runs the set-up and imports the
+others, so that a faulty deployment fails at its start and not in a step.
 """
 
 from __future__ import annotations
@@ -20,13 +20,7 @@ from typing import Any, Final, NoReturn
 from meshrt.multicore.protocol import WorkerExited, frame, read_message
 from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.exception_mapping import export_failure, import_failure, text_of
-from meshrt.python.name_lookup import (
-    CALLED_NAMES,
-    find_setup,
-    import_packages,
-    run_setup,
-    setup_name,
-)
+from meshrt.python.name_lookup import CALLED_NAMES, import_packages, run_setup, setup_name
 from meshrt.python.workers.calls import uses_workers
 from meshrt.python.workers.shared_state import stays_in_node
 from meshrt.values.panic import Panic
@@ -47,7 +41,7 @@ def prepare(*, in_node: Imports, movable: Imports, elsewhere: Imports, needs_set
         in_node: The declarations that the node calls.
         movable: Those that steps call in a worker, unless they share state with the node.
         elsewhere: All declarations that are not in `in_node`.
-        needs_setup: Whether steps call a package in the node.
+        needs_setup: Whether the node calls a package outside the standard library.
     """
     local = _flatten(in_node)
     remote = _flatten(elsewhere)
@@ -133,17 +127,10 @@ def _run_child(connection: socket.socket, imports: list[_Import]) -> NoReturn:
         for descriptor in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
         connection.sendall(frame(name))
-        find_setup()
+        run_setup()
         for importer, name in imports:
             connection.sendall(frame(name))
-            try:
-                import_packages(importer, [name])
-            except Panic:
-                # The set-up may be slow or have effects, so it runs only if an import needs it.
-                if not setup_name():
-                    raise
-                run_setup()
-                import_packages(importer, [name])
+            import_packages(importer, [name])
         connection.sendall(frame(None))
     except Panic as failure:
         connection.sendall(frame(export_failure(failure)))
