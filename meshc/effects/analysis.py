@@ -25,7 +25,7 @@ from dataclasses import dataclass, field
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.effects.facts import ProgramFacts, Unit, facts_of
-from meshc.effects.python_placement import Imports, place_python
+from meshc.effects.python_placement import place_python
 from meshc.syntax import tree
 from meshc.types.constraints.traits import BUILT_IN
 from meshc.types.environment.refs import (
@@ -99,7 +99,7 @@ class Effects:
     defers_imports: bool = False
     bound: set[Unit] = field(default_factory=set)
     worker_calls: set[tuple[str, int]] = field(default_factory=set)
-    python_startup: dict[str, Imports | bool] = field(default_factory=dict)
+    python_startup: dict[str, object] = field(default_factory=dict)
     warnings: list[Diagnostic] = field(default_factory=list)
 
     def trait_suspends(self, ref: TraitRef) -> bool:

@@ -34,7 +34,7 @@ class Placement:
     """
 
     worker_calls: set[tuple[str, int]] = field(default_factory=set)
-    startup: dict[str, Imports | bool] = field(default_factory=dict)
+    startup: dict[str, object] = field(default_factory=dict)
     warnings: list[Diagnostic] = field(default_factory=list)
 
 
@@ -54,8 +54,8 @@ def place_python(program: ProgramFacts, modules: Sequence[TypedModule]) -> Place
     if not any(has_steps or call.demand == "process" for call in calls):
         return Placement()
     graph = _CallGraph(program, modules)
-    in_steps = graph.search(graph.steps)
-    outside = graph.search(program.node_roots)
+    in_steps = graph.search(graph.steps, enters_steps=True)
+    outside = graph.search(program.node_roots, enters_steps=False)
     # Each function that runs in the node, with the reason.
     in_node: dict[PythonCall, str] = {}
     for call in calls:
@@ -89,6 +89,7 @@ def place_python(program: ProgramFacts, modules: Sequence[TypedModule]) -> Place
         "in_node": _imports(call for call in calls if call in in_node),
         "movable": _imports(movable),
         "elsewhere": _imports(call for call in calls if call not in in_node),
+        "steps": _names_by_step(graph, set(movable)),
         "needs_setup": any(map(_packages, in_node)),
     }
     return placement
@@ -110,14 +111,14 @@ class _CallGraph:
                     targets.append((ref.module, ref.name, ref.arity))
         self._lets = program.lets
 
-    def search(self, roots: Mapping[Unit, str]) -> dict[PythonCall, str]:
+    def search(self, roots: Mapping[Unit, str], *, enters_steps: bool) -> dict[PythonCall, str]:
         """Return the Python calls that `roots` reach, each with the description of a root."""
         found: dict[PythonCall, str] = {}
         seen: set[Unit] = set()
         queue = deque(roots.items())
         while queue:
             unit, root = queue.popleft()
-            if unit in seen or (unit in self.steps and roots is not self.steps):
+            if unit in seen or (unit in self.steps and not enters_steps):
                 continue
             seen.add(unit)
             targets = [*self._impls.get(unit, ())]
@@ -131,6 +132,13 @@ class _CallGraph:
                         targets += self._facts[let].values
             queue += ((target, root) for target in targets)
         return found
+
+
+def _names_by_step(graph: _CallGraph, calls: set[PythonCall]) -> tuple[tuple[str, ...], ...]:
+    """Return the distinct sets of dotted names that a step uses through `calls`."""
+    reached = (graph.search({step: ""}, enters_steps=True).keys() & calls for step in graph.steps)
+    names = ({name for call in step if _packages(call) for name in call.names} for step in reached)
+    return tuple(sorted({tuple(sorted(step)) for step in names if step}))
 
 
 def _packages(call: PythonCall) -> list[str]:

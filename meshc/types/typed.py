@@ -313,6 +313,7 @@ class PythonCall:
     Attributes:
         module: The module that declares it.
         span: The position of its Python expression.
+        names: The dotted names in its expression.
         imports: The dotted names that it resolves for its expression and for its types.
         obstacle: The reason why it cannot run in a worker, or "".
         demand: Its option "worker" or "process", or "".
@@ -320,6 +321,7 @@ class PythonCall:
 
     module: str
     span: syntax.Span
+    names: tuple[str, ...]
     imports: tuple[str, ...]
     obstacle: str
     demand: str

@@ -126,6 +126,22 @@ def test_step_sees_the_state_of_a_library_that_the_node_changes(
     assert python(tmp_path).stdout == "7 7\n"
 
 
+def test_step_sees_the_variable_that_another_step_has_set(tmp_path: Path) -> None:
+    main = """
+@step @python("settings.configure") fn configure()
+@step @python("mailer.send(), os.getpid()") fn mail() -> (Int, Int)
+@python("os.getpid") fn pid() -> Int
+fn main() do
+  configure()
+  println("${mail() == (1, pid())}")
+end
+"""
+    create(tmp_path, main)
+    done = python(tmp_path)
+    assert done.stdout == "true\n"
+    assert "one step sets `settings.count` and another reads it" in done.stderr
+
+
 def test_call_that_the_compiler_cannot_see_keeps_a_package_in_the_node(tmp_path: Path) -> None:
     main = """
 @python("settings.configure") fn configure()

@@ -26,9 +26,11 @@ def record_call(cx: Context, node: tree.PythonCode) -> None:
             label=obstacle,
             helps=[f"declare a Python function that takes and returns data, or remove `:{demand}`"],
         )
-    names = (*free_names(node), *declared_classes(cx.world, signature))
-    imports = tuple(dict.fromkeys(filter(None, map(imported_part, names))))
-    cx.typed.python_calls[node] = PythonCall(cx.typed.name, node.span, imports, obstacle, demand)
+    names = free_names(node)
+    resolved = (*names, *declared_classes(cx.world, signature))
+    imports = tuple(dict.fromkeys(filter(None, map(imported_part, resolved))))
+    call = PythonCall(cx.typed.name, node.span, names, imports, obstacle, demand)
+    cx.typed.python_calls[node] = call
 
 
 def _find_object(cx: Context, node: tree.PythonCode, signature: TFun) -> str:

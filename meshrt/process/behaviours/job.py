@@ -36,7 +36,7 @@ STEPS: Final[dict[Process, Any]] = per_run({})
 """The `running_step.RUNNING_STEPS`. A job keeps the entry that its owner had at its start."""
 
 NEEDS_IDS: Final[set[Process]] = per_run(set())
-"""The processes that may change an entity only with an `id:`, because their work can be repeated."""
+"""The processes that need an `id:` to change an entity, because their work can be repeated."""
 
 
 def require_ids(process: Process) -> None:

@@ -1,15 +1,16 @@
 """Python calls in worker OS processes (see docs/internals/python-workers.md).
 
-environment  the current directory and the variables that workers follow
-protocol     the messages between a node and a worker
-policy       the placement of calls and the life cycle of workers, without I/O or a clock
-output       the output and the log of a worker
+environment       the current directory and the variables that workers follow
+protocol          the messages between a node and a worker
+policy            the placement of calls and the life cycle of workers, without I/O or a clock
+output            the output and the log of a worker
 node_calls   calls from a worker to entities, workflows and other Mesh code
-serving      the code that runs in a worker
-link         the node's sockets to one worker
-driver       the execution of the policy's decisions
-import_graph the imports of a project's Python files
-shared_state the rule that keeps a package in the node
-calls        the entry point for emitted code, which chooses between a worker and a thread
-imports      the imports and their check at the start of a program
+serving           the code that runs in a worker
+link              the node's sockets to one worker
+driver            the execution of the policy's decisions
+import_graph      the imports of a project's Python files
+module_variables  the variables that one step sets and another reads
+shared_state      the rule that keeps a package in the node
+calls             the entry point for emitted code, which chooses between a worker and a thread
+imports           the imports and their check at the start of a program
 """

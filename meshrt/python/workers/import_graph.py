@@ -21,6 +21,21 @@ class Uses(NamedTuple):
     changed: set[str]
 
 
+class ParsedModule(NamedTuple):
+    """The syntax tree of a file, and the package of its relative imports."""
+
+    tree: ast.Module
+    package: str
+
+
+class Binding(NamedTuple):
+    """An imported name. `import a.b` binds the `variable` `a` to the `value` `a`."""
+
+    variable: str
+    value: str
+    imported: str
+
+
 @cache
 def own_locations(package: str) -> list[Path]:
     """Return the paths of a top-level package without suffixes, or none if it is a library."""
@@ -52,7 +67,8 @@ def packages_of(dotted: str) -> Uses:
 
 
 @cache
-def _read_module(module: str) -> Uses:
+def parse_module(module: str) -> ParsedModule | None:
+    """Parse an own module. Return None for any other name, or if the file is invalid."""
     package, *parts = module.split(".")
     for location in own_locations(package):
         path = location.joinpath(*parts)
@@ -63,23 +79,37 @@ def _read_module(module: str) -> Uses:
                 suppress(OSError, SyntaxError, ValueError, RecursionError),
                 warnings.catch_warnings(action="ignore"),
             ):
-                return _uses_in(ast.parse(file.read_bytes()), parent)
-    return Uses(set(), set())
+                return ParsedModule(ast.parse(file.read_bytes()), parent)
+    return None
 
 
-def _uses_in(module: ast.Module, package: str) -> Uses:
+def bindings_in(node: ast.AST, package: str) -> list[Binding]:
+    """Return the bindings of an import statement in `package`, or none for any other node."""
+    match node:
+        case ast.Import(names):
+            tops = [(n, n.name.partition(".")[0]) for n in names]
+            return [
+                Binding(n.asname or top, n.name if n.asname else top, n.name) for n, top in tops
+            ]
+        case ast.ImportFrom(source, names, level):
+            with suppress(ImportError):
+                base = resolve_name("." * level + (source or ""), package)
+                return [Binding(n.asname or n.name, *[f"{base}.{n.name}"] * 2) for n in names]
+    return []
+
+
+@cache
+def _read_module(module: str) -> Uses:
     """Find all imports, and changes such as `stripe.api_key = key` and `cloudinary.config(…)`."""
-    bindings: list[tuple[str, str]] = []
+    if (parsed := parse_module(module)) is None:
+        return Uses(set(), set())
+    bindings: list[Binding] = []
     targets: set[str] = set()
-    stack: list[ast.AST] = [module]
+    stack: list[ast.AST] = [parsed.tree]
     while stack:
         match node := stack.pop():
-            case ast.Import(names):
-                bindings += ((n.asname or n.name.partition(".")[0], n.name) for n in names)
-            case ast.ImportFrom(source, names, level):
-                with suppress(ImportError):
-                    base = resolve_name("." * level + (source or ""), package)
-                    bindings += ((n.asname or n.name, f"{base}.{n.name}") for n in names)
+            case ast.Import() | ast.ImportFrom():
+                bindings += bindings_in(node, parsed.package)
             case ast.Assign([ast.Attribute(target) | ast.Subscript(target), *_]) | ast.Expr(
                 ast.Call(target)
             ):
@@ -88,5 +118,5 @@ def _uses_in(module: ast.Module, package: str) -> Uses:
                 stack += other
             case _ if not isinstance(node, ast.expr):
                 stack += ast.iter_child_nodes(node)
-    changed = {name for variable, name in bindings if variable in targets}
-    return Uses({name for _, name in bindings}, changed)
+    changed = {binding.imported for binding in bindings if binding.variable in targets}
+    return Uses({binding.imported for binding in bindings}, changed)

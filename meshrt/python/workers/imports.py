@@ -22,7 +22,7 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.exception_mapping import export_failure, import_failure, text_of
 from meshrt.python.name_lookup import CALLED_NAMES, import_packages, run_setup, setup_name
 from meshrt.python.workers.calls import uses_workers
-from meshrt.python.workers.shared_state import stays_in_node
+from meshrt.python.workers.shared_state import keep_passed_variables, stays_in_node
 from meshrt.values.panic import Panic
 
 # The time for the import of one package, in seconds.
@@ -34,13 +34,21 @@ Imports = tuple[tuple[str, tuple[str, ...]], ...]
 _Import = tuple[dict[str, Any], str]
 
 
-def prepare(*, in_node: Imports, movable: Imports, elsewhere: Imports, needs_setup: bool) -> None:
+def prepare(
+    *,
+    in_node: Imports,
+    movable: Imports,
+    elsewhere: Imports,
+    steps: tuple[tuple[str, ...], ...],
+    needs_setup: bool,
+) -> None:
     """Import or check the packages of a program. Panics if an import or the set-up fails.
 
     Args:
         in_node: The declarations that the node calls.
         movable: Those that steps call in a worker, unless they share state with the node.
         elsewhere: All declarations that are not in `in_node`.
+        steps: For each step, the dotted names in the expressions of its `movable` declarations.
         needs_setup: Whether the node calls a package outside the standard library.
     """
     local = _flatten(in_node)
@@ -55,6 +63,7 @@ def prepare(*, in_node: Imports, movable: Imports, elsewhere: Imports, needs_set
                 _import_here(remote, needs_setup=False)
         return
     CALLED_NAMES.update(name for _, name in local)
+    keep_passed_variables(steps)
     while kept := tuple(entry for entry in movable if stays_in_node(entry[1])):
         movable = tuple(entry for entry in movable if entry not in kept)
         local += _flatten(kept)

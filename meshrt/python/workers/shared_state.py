@@ -14,11 +14,26 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.name_lookup import CALLED_NAMES
 
 # The lazy imports of this module, for `meshrt.node.preload`.
-__mesh_preload__ = ("meshrt.python.workers.import_graph",)
+__mesh_preload__ = ("meshrt.python.workers.import_graph", "meshrt.python.workers.module_variables")
 
 # For the dotted names of a declaration: the size of `CALLED_NAMES` at their last check, or None if
 # they stay in the node.
 _checked: Final[dict[tuple[str, ...], int | None]] = {}
+
+# The entries of `CALLED_NAMES` that are variables of `keep_passed_variables`.
+_variables: Final[set[str]] = set()
+
+
+def keep_passed_variables(steps: tuple[tuple[str, ...], ...]) -> None:
+    """Keep the module variables in the node that pass values from one step to another.
+
+    `steps` has the dotted names that each step may call in a worker.
+    """
+    if len(steps) > 1:
+        from meshrt.python.workers.module_variables import passed_between
+
+        _variables.update(passed_between(steps))
+        CALLED_NAMES.update(_variables)
 
 
 def stays_in_node(names: tuple[str, ...]) -> bool:
@@ -54,9 +69,15 @@ def _shared_package(of_step: str, of_node: str) -> str:
 
 def _warn(name: str, other: str, shared: str) -> None:
     link = "" if name == other else f", and both use `{shared}`"
+    cause = (
+        f"one step sets `{other}` and another reads it. Pass the value as an argument, or set it "
+        "in `[python] setup`. If they share no value, add `:worker` to their declarations"
+        if other in _variables
+        else f"the node calls `{other}`{link}. Add `:worker` to their declarations if they need no "
+        "state from the node, or else `:thread`"
+    )
     text = (
-        f"steps run `{name}` in the node instead of a worker process, because the node calls "
-        f"`{other}`{link}. Add `:worker` to their declarations if they need no state from the "
-        "node, or else `:thread` (see `meshc explain W0012`)"
+        f"steps run `{name}` in the node instead of a worker process, because {cause} (see "
+        "`meshc explain W0012`)"
     )
     log.report("warning", "mesh.python", text, prefix="Mesh warning: ")
