@@ -28,12 +28,14 @@ _tasks: Final[set[asyncio.Task[None]]] = set()
 _Request = tuple[Callable[[], Awaitable[Any]], Future[Any]]
 
 
-def loop() -> asyncio.AbstractEventLoop:
-    """Return the loop, starting it on first use. Any thread may call this."""
+def loop(
+    create: Callable[[], asyncio.AbstractEventLoop] = asyncio.new_event_loop,
+) -> asyncio.AbstractEventLoop:
+    """Return the loop, which `create` makes on first use. Any thread may call this."""
     global _loop
     with _starting:
         if _loop is None:
-            new = asyncio.new_event_loop()
+            new = create()
             threading.Thread(
                 target=_run, args=(new, _tasks), name=_THREAD_NAME, daemon=True
             ).start()

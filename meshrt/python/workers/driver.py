@@ -180,6 +180,8 @@ class Driver:
                 call = self._requests[number].call
                 self.pool.finished(worker, call, now)
                 self._conclude(call, (tag, payload))
+            case protocol.CLEANING_UP:
+                self._requests[fields[0]].call.is_cleaning_up = True
             case protocol.OUTPUT:
                 write_in_node(*fields)
             case protocol.REQUEST:

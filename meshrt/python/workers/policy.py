@@ -34,6 +34,8 @@ _TURN: Final = 0.1
 # The time that an abandoned call has to finish, and that an attempt has to make its next call.
 _GRACE: Final = 0.25
 _BETWEEN_CALLS: Final = 5.0
+# The time that a cancelled task has for its `finally` blocks, which may release remote resources.
+_CLEANUP: Final = 5.0
 
 # The limit for the set-up of a worker, and for the imports of a declaration.
 _START_TIMEOUT: Final = 600.0
@@ -85,13 +87,17 @@ class Claim:
 
 @dataclass(eq=False, slots=True)
 class Call:
-    """A call of the declaration `target`. It is abandoned when its process exits."""
+    """A call of the declaration `target`. It is abandoned when its process exits.
+
+    `is_cleaning_up` is true if the worker has then cancelled its asyncio task.
+    """
 
     number: int
     claim: Claim
     target: Hashable
     sent_at: float = inf
     abandoned_at: float = inf
+    is_cleaning_up: bool = False
 
 
 @dataclass(eq=False, slots=True)
@@ -388,6 +394,8 @@ class Pool:
 
     def _reason_to_stop(self, worker: Worker, now: float) -> str:
         if len(worker.calls) > len(worker.abandoned) or not worker.is_ready:
+            return ""
+        if any(c.is_cleaning_up and now - c.abandoned_at < _CLEANUP for c in worker.abandoned):
             return ""
         if any(call.claim.is_released for call in _overdue(worker, now)):
             return "" if worker.claims and now - worker.used_at < _BETWEEN_CALLS else "overdue"

@@ -48,6 +48,9 @@ RETURNED: Final = "returned"
 RAISED: Final = "raised"
 """`(number, failure)`. `failure` is the result of `exception_mapping.export_failure`."""
 
+CLEANING_UP: Final = "cleaning up"
+"""`(number)`. The worker has cancelled the task of an async call."""
+
 OUTPUT: Final = "output"
 """`(descriptor, text)`"""
 

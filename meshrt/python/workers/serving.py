@@ -15,9 +15,8 @@ import socket
 import sys
 import threading
 from collections.abc import Awaitable, Callable
-from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
-from contextvars import Context, ContextVar
+from contextvars import Context
 from dataclasses import dataclass, field
 from functools import partial
 from math import inf
@@ -41,6 +40,7 @@ from meshrt.python.workers.environment import HomeDirectory, apply_changes
 from meshrt.python.workers.node_calls import Requests
 from meshrt.python.workers.output import configure_logging, redirect_output
 from meshrt.python.workers.protocol import Origin, Target
+from meshrt.python.workers.tracking_loop import CallWork, TrackingLoop
 from meshrt.system.forking import close_on_fork
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.run_mode import RUN_MODE
@@ -56,9 +56,6 @@ if _IS_TRACING:
 # The recursion limit, and a stack on which a thread reaches it without a segmentation fault.
 _DEPTH: Final = 10_000
 _STACK_BYTES: Final = 32 << 20
-
-# All async calls share these threads, also for DNS. asyncio's default is 4 more than the cores.
-_EXECUTOR_THREADS: Final = 256
 
 # The node gets a core before its workers, and the out-of-memory killer prefers them.
 _NICENESS: Final = 5
@@ -145,20 +142,6 @@ class _Call:
         return vars(sys.modules[self.target.module])
 
 
-_OFFLOADED: Final[ContextVar[set[Future[Any]]]] = ContextVar("mesh offloaded work")
-
-
-class _Executor(ThreadPoolExecutor):
-    """The executor of `asyncio.to_thread`, which records the unfinished work of each call."""
-
-    def submit(self, /, *arguments: Any, **options: Any) -> Future[Any]:
-        future = super().submit(*arguments, **options)
-        offloaded = _OFFLOADED.get(set())
-        offloaded.add(future)
-        future.add_done_callback(offloaded.discard)
-        return future
-
-
 class Server:
     """The threads of a worker."""
 
@@ -173,9 +156,8 @@ class Server:
         self._imported: set[Target] = set()
         self._main: SimpleQueue[_Work | None] = SimpleQueue()
         self._idle: list[SimpleQueue[_Call]] = []
-        self._loop = loop()
+        self._loop = loop(TrackingLoop)
         self._home = HomeDirectory()
-        self._loop.set_default_executor(_Executor(_EXECUTOR_THREADS, "asyncio"))
         self._flush_output = redirect_output(self.send)
         self._requests = Requests(self.send)
         SUBMIT_TO_NODE[:] = [self._requests.submit]
@@ -333,16 +315,12 @@ class Server:
             self._cancel(call)
 
     async def _await(self, call: _Call, value: Any) -> None:
-        offloaded: set[Future[Any]] = set()
-        _OFFLOADED.set(offloaded)
+        work = CallWork()
         try:
             reply = _returned(call, await resolve(value))
         except BaseException as failure:
             reply = _raised(failure)
-        # Cancellation does not stop a thread, and a retry must not run beside it.
-        while call.is_cancelled and offloaded:
-            with suppress(asyncio.CancelledError):
-                await asyncio.sleep(0.01)
+        await work.finish(lambda: call.is_cancelled, has_failed=reply[0] == protocol.RAISED)
         del self._tasks[call]
         self._reply(call, reply)
 
@@ -350,6 +328,7 @@ class Server:
         if call in self._tasks:
             # A task that is cancelled before its first step would never reply.
             self._loop.call_soon(self._tasks[call].cancel)
+            self.send(protocol.CLEANING_UP, call.number)
 
 
 def _exit_child(failure: BaseException) -> None:

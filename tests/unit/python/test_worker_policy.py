@@ -168,6 +168,18 @@ def test_cancelled_call_that_stops_costs_no_worker() -> None:
     assert world.run()[1] is worker
 
 
+def test_cancelled_task_has_time_to_clean_up_while_another_worker_serves() -> None:
+    world = World()
+    call, worker = world.run()
+    world.time_out(call)
+    call.is_cleaning_up = True
+    later = world.submit()
+    world.wait(4)
+    assert later.claim.worker is world.started[1] and not world.stopped
+    world.wait(2)
+    assert world.stopped == [(worker, "overdue", False)]
+
+
 def test_abandoned_process_call_is_killed_at_once() -> None:
     world = World()
     call, worker = world.run("process")
