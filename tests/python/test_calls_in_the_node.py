@@ -1,0 +1,55 @@
+"""Iterators and `sys.exit` in the Python calls that a step makes in its node."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from tests.support import forking
+from tests.support.project_files import write_files
+
+CODE = """
+import asyncio, sys
+from meshrt.python import current_step
+
+queue = list(range(1000))
+
+def claim():
+    while queue:
+        yield queue.pop()
+
+async def stream():
+    try:
+        yield 1
+        yield 2
+    finally:
+        await asyncio.sleep(0.05)
+        print("closed in attempt", current_step().attempt)
+
+async def leave():
+    sys.exit(0)
+"""
+
+
+def run_step(root: Path, declarations: str, body: str) -> str:
+    main = f"""
+{declarations}
+@step(retries: 0) fn work() -> Int do
+{body}
+end
+@workflow fn flow() = work()
+fn main() = println("${{Workflow.await(Workflow.start("a", flow), 60000)}}")
+"""
+    write_files(root, {"main.mpl": main, "tasks.py": CODE})
+    return forking.meshc(["run", "main.mpl"], root, dict(os.environ)).stdout
+
+
+def test_iterator_is_not_read_ahead(tmp_path: Path) -> None:
+    declarations = """
+@python("tasks.claim") fn claim() -> Iter<Int>
+@python("len(tasks.queue)", :thread) fn left() -> Int
+"""
+    body = "let _ = claim() |> Iter.take(10) |> Iter.count()\nleft()"
+    assert run_step(tmp_path, declarations, body) == "Ok(990)\n"
