@@ -61,13 +61,21 @@ def _open_portal() -> Portal:
 
 def blocking_items(iterable: Any) -> Iterator[Any]:
     """Yield the items of an async iterable, blocking the thread for each."""
+    from meshrt.python.callers import CALLER
+
     iterator = aiter(iterable)
     portal = _open_portal()
+    caller = CALLER.get()
     try:
         while True:
             yield portal.call(iterator.__anext__)
     except StopAsyncIteration:
         return
+    except GeneratorExit:
+        # A finalizer must not block, so the step waits for the clean-up before it returns.
+        if caller is not None and hasattr(iterator, "aclose"):
+            caller.cleanups.append(portal.submit(iterator.aclose).result)
+        raise
     finally:
         portal.close()
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from threading import get_ident
 from typing import Any, Final
 
@@ -30,6 +30,7 @@ class Caller:
         process: In a node, the process of the step.
         call: In a worker, the number of the call.
         is_over: A function that returns whether the step or the worker's call is over.
+        cleanups: In a node, the `WorkerUse.cleanups` of the step.
     """
 
     key: StepKey | None
@@ -39,6 +40,7 @@ class Caller:
     process: Process | None = None
     call: int | None = None
     is_over: Callable[[], bool] = lambda: False
+    cleanups: list[Callable[[], object]] = field(default_factory=list)
 
 
 CALLER: Final[ContextVar[Caller | None]] = ContextVar("mesh caller", default=None)
@@ -56,6 +58,7 @@ def caller_of(process: Process) -> Caller | None:
         step.block,
         process,
         is_over=lambda: step.workers.is_over,
+        cleanups=step.workers.cleanups,
     )
 
 

@@ -82,13 +82,18 @@ class Portal:
         self._waiting: list[int] = []
         self._loop.call_soon_threadsafe(self._start)
 
+    def submit(self, function: Callable[[], Awaitable[Any]]) -> Future[Any]:
+        """Return the future result of `await function()`."""
+        result: Future[Any] = Future()
+        self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
+        return result
+
     def call(self, function: Callable[[], Awaitable[Any]]) -> Any:
         """Return `await function()`. The exit of the process that this thread serves cancels it."""
         if threading.current_thread().name == _THREAD_NAME:
             raise RuntimeError("async code cannot block on other async code; await it in Python")
-        result: Future[Any] = Future()
         self._waiting.append(threading.get_ident())
-        self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
+        result = self.submit(function)
         # The second hop lets the task take the request first.
         cancel = partial(
             self._loop.call_soon_threadsafe, self._loop.call_soon, self._cancel, result

@@ -88,7 +88,13 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         if fake is not None:
             return (yield from call(me, fake, *arguments))
         result = step.function(me, *arguments)
-        return (yield from result) if result.__class__ is GeneratorType else result
+        if result.__class__ is GeneratorType:
+            result = yield from result
+        while context.workers.cleanups:
+            from meshrt.python.thread import await_cleanup
+
+            yield from await_cleanup(me, context.workers.cleanups.pop())
+        return result
     finally:
         if enclosing is None:
             context.workers.finish()

@@ -53,3 +53,9 @@ def test_iterator_is_not_read_ahead(tmp_path: Path) -> None:
 """
     body = "let _ = claim() |> Iter.take(10) |> Iter.count()\nleft()"
     assert run_step(tmp_path, declarations, body) == "Ok(990)\n"
+
+
+def test_step_waits_for_the_cleanup_of_an_async_generator(tmp_path: Path) -> None:
+    declaration = '@python("tasks.stream") fn stream() -> Iter<Int>'
+    output = run_step(tmp_path, declaration, "stream() |> Iter.take(1) |> Iter.count()")
+    assert output == "closed in attempt 1\nOk(1)\n"

@@ -30,6 +30,7 @@ class WorkerUse:
         is_over: Whether the step has returned. Its jobs may still run.
         on_finish: A function to call when the attempt is over, or None.
         variables: The context variables of its last Python call in a thread of the node.
+        cleanups: Blocking functions that wait for its abandoned async generators to finish.
     """
 
     def __init__(self) -> None:
@@ -41,6 +42,7 @@ class WorkerUse:
         self.is_over = False
         self.on_finish: Callable[[WorkerUse], None] | None = None
         self.variables = Context()
+        self.cleanups: list[Callable[[], object]] = []
         self._rates: dict[object, float] = {}
         self._delay = 0.0
         self._charged_at = 0.0
