@@ -69,7 +69,7 @@ class _Call:
         except asyncio.CancelledError:
             raise
         except BaseException as failure:
-            return Error(exception_to_raise(failure))
+            return Error(exception_to_raise(failure, is_in_step=self.caller is not None))
 
     def cancel(self, end_work: Callable[[], None]) -> None:
         # The task may outlive its grace period, and so its process.

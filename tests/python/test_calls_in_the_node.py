@@ -59,3 +59,16 @@ def test_step_waits_for_the_cleanup_of_an_async_generator(tmp_path: Path) -> Non
     declaration = '@python("tasks.stream") fn stream() -> Iter<Int>'
     output = run_step(tmp_path, declaration, "stream() |> Iter.take(1) |> Iter.count()")
     assert output == "closed in attempt 1\nOk(1)\n"
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        '"sys.exit(0)", :thread',
+        pytest.param('"tasks.leave", :asyncio, :thread', marks=pytest.mark.slow),
+        pytest.param('"tasks.leave", :trio', marks=pytest.mark.slow),
+    ],
+)
+def test_exit_in_a_step_fails_only_its_call(tmp_path: Path, code: str) -> None:
+    output = run_step(tmp_path, f"@python({code}) fn leave() -> Int", "leave()")
+    assert output.startswith("Err(Blocked(") and "leave: SystemExit: 0" in output

@@ -63,7 +63,7 @@ def _call_python_in_place(module: Any) -> None:
         except ExitSignal:
             raise
         except BaseException as failure:
-            carried = module.exception_to_raise(failure)
+            carried = module.exception_to_raise(failure, is_in_step=module.step_of(me) is not None)
         raise carried
 
     def call_back(function: Callable[..., Any], *arguments: Any) -> Any:
