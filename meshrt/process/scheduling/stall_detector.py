@@ -22,6 +22,9 @@ _STALL_THRESHOLD = 0.1
 # The maximum number of frames to inspect.
 _DEPTH = 200
 
+# The flag of the same name in `inspect`, which is slow to import.
+_CO_GENERATOR = 0x20
+
 # The times of the last two signals.
 _before = _last = 0.0
 _held: tuple[FrameType, float] | None = None
@@ -48,7 +51,9 @@ def note_python_code(frame: FrameType | None, since: float) -> bool:
         return False
     if _held is None or _held[0] is not call:
         _held = (call, max(_before, since))
-    if _last - _held[1] > _STALL_THRESHOLD and call.f_code not in _reported:
+    # Any other declaration is a generator, in which only the runtime can stall.
+    is_here = not call.f_code.co_flags & _CO_GENERATOR
+    if is_here and _last - _held[1] > _STALL_THRESHOLD and call.f_code not in _reported:
         _reported.add(call.f_code)
         caller = call.f_back or call
         log.report(
