@@ -99,6 +99,7 @@ class _State:
         step: The code of the function that steps processes.
         available: Whether the signal handler is installed.
         armed: Whether the timer runs.
+        is_deciding: Whether the signal handler is inspecting a process.
         armed_at: The time at which the timer was last started.
         preempted_at: The CPU time at which a process was last preempted.
         seen: The process that the last signal found, in a program with sockets.
@@ -115,6 +116,7 @@ class _State:
         "armed_at",
         "available",
         "grace_ends",
+        "is_deciding",
         "last_unsafe",
         "preempted_at",
         "seen",
@@ -131,6 +133,7 @@ class _State:
         """Return to the state without a timer."""
         self.available = False
         self.armed = False
+        self.is_deciding = False
         self.armed_at = 0.0
         self.preempted_at = 0.0
         self.seen: Process | None = None
@@ -243,8 +246,20 @@ _PAUSE = Posted(_pause)
 
 
 def _on_tick(_number: int, frame: FrameType | None) -> None:
-    if not _state.available:
+    # An audit hook makes each access to a frame slow. Nested handlers would then never return,
+    # because each has a longer stack to inspect.
+    if not _state.available or _state.is_deciding:
         return
+    try:
+        _state.is_deciding = True
+        process = _process_to_preempt(frame)
+    finally:
+        _state.is_deciding = False
+    if process is not None:
+        preempt(process)
+
+
+def _process_to_preempt(frame: FrameType | None) -> Process | None:
     if FOREIGN:
         note_signal()
     process = scheduler.running
@@ -255,9 +270,9 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         _state.last_unsafe = _state.seen = None
         if FOREIGN:
             note_python_code(None, 0.0)
-        return
+        return None
     if not _is_computing(process):
-        return
+        return None
     sockets = scheduler.sockets
     if sockets is not None:
         if process is not _state.seen:
@@ -270,30 +285,29 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
                 if _state.spared * POLL_INTERVAL >= TICK:
                     _state.spared = 0
                     QUEUE.appendleft(_PAUSE)
-                return
+                return None
         _state.seen_count += 1
         if _state.seen_count * POLL_INTERVAL < TICK and not sockets.pending():
-            return
+            return None
     leaves = can_preempt(frame)
     if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):
         if _must_abort(process, frame):
             # The clean-up of the Python code must not be aborted too.
             _state.abort_at = None
             raise ExitSignal(PROGRAM_END)
-        return
+        return None
     if not leaves:
         # A resumed process without a budget has already had a chance to yield in an earlier turn.
         if not process.budget and (process is _state.last_unsafe or process is scheduler.resumed):
             signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
-            return
+            return None
         # Clear the budget so that the process yields voluntarily at its next check, which refills
         # it.
         _state.last_unsafe = process
         process.budget = 0
         QUEUE.appendleft(_PAUSE)
-        return
-    if process is scheduler.resumed or not _is_in_grace_period():
-        preempt(process)
+        return None
+    return process if process is scheduler.resumed or not _is_in_grace_period() else None
 
 
 def _is_in_grace_period() -> bool:

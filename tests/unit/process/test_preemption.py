@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -11,7 +12,7 @@ import pytest
 
 from meshrt.process import Process
 from meshrt.process.core.scheduler import PREEMPTED
-from meshrt.process.scheduling import preemption
+from meshrt.process.scheduling import preemption, stall_detector
 from tests.support.cpu_time import scaled
 
 Program = Callable[..., Any]
@@ -701,3 +702,38 @@ def main(me):
     thread.start()
     thread.join()
     assert (results[0].status, results[0].log) == (0, [2584])
+
+
+def test_signal_during_the_inspection_of_a_stack_is_ignored(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    inspections = []
+
+    def inspect(frame: object) -> None:
+        inspections.append(frame)
+        if len(inspections) < 10:
+            preemption._on_tick(signal.SIGALRM, None)
+
+    monkeypatch.setattr(preemption, "_process_to_preempt", inspect)
+    monkeypatch.setattr(preemption._state, "available", True)
+    for _ in range(2):
+        preemption._on_tick(signal.SIGALRM, None)
+    assert len(inspections) == 2
+
+
+def test_only_a_declaration_that_runs_in_place_gets_the_advice_about_here(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def in_place() -> None:
+        stall_detector.note_python_code(sys._getframe(), 0.0)
+
+    def offloading() -> Any:
+        yield stall_detector.note_python_code(sys._getframe(), 0.0)
+
+    reported: set[object] = set()
+    state = {"_before": 0.0, "_last": 9.0, "_held": None, "_reported": reported}
+    for name, value in (state | {"FOREIGN": {in_place.__code__, offloading.__code__}}).items():
+        monkeypatch.setattr(stall_detector, name, value)
+    in_place()
+    next(offloading())
+    assert reported == {in_place.__code__}
