@@ -53,29 +53,30 @@ def _block_on(value: Any, kept: Any) -> Any:
         portal.close()
 
 
-def _open_portal() -> Portal:
+def _open_portal(finish: Any = None) -> Portal:
     from meshrt.python.event_loop import Portal
 
-    return Portal()
+    return Portal(finish)
 
 
 def blocking_items(iterable: Any) -> Iterator[Any]:
     """Yield the items of an async iterable, blocking the thread for each."""
+    from functools import partial
+
     from meshrt.python.callers import CALLER
+    from meshrt.python.thread import await_cleanup
 
     iterator = aiter(iterable)
-    portal = _open_portal()
-    caller = CALLER.get()
+    finish = getattr(iterator, "aclose", None)
+    portal = _open_portal(finish)
+    # A finalizer must not block, so the step waits for the generator's `finally` when it returns.
+    cleanups = caller.cleanups if finish and (caller := CALLER.get()) else {}
+    cleanups[portal] = partial(await_cleanup, portal.join)
     try:
         while True:
             yield portal.call(iterator.__anext__)
     except StopAsyncIteration:
-        return
-    except GeneratorExit:
-        # A finalizer must not block, so the step waits for the clean-up before it returns.
-        if caller is not None and hasattr(iterator, "aclose"):
-            caller.cleanups.append(portal.submit(iterator.aclose).result)
-        raise
+        cleanups.pop(portal, None)
     finally:
         portal.close()
 

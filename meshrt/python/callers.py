@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from meshrt import log
 from meshrt.log.handler import context
-from meshrt.process.behaviours.running_step import step_of
+from meshrt.process.behaviours.running_step import Cleanup, step_of
 from meshrt.process.behaviours.step_key import StepKey
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -40,7 +40,7 @@ class Caller:
     process: Process | None = None
     call: int | None = None
     is_over: Callable[[], bool] = lambda: False
-    cleanups: list[Callable[[], object]] = field(default_factory=list)
+    cleanups: dict[object, Cleanup] = field(default_factory=dict)
 
 
 CALLER: Final[ContextVar[Caller | None]] = ContextVar("mesh caller", default=None)

@@ -74,26 +74,26 @@ class Portal:
 
     Task groups, timeouts and context variables require that all parts of an async generator or
     context manager run in the same task. The task inherits its creator's context variables.
+    It awaits `finish()` after its last request.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, finish: Callable[[], Awaitable[Any]] | None = None) -> None:
+        self._finish = finish
+        self._finished: Future[Any] = Future()
         self._loop = loop()
         self._requests: asyncio.Queue[_Request | None] = asyncio.Queue()
         self._waiting: list[int] = []
         self._loop.call_soon_threadsafe(self._start)
 
-    def submit(self, function: Callable[[], Awaitable[Any]]) -> Future[Any]:
-        """Return the future result of `await function()`."""
-        result: Future[Any] = Future()
-        self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
-        return result
-
     def call(self, function: Callable[[], Awaitable[Any]]) -> Any:
         """Return `await function()`. The exit of the process that this thread serves cancels it."""
         if threading.current_thread().name == _THREAD_NAME:
             raise RuntimeError("async code cannot block on other async code; await it in Python")
+        if self._finished.done():
+            raise RuntimeError("the step that opened this async generator is over")
+        result: Future[Any] = Future()
         self._waiting.append(threading.get_ident())
-        result = self.submit(function)
+        self._loop.call_soon_threadsafe(self._requests.put_nowait, (function, result))
         # The second hop lets the task take the request first.
         cancel = partial(
             self._loop.call_soon_threadsafe, self._loop.call_soon, self._cancel, result
@@ -113,6 +113,11 @@ class Portal:
         """Let the task finish."""
         self._loop.call_soon_threadsafe(self._requests.put_nowait, None)
 
+    def join(self) -> None:
+        """Close the portal, and block until `finish` has returned. Raises its exception."""
+        self.close()
+        self._finished.result()
+
     # These methods run in the asyncio thread.
 
     def _start(self) -> None:
@@ -130,8 +135,14 @@ class Portal:
             # A context manager can cancel its task while the Mesh code of its body runs.
             with suppress(asyncio.CancelledError):
                 if (request := await self._requests.get()) is None:
-                    return
-                try:
-                    request[1].set_result(await request[0]())
-                except BaseException as failure:
-                    request[1].set_exception(failure)
+                    break
+                await _complete(*request)
+        if self._finish is not None:
+            await _complete(self._finish, self._finished)
+
+
+async def _complete(function: Callable[[], Awaitable[Any]], result: Future[Any]) -> None:
+    try:
+        result.set_result(await function())
+    except BaseException as failure:
+        result.set_exception(failure)

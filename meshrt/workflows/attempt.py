@@ -342,7 +342,8 @@ class Attempt:
         return self._conclude(operation, journal.CANCELLED)
 
     def _key_of(self, me: Process, step: Step) -> Generator[Any, Any, StepKey]:
-        text = f"{self.record.uid}-{self._position}"
+        record = self.record
+        text = f"{record.uid}-{self._position}"
         if not self._has_old_keys:
             return StepKey(text)
         from meshrt.workflows.upgrade import may_have_changed_keys

@@ -90,10 +90,9 @@ def _run(me: Process, step: Step, context: StepContext, arguments: Arguments) ->
         result = step.function(me, *arguments)
         if result.__class__ is GeneratorType:
             result = yield from result
-        while context.workers.cleanups:
-            from meshrt.python.thread import await_cleanup
-
-            yield from await_cleanup(me, context.workers.cleanups.pop())
+        while context.workers.cleanups and enclosing is None:
+            _, cleanup = context.workers.cleanups.popitem()
+            yield from cleanup(me)
         return result
     finally:
         if enclosing is None:

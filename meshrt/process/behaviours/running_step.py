@@ -17,6 +17,8 @@ from meshrt.values import Ok
 # The shortest extension of a timeout, in milliseconds.
 _MIN_EXTENSION: Final = 10
 
+Cleanup = Callable[[Process], Generator[Any, Any, None]]
+
 
 class WorkerUse:
     """The use of Python workers by one attempt of a step. Times are monotonic seconds.
@@ -30,7 +32,7 @@ class WorkerUse:
         is_over: Whether the step has returned. Its jobs may still run.
         on_finish: A function to call when the attempt is over, or None.
         variables: The context variables of its last Python call in a thread of the node.
-        cleanups: Blocking functions that wait for its abandoned async generators to finish.
+        cleanups: The functions that close its unfinished async generators.
     """
 
     def __init__(self) -> None:
@@ -42,7 +44,7 @@ class WorkerUse:
         self.is_over = False
         self.on_finish: Callable[[WorkerUse], None] | None = None
         self.variables = Context()
-        self.cleanups: list[Callable[[], object]] = []
+        self.cleanups: dict[object, Cleanup] = {}
         self._rates: dict[object, float] = {}
         self._delay = 0.0
         self._charged_at = 0.0

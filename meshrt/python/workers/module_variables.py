@@ -29,7 +29,7 @@ class _Accesses(NamedTuple):
 def passed_between(steps: Iterable[tuple[str, ...]]) -> list[str]:
     """Return the dotted names of such variables. A step is given as the names that it calls."""
     accesses = [_reached_from(names) for names in steps]
-    written = {name for step in accesses for name in step.written}
+    written: set[str] = set().union(*(step.written for step in accesses))
     return sorted({name for step in accesses for name in step.read - step.written} & written)
 
 
@@ -41,7 +41,7 @@ def _reached_from(names: Iterable[str]) -> _Accesses:
         if (name := _origin(stack.pop())) and name not in reached.read:
             reached.read.add(name)
             accesses = _accesses_of(name)
-            reached.written.update(filter(None, map(_origin, accesses.written)))
+            reached.written.update(filter(None, map(_origin, sorted(accesses.written))))
             stack += sorted(accesses.read)
     return reached
 
