@@ -189,6 +189,9 @@ class Driver:
     def store_conflict(self) -> str:
         return self.host.store_conflict
 
+    def had_outage(self, evicted_at: float) -> bool:
+        return self.host.had_outage(evicted_at)
+
     def serves(self, address: Address) -> bool:
         return self.host.owner.serves(address)
 

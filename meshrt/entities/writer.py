@@ -235,6 +235,7 @@ class Writer:
             self._has_logged_outage |= operation.is_essential
         if is_lasting or operation.is_essential:
             self.error = str(error)
+            host.on_outage(now)
         if operation.is_essential:
             # Connections that are dropped regularly must not keep a hung member from its eviction.
             if duration >= host.settings.heartbeat:

@@ -43,7 +43,7 @@ from meshrt.workflows.executor import Executor
 from meshrt.workflows.metrics import RunTally
 from meshrt.workflows.registry import WORKFLOWS, Step
 from meshrt.workflows.rules.record import LANES, READY, Address
-from meshrt.workflows.rules.requests import Claim, Lose
+from meshrt.workflows.rules.requests import Claim, Lose, NoteOutage
 from meshrt.workflows.rules.slots import Lane, Slot, Slots
 
 # The leases between two surveys without a reason, and the heartbeats between searches for offers.
@@ -251,15 +251,17 @@ class Dispatcher:
         }
         for run in runs:
             since, count = self._evicted[run.member]
+            address = Address(run.type, _id_of(run))
             if (due := since + grace) > now:
                 self._survey_at = min(self._survey_at, due)
+                if driver.had_outage(since):
+                    # Each witness reports this, because the run's owner may have started later.
+                    spawn(self._report_loss, address, NoteOutage(run.member))
             elif driver.serves((run.type, run.key)):
-                spawn(
-                    self._report_loss, Address(run.type, _id_of(run)), Lose(run.member, count == 1)
-                )
+                spawn(self._report_loss, address, Lose(run.member, count == 1))
 
     def _report_loss(
-        self, me: Process, address: Address, request: Lose
+        self, me: Process, address: Address, request: Lose | NoteOutage
     ) -> Generator[Any, Any, None]:
         with suppress(Stopped):
             yield from client.deliver(me, self.driver, address, request)

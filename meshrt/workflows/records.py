@@ -282,6 +282,12 @@ def _lose(turn: _Turn, request: requests.Lose) -> None:
     turn.rules.lose(request.member, WORKFLOWS[turn.address.type].max_crashes, request.is_alone)
 
 
+@_handles(requests.NoteOutage)
+def _note_outage(turn: _Turn, request: requests.NoteOutage) -> None:
+    if turn.record is not None:
+        turn.rules.note_outage(request.member)
+
+
 @_handles(requests.Excuse)
 def _excuse(turn: _Turn, request: requests.Excuse) -> None:
     if turn.record is not None:

@@ -124,6 +124,9 @@ class Driver(Protocol):
     def store_conflict(self) -> str:
         """The reason why this node must not use its store, or ""."""
 
+    def had_outage(self, evicted_at: float) -> bool:
+        """Return whether a member that was evicted at that time may have vanished in an outage."""
+
     def serves(self, address: Address) -> bool:
         """Return whether this member runs the turns of an entity."""
 

@@ -86,7 +86,7 @@ class Host:
         self._isolated_since = inf
         # The time at which another member has last announced a change in the store.
         self._announced_at = -inf
-        self._committed_at = -inf
+        self._committed_at = self._outage_at = -inf
         self._reset()
 
     @property
@@ -225,6 +225,9 @@ class Host:
                 self.membership.excuse(node, now)
             elif item == protocol.STOPPED:
                 self.standing.on_stopped(node)
+            elif item == protocol.OUTAGE:
+                if any(member.node == node for member in self.membership.others()):
+                    self._outage_at = now
             elif isinstance(item, protocol.Answer):
                 self.standing.on_answer(node, item)
             elif isinstance(item, protocol.Inquiry) and store_id == self.store_id:
@@ -248,6 +251,16 @@ class Host:
         """Tell the other members that this one answers no further inquiry."""
         for member in self.membership.others():
             self._post(member.node, protocol.STOPPED)
+
+    def on_outage(self, now: float) -> None:
+        """Record that the store is unusable, and tell the other members."""
+        self._outage_at = now
+        for member in self.membership.others():
+            self._post(member.node, protocol.OUTAGE)
+
+    def had_outage(self, evicted_at: float) -> bool:
+        """Return whether a member that was evicted at that time may have vanished in an outage."""
+        return evicted_at - self._outage_at < (_RECONNECTION_LEASES + 1) * self.settings.lease
 
     def _compare_stores(self) -> None:
         """Refuse calls unless most connected nodes use this store.

@@ -53,6 +53,9 @@ PAUSING: Final = "pausing"
 # The sender has stopped, but could not delete its row. It takes over no work.
 STOPPED: Final = "stopped"
 
+# The sender cannot use the store, so its disappearance would not indicate a crash.
+OUTAGE: Final = "outage"
+
 _BATCH_ITEMS: Final = 512
 _BATCH_BYTES: Final = 1 << 20
 

@@ -80,6 +80,10 @@ _PAGE_DELAY: Final = 1000
 # The bytes of a first entry up to which the record has a copy of it.
 _MAX_INPUT_COPY: Final = 512
 
+# The losses at one operation that outages can excuse. A crash can itself cause an outage, for
+# example if a proxy of the database restarts with the node.
+_MAX_OUTAGES: Final = 16
+
 _CULPRIT: Final = (
     "its node stalled or crashed {} times while it ran, and so it may be the cause (the last time, "
     "{}). If it calls Python that holds the GIL or crashes, give that call the option `:process`"
@@ -227,10 +231,21 @@ class Lifecycle:
         record = self._record
         if record.state == RUNNING and record.member == member:
             self._renew_permit()
-            record.lost = (*record.lost, member)[-MAX_RUN_CRASHES:]
             record.error = f"its node {record.node}".rstrip() + " was lost"
-            if self._survives_crash(limit, is_alone):
-                self.activate()
+            if member in record.outages:
+                record.error += " during an outage of the store"
+                record.excused += 1
+            else:
+                record.lost = (*record.lost, member)[-MAX_RUN_CRASHES:]
+                if not self._survives_crash(limit, is_alone):
+                    return
+            self.activate()
+
+    def note_outage(self, member: int) -> None:
+        """Make `lose` count no crash for `member`."""
+        record = self._record
+        if record.member == member and member not in record.outages:
+            record.outages = (*record.outages, member)[:_MAX_OUTAGES]
 
     def _survives_crash(self, limit: int = MAX_RUN_CRASHES, is_alone: bool = False) -> bool:
         """Count a crash. Block the run and return False if it may be the cause."""
@@ -367,7 +382,7 @@ class Lifecycle:
         record.is_protected = record.is_notified = False
         record.failures = record.crashes = record.excused = record.reached = record.due = 0
         record.input = b""
-        record.lost = ()
+        record.lost = record.outages = ()
 
     def _reach(self, operation: Operation) -> bool:
         """Make `operation` the pending one, and return whether it is new."""

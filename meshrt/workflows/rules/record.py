@@ -143,6 +143,7 @@ class Record(Positional, required=36):
             delays the deletion, because the step may repeat the start.
         has_current_keys: Whether any step that Mesh 0.3.0 began is over. See `has_old_keys`.
         lost: The members of the latest `crashes`, each of which may still excuse its attempt.
+        outages: The members that were lost in outages during the pending operation.
     """
 
     uid: str
@@ -188,6 +189,7 @@ class Record(Positional, required=36):
     starter: Parent | None = None
     has_current_keys: bool = False
     lost: tuple[int, ...] = ()
+    outages: tuple[int, ...] = ()
 
     @staticmethod
     def from_stored(state: object) -> Record:

@@ -91,6 +91,12 @@ class Lose(Request[None], tag="lose"):
     is_alone: bool
 
 
+class NoteOutage(Request[None], tag="note_outage"):
+    """Record that an evicted member was lost in an outage, so that `Lose` counts no crash."""
+
+    member: int
+
+
 class Excuse(Request[None], tag="excuse"):
     """Take back the crash that `Lose` has counted, because `member` knows another `cause`."""
 

@@ -75,6 +75,14 @@ def test_peer_that_has_stopped_need_not_answer() -> None:
     assert outage.continues_for(10, "ab")
 
 
+def test_outage_of_one_node_is_known_to_its_peers_until_its_eviction() -> None:
+    outage = Outage()
+    outage.view("c", MEMBERS[1:])
+    outage.hosts["a"].on_outage(outage.now)
+    outage.deliver("a")
+    assert [host.had_outage(outage.now) for host in outage.hosts.values()] == [True, True, False]
+
+
 def test_first_member_to_reconnect_waits_for_one_that_has_asked() -> None:
     outage = Outage()
     assert outage.continues_for(40)

@@ -122,6 +122,7 @@ MESSAGES = [
     requests.Disown(uid="uid", base=1, child=RUN, child_uid="c"),
     requests.Expire("uid"),
     requests.ForgetCrashes(),
+    requests.NoteOutage(member=1),
     requests.Excuse(member=1, cause="e"),
     limits.Acquire(waiter=WAITER, concurrency=1, rate=2),
     limits.Renew(ticket="old", waiter=WAITER),

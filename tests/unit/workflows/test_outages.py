@@ -160,6 +160,42 @@ def test_node_that_was_cut_off_takes_back_its_crash(
     assert ("flow", "pay", "lost") in outcomes
 
 
+def test_node_that_stops_during_an_outage_counts_no_crash(program: Program) -> None:
+    run = program.run(program.step("pay", is_slow=True, retries=0))
+    for _ in range(4):
+        program.disconnect_store()
+        program.do(program.driver.stop)
+        program.restart()
+        program.reconnect_store()
+        program.wait(6000)
+    assert (run.state, run.record.attempts, run.record.crashes) == ("running", 5, 0)
+    assert run.record.error == "its node was lost during an outage of the store"
+
+
+def test_crash_long_after_an_outage_counts(program: Program) -> None:
+    flow = program.workflow(program.step("pay", is_slow=True))
+    with program.without_slots():
+        run = program.start(flow)
+        program.disconnect_store()
+        program.reconnect_store()
+        program.stall(20)
+        run.request("claim", 7, "peer", 1)
+        program.add_peer(7)
+    program.wait(6000)
+    assert run.record.crashes == 1
+
+
+def test_step_whose_crashes_each_look_like_an_outage_is_blocked() -> None:
+    owner = Owner()
+    for member in range(1, 21):
+        assert owner.record.state == "running"
+        owner.member = member + 1
+        owner.rules.note_outage(member)
+        owner.rules.note_outage(member)
+        owner.rules.lose(member)
+    assert (owner.record.state, owner.record.attempts) == ("blocked", 20)
+
+
 def test_late_excuse_unblocks_a_run_and_counts_once() -> None:
     owner = Owner()
     for _ in range(4):

@@ -4,6 +4,7 @@
 @python("probes.track_step", :here) fn track_step(subject :: String, key :: String, ms :: Int)
 @python("probes.count", :here) fn executions(step :: String, subject :: String) -> Int
 @python("probes.attempt_violations", :here) fn attempt_violations() -> List<String>
+@python("probes.crash_count", :here) fn crash_count() -> Int
 
 let lease_ms = 500
 
@@ -45,12 +46,16 @@ end
 
 fn wait(leases :: Int) = Timer.sleep(leases * lease_ms)
 
-# Returns the machines whose steps were repeated. The machine `a` awaits the runs throughout.
-fn repeated(nodes :: List<String>, thread_ms :: Int, disturb :: Fun() -> ()) -> List<String> do
+fn start_nodes(nodes :: List<String>) do
   for name in nodes do
     Sim.start(name, %{"MESH_LEASE_MS" => "${lease_ms}", "MESH_CLUSTER_DRAIN_MS" => "100"}, node)
   end
   wait(3)
+end
+
+# Returns the machines whose steps were repeated. The machine `a` awaits the runs throughout.
+fn repeated(nodes :: List<String>, thread_ms :: Int, disturb :: Fun() -> ()) -> List<String> do
+  start_nodes(nodes)
   let results = Job.async(fn ->
     Sim.on("a", fn ->
       let runs = ids.map(fn id -> Workflow.start(id, job, thread_ms) end)
@@ -148,6 +153,47 @@ test("outages of single nodes and a drain block no run") do
     end
     Sim.stop("b")
     wait(1)
+  end)
+end
+
+# Calls `disturb` during an outage of the nodes `cut_off`.
+fn expect_no_crash(nodes :: List<String>, cut_off :: List<String>, disturb :: Fun() -> ()) do
+  Sim.run(1, fn ->
+    start_nodes(nodes)
+    let runs = Sim.on("a", fn -> ids.map(fn id -> Workflow.start(id, job, 0) end) end).unwrap()
+    wait(1)
+    outage(cut_off, 1)
+    disturb()
+    Sim.heal()
+    Sim.note("end", "")
+    let results = Sim.on("a", fn -> runs.map(fn run -> Workflow.await(run, 60000) end) end)
+    assert_eq(results.unwrap().dedup(), [Ok(())])
+    assert_eq(Sim.on("a", fn -> crash_count() end), Ok(0))
+  end)
+end
+
+test("a restart of a sole node during an outage counts as no crash") do
+  expect_no_crash(["a"], ["a"], fn ->
+    Sim.stop("a")
+    wait(2)
+    Sim.restart("a")
+    wait(1)
+  end)
+end
+
+test("a kill during an outage counts as no crash, although the next owner starts later") do
+  expect_no_crash(["a", "b"], ["a", "b"], fn ->
+    Sim.crash("b")
+    wait(2)
+    Sim.heal()
+    Sim.restart("b")
+  end)
+end
+
+test("a kill of the only node that has lost the store counts as no crash") do
+  expect_no_crash(["a", "b"], ["b"], fn ->
+    wait(2)
+    Sim.crash("b")
   end)
 end
 

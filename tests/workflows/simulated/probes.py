@@ -66,10 +66,12 @@ class _Plan:
 
     Attributes:
         commits: The commits that have changed an entity.
+        crashes: The lost attempts that have counted as crashes.
         saga_commits: Those from the start of the first saga until its result is known.
     """
 
     commits: int = 0
+    crashes: int = 0
     saga_commits: int = 0
     boundary: int | None = None
 
@@ -91,6 +93,10 @@ def was_blocked(id: str) -> bool:
 
 def commit_count() -> int:
     return _plan.commits
+
+
+def crash_count() -> int:
+    return _plan.crashes
 
 
 def choose_boundary() -> None:
@@ -315,6 +321,7 @@ def install(removed: str, has_faults: bool) -> None:
     attempt._FIRST_BACKOFF, limits._WINDOW = 50, _RATE_WINDOW
     perform, start = SqliteStore.commit, Caller.start
     advance, block = Lifecycle.advance, Lifecycle._block
+    survives_crash = Lifecycle._survives_crash
 
     def start_call(self: Caller, call: Any, now: float) -> None:
         if call.is_retained:
@@ -339,5 +346,10 @@ def install(removed: str, has_faults: bool) -> None:
         _blocked[self._context.address.id] = error
         block(self, error)
 
+    def count_crash(self: Lifecycle, *limits: Any) -> bool:
+        _plan.crashes += 1
+        return survives_crash(self, *limits)
+
+    Lifecycle._survives_crash = count_crash
     SqliteStore.commit = lambda self, commit: _commit(perform, self, commit)
     Caller.start, Lifecycle.advance, Lifecycle._block = start_call, advance_run, block_run
