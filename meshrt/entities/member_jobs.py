@@ -48,21 +48,18 @@ class _Jobs:
         self.member = driver.membership.me.id
         self._standing = driver.host.standing
         self._processes: dict[Process, None] = {}
-        self._timer: Timer | None = None
+        self._check()
 
     def add(self, process: Process) -> None:
         self._processes[process] = None
         process.at_exit(self._processes.pop)
-        if self._timer is None:
-            self._check()
 
     def _check(self, _timer: Timer | None = None) -> None:
         driver = self.driver
         now = time.monotonic()
         committed_at = driver.writer.confirmed_at
         due = committed_at + driver.settings.disconnected_lease
-        self._timer = None
-        if driver.membership.me.id != self.member or (now < due and not self._processes):
+        if driver.membership.me.id != self.member:
             return
         if driver.store_conflict:
             self.kill("uses another store than its peers")
@@ -76,7 +73,7 @@ class _Jobs:
                 due = min(due, deadline)
             else:
                 self.kill(_EVICTED if self._standing.is_evicted(committed_at) else _CUT_OFF)
-        self._timer = scheduler.timers.start(due, self._check)
+        scheduler.timers.start(due, self._check)
 
     def kill(self, cause: str) -> None:
         now = time.monotonic()

@@ -9,6 +9,7 @@ import pytest
 from meshrt.observe.runtime_metrics import WORKFLOW_STEPS
 from meshrt.process.behaviours.running_step import RUNNING_STEPS
 from meshrt.process.core.quiescence import begin_work, end_work
+from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python import thread
 from meshrt.values import Ok
@@ -71,6 +72,22 @@ def test_result_of_an_evicted_member_counts_while_its_attempt_is_current(program
     program.evict()
     program.reconnect_store()
     assert (run.result, program.effects) == (Ok(None), ["pay"])
+
+
+@pytest.mark.parametrize("ms", [0, 250, 500, 750])
+def test_member_inquires_for_a_result_that_is_ready_early_in_an_outage(
+    program: Program, ms: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pay = program.step("pay", is_slow=True)
+    program.run(pay)
+    program.wait(ms)
+    inquiries: list[float] = []
+    monkeypatch.setattr(program.driver.host, "inquire", inquiries.append)
+    # The outage starts before the step's result is ready.
+    program.call(scheduler.timers.start, program.seconds + 0.01, lambda _: pay.running[0].send(0))
+    program.disconnect_store()
+    program.wait(2000)
+    assert inquiries
 
 
 def test_step_that_keeps_stalling_its_node_blocks_only_its_own_run(program: Program) -> None:
