@@ -27,7 +27,8 @@ class Standing:
         settings = membership.settings
         count = ceil(settings.lease * 2 / 5 / settings.heartbeat)
         self._inquiries = deque([-inf] * count, count)
-        self._committed_at = -inf
+        # The time of the first inquiry since the start of the last commit, and their number.
+        self._first_at = -inf
         self._since_commit = 0
 
     def on_answer(self, node: str, answer: Answer) -> None:
@@ -48,8 +49,8 @@ class Standing:
 
     def count_inquiry(self, committed_at: float, now: float) -> None:
         """Record an inquiry."""
-        if committed_at != self._committed_at:
-            self._committed_at = committed_at
+        if committed_at >= self._first_at:
+            self._first_at = now
             self._since_commit = 0
         self._since_commit += 1
         self._inquiries.append(now)
@@ -75,6 +76,6 @@ class Standing:
     def has_stalled(self, committed_at: float, now: float) -> bool:
         """Return whether the node did not run for most of the time since its last commit."""
         settings = self._membership.settings
-        inquiries = self._since_commit if committed_at == self._committed_at else 0
+        inquiries = self._since_commit if committed_at < self._first_at else 0
         awake = settings.disconnected_lease + inquiries * settings.heartbeat
         return now - committed_at > 2 * awake

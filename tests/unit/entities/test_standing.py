@@ -53,6 +53,16 @@ def test_jobs_continue_only_while_all_peers_answer() -> None:
     assert not outage.hosts["a"].standing.has_stalled(0, outage.now)
 
 
+def test_commit_that_is_confirmed_after_an_outage_does_not_make_it_a_stall() -> None:
+    outage = Outage()
+    assert outage.continues_for(40)
+    standing = outage.hosts["a"].standing
+    standing.count_inquiry(0.25, outage.now)
+    assert not standing.has_stalled(0.25, outage.now)
+    standing.count_inquiry(outage.now + 1, outage.now + 7)
+    assert standing.has_stalled(outage.now + 1, outage.now + 7)
+
+
 def test_late_answer_counts_from_its_inquiry() -> None:
     outage = Outage()
     assert outage.continues_for(10)
