@@ -12,7 +12,13 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final, NamedTuple
 
-from meshrt.entities.interface.leases import LOSSES, LOST, start_until_evicted, start_while_member
+from meshrt.entities.interface.leases import (
+    LOSSES,
+    LOST,
+    is_certain,
+    start_until_evicted,
+    start_while_member,
+)
 from meshrt.entities.interface.runtime import Call, CallFields, Driver, EntityCallFailed
 from meshrt.node.wire import statuses
 from meshrt.observe.runtime_metrics import (
@@ -336,10 +342,17 @@ class Attempt:
                     raise Blocked(failure.message) from None
                 return self._conclude(operation, journal.RETURNED, data)
             error = _storable(outcome._0)
+            if step.failover is None and self._is_in_outage:
+                yield from self.release(me, error)
             if self._failures >= step.retries:
                 return self._conclude(operation, journal.FAILED, encode_term(error))
             yield from self._retry(me, error)
         return self._conclude(operation, journal.CANCELLED)
+
+    @property
+    def _is_in_outage(self) -> bool:
+        # A stall also prevents commits, and a damaged row also causes errors.
+        return bool(self._driver.store_error) and not is_certain(self.record.member)
 
     def _key_of(self, me: Process, step: Step) -> Generator[Any, Any, StepKey]:
         record = self.record

@@ -5,7 +5,7 @@ exits with the reason `LOST` when the membership is in doubt. A job of `start_un
 continues for as long as no other member can take it over.
 """
 
-from meshrt.entities.lease_driver import LOST, hold, start_while_member
+from meshrt.entities.lease_driver import LOST, hold, is_certain, start_while_member
 from meshrt.entities.member_jobs import LOSSES, Loss, start_until_evicted
 from meshrt.entities.runtime import is_isolated
 
@@ -14,6 +14,7 @@ __all__ = [
     "LOST",
     "Loss",
     "hold",
+    "is_certain",
     "is_isolated",
     "start_until_evicted",
     "start_while_member",

@@ -90,6 +90,32 @@ def test_member_inquires_for_a_result_that_is_ready_early_in_an_outage(
     assert inquiries
 
 
+def test_step_that_fails_during_an_outage_uses_no_retry(program: Program) -> None:
+    pay = program.step("pay", program.counter(), is_slow=True, retries=0)
+    run = program.run(pay)
+    program.disconnect_store()
+    pay.finish()
+    program.wait(15_000)
+    program.reconnect_store()
+    assert (run.state, run.record.attempts, run.record.failures) == ("running", 2, 0)
+
+
+def test_failure_during_a_brief_error_of_the_store_uses_a_retry(program: Program) -> None:
+    pay = program.step("pay", is_slow=True, failures=1, retries=0)
+    run = program.run(pay)
+    program.disconnect_store()
+    pay.finish()
+    program.reconnect_store()
+    assert run.state == "blocked"
+
+
+def test_timeout_after_a_stall_uses_a_retry(program: Program) -> None:
+    run = program.run(program.step("parse", is_slow=True, timeout=1000, retries=0))
+    program.stall(30)
+    program.wait(300)
+    assert run.state == "blocked"
+
+
 def test_step_that_keeps_stalling_its_node_blocks_only_its_own_run(program: Program) -> None:
     parse = program.step("parse", is_slow=True)
     copy = program.step("copy", is_slow=True, retries=0)
