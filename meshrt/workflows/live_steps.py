@@ -38,6 +38,8 @@ class LiveStep:
     Attributes:
         cause: The reason why it has no result.
         is_suspect: Whether it may have caused the loss of its member.
+        excludes_until: The time until which other calls wait for it. It is finite, because
+            clustered work and a step without a timeout may never return.
     """
 
     def __init__(
@@ -54,6 +56,7 @@ class LiveStep:
         self.is_suspect = False
         self.started_at = monotonic()
         self.deadline = self.started_at + (step.timeout or inf) / 1000 + _PATIENCE
+        self.excludes_until = self.deadline if step.timeout else self.started_at + _PATIENCE
         self._call = call
         self._name = step.name
         _live[call] = self
@@ -110,14 +113,15 @@ def postponement(call: tuple[str, int], step: Step, *, is_isolated: bool) -> Pos
         return Postpone(f"{earlier.status}. {remedy}", None)
     if is_isolated:
         for other in _live.values():
-            if (other.is_suspect or other.context.has_used_thread) and now < other.deadline:
+            if (other.is_suspect or other.context.has_used_thread) and now < other.excludes_until:
                 # Without a reservation, a steady flow of such steps would never leave a gap.
                 _reserved_until.value = now + other.delay / 1000 + _MIN_DELAY
                 text = "it must run alone, but another step that can stall its node executes"
                 return Postpone(text, other.delay)
         _reserved_until.value = now + _MIN_DELAY
     elif step.name in _thread_users and (
-        now < (_reserved_until.value or -inf) or any(now < other.deadline for other in _isolated)
+        now < (_reserved_until.value or -inf)
+        or any(now < other.excludes_until for other in _isolated)
     ):
         text = "it calls Python in the node, where a step that may have stalled it must run alone"
         return Postpone(text, _EXCLUSION_MS)

@@ -187,6 +187,39 @@ def test_isolated_attempt_and_steps_with_threads_exclude_each_other(program: Pro
     assert (innocent.result, len(parse.running)) == (Ok(None), 1)
 
 
+def isolate(program: Program, step: FakeStep) -> RunHandle:
+    flow = program.workflow(step, name="isolated")
+    with program.without_slots():
+        run = program.start(flow)
+        for _ in range(3):
+            run.request("claim", 7, "peer", 1)
+            run.request("lose", 7, False)
+    return run
+
+
+def test_isolated_run_does_not_wait_forever_for_a_step_without_a_timeout(program: Program) -> None:
+    serve = program.step("serve", is_slow=True, timeout=None)
+    program.run(serve)
+    RUNNING_STEPS[serve.running[0]].note_thread()
+    run = isolate(program, program.step("pay"))
+    assert run.state == "retrying"
+    program.stall(600)
+    program.advance(30_000)
+    assert run.result == Ok(None)
+
+
+def test_isolated_step_without_a_timeout_does_not_exclude_others_forever(program: Program) -> None:
+    parse = program.step("parse", lambda: RUNNING_STEPS[parse.processes[-1]].note_thread())
+    flow = program.workflow(parse)
+    program.start(flow, "a")
+    isolate(program, program.step("serve", is_slow=True, timeout=None))
+    run = program.start(flow, "b")
+    assert run.state == "retrying"
+    program.stall(600)
+    program.advance(5000)
+    assert run.result == Ok(None)
+
+
 def test_node_that_was_cut_off_takes_back_its_crash(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
