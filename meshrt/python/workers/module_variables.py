@@ -86,7 +86,7 @@ def _accesses_of(dotted: str) -> _Accesses:
     declared = {name for node in nodes if isinstance(node, ast.Global) for name in node.names}
     assigned = {n.id for n in nodes if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)}
     local = {node.arg for node in nodes if isinstance(node, ast.arg)} | assigned
-    changed: list[ast.AST] = [ast.Name(name) for name in declared & assigned]
+    changed: list[ast.AST] = [ast.Name(name) for name in sorted(declared & assigned)]
     for node in nodes:
         match node:
             case ast.Attribute(ctx=ast.Store()) | ast.Subscript(ctx=ast.Store()):

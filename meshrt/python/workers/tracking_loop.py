@@ -23,7 +23,7 @@ class CallWork:
 
     def __init__(self) -> None:
         self.task = asyncio.current_task()
-        self.gathered: set[asyncio.Task[Any]] = set()
+        self.gathered: dict[asyncio.Task[Any], None] = {}
         self.threads: set[object] = set()
         self.children: list[asyncio.SubprocessTransport] = []
         _WORK.set(self)
@@ -76,8 +76,8 @@ class TrackingLoop(asyncio.SelectorEventLoop):
         if caller and caller.f_code is asyncio.gather.__code__ and (work := _WORK.get()):
             parent = asyncio.current_task(self)
             if parent is work.task or parent in work.gathered:
-                work.gathered.add(task)
-                task.add_done_callback(work.gathered.discard)
+                work.gathered[task] = None
+                task.add_done_callback(work.gathered.pop)
         return task
 
     async def subprocess_exec(self, *arguments: Any, **options: Any) -> Any:
