@@ -444,6 +444,8 @@ class Attempt:
         if reason is _INTERRUPTED:
             self._was_interrupted = True
             return None
+        if context.is_excluded:
+            yield from self.release(me, reason.text)
         if step.is_repeatable and context.workers.is_lost and not context.workers.is_alone:
             yield from self._advance(me, commands.Release(_storable(reason.text), isolates=True))
         return outcome if step.failover is None else Err(step.failover.explain(reason))

@@ -62,6 +62,9 @@ class LiveStep:
         _live[call] = self
         if is_isolated:
             _isolated[self] = None
+        elif step.failover is None:
+            # A node learns only from this call that the step uses threads.
+            context.exclusion = _exclusion
         when_quiescent(process, self._forget)
 
     def _forget(self, _process: Process) -> None:
@@ -119,13 +122,19 @@ def postponement(call: tuple[str, int], step: Step, *, is_isolated: bool) -> Pos
                 text = "it must run alone, but another step that can stall its node executes"
                 return Postpone(text, other.delay)
         _reserved_until.value = now + _MIN_DELAY
-    elif step.name in _thread_users and (
-        now < (_reserved_until.value or -inf)
-        or any(now < other.excludes_until for other in _isolated)
-    ):
-        text = "it calls Python in the node, where a step that may have stalled it must run alone"
+    elif step.name in _thread_users and (text := _exclusion()):
         return Postpone(text, _EXCLUSION_MS)
     return None
+
+
+def _exclusion() -> str:
+    """Return the reason why an ordinary step must not use a thread now, or ""."""
+    now = monotonic()
+    if now < (_reserved_until.value or -inf) or any(
+        now < step.excludes_until for step in _isolated
+    ):
+        return "it calls Python in the node, where a step that may have stalled it must run alone"
+    return ""
 
 
 def _has_thread_user(since: float) -> bool:

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from threading import get_ident
+from typing import cast
 
 from meshrt.process.behaviours.running_step import RunningStep, WorkerUse
 from meshrt.process.behaviours.step_key import StepKey
+from meshrt.process.core.process import Process
 from meshrt.process.core.reason import Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.workflows.registry import Step
@@ -26,11 +29,15 @@ class StepContext(RunningStep):
         has_old_keys: As in `Record`.
         blocking_error: The error with which the run must be blocked, or "".
         has_used_thread: Whether an outermost step has called Python in a thread of the node.
+        exclusion: A function that returns the reason why it must not do so now, or "".
+        is_excluded: Whether that reason has stopped the attempt.
     """
 
     def __init__(self, run: Address | None, key: StepKey, attempt: int = 0) -> None:
         self.workers = WorkerUse()
         self.has_used_thread = False
+        self.exclusion: Callable[[], str] = lambda: ""
+        self.is_excluded = False
         self.run = run
         self.tracebacks = StepTracebacks()
         self.key = key
@@ -73,4 +80,9 @@ class StepContext(RunningStep):
                 token.run_sync_soon(self.block, error)
 
     def note_thread(self) -> None:
-        (self.outermost or self).has_used_thread = True
+        context = self.outermost or self
+        is_first = not context.has_used_thread
+        context.has_used_thread = True
+        if is_first and (cause := context.exclusion()):
+            context.is_excluded = True
+            self.workers.lose_worker(cast("Process", scheduler.running), cause)

@@ -119,7 +119,10 @@ class RunningStep:
         raise NotImplementedError
 
     def note_thread(self) -> None:
-        """Record that the step calls Python in a thread of the node, which can stall the node."""
+        """Record that the step calls Python in a thread of the node, which can stall the node.
+
+        Raises `ExitSignal` if the attempt must make way for an isolated one.
+        """
 
 
 RUNNING_STEPS: Final[dict[Process, RunningStep]] = STEPS

@@ -208,6 +208,20 @@ def test_isolated_run_does_not_wait_forever_for_a_step_without_a_timeout(program
     assert run.result == Ok(None)
 
 
+def test_first_thread_of_an_unknown_step_waits_for_an_isolated_attempt(program: Program) -> None:
+    def work() -> None:
+        RUNNING_STEPS[parse.processes[-1]].note_thread()
+        program.effects.append("parsed")
+
+    isolate(program, copy := program.step("copy", is_slow=True))
+    run = program.run(parse := program.step("parse", work, retries=0))
+    assert run.state == "retrying" and "parsed" not in program.effects
+    copy.finish()
+    program.wait(1000)
+    program.advance(6000)
+    assert (run.result, run.entries[0].attempts) == (Ok(None), 2)
+
+
 def test_isolated_step_without_a_timeout_does_not_exclude_others_forever(program: Program) -> None:
     parse = program.step("parse", lambda: RUNNING_STEPS[parse.processes[-1]].note_thread())
     flow = program.workflow(parse)
