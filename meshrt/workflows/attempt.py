@@ -45,7 +45,7 @@ from meshrt.values.structs.workflows import Run
 from meshrt.workflows import client, logs, outcomes, queries
 from meshrt.workflows.client import Stopped
 from meshrt.workflows.instrument import INSTRUMENTS, Launch
-from meshrt.workflows.live_steps import LiveStep, postponement
+from meshrt.workflows.live_steps import LiveStep, compensation_postponement, postponement
 from meshrt.workflows.registry import Step
 from meshrt.workflows.rules import commands, journal
 from meshrt.workflows.rules.commands import (
@@ -303,7 +303,7 @@ class Attempt:
         verdict: Verdict = SUSPENDED
         while verdict == SUSPENDED:
             command.must_yield = self._must_yield
-            verdict = yield from self._advance(me, (step and self._postponement(step)) or command)
+            verdict = yield from self._advance(me, self._postponement(step) or command)
         self._has_begun = True
         self._is_spinning = False
         if verdict == PROCEED and self.record.member != self._driver.membership.me.id:
@@ -317,9 +317,11 @@ class Attempt:
         is_first = self._position + len(self._entries) == record.position
         return is_first and lane_of(record.crashes) == ISOLATED
 
-    def _postponement(self, step: Step) -> commands.Postpone | None:
+    def _postponement(self, step: Step | None) -> commands.Postpone | None:
+        if self.is_compensating and (command := compensation_postponement(self.record.uid)):
+            return command
         call = self.record.uid, self._position + len(self._entries)
-        return postponement(call, step, is_isolated=self._is_isolated)
+        return step and postponement(call, step, is_isolated=self._is_isolated)
 
     def _retry(self, me: Process, error: str) -> Generator[Any, Any, Verdict]:
         backoff = min(_FIRST_BACKOFF << min(self._failures, 32), _MAX_BACKOFF)

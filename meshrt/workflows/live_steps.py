@@ -86,8 +86,16 @@ class LiveStep:
         """The error of the run while the work of the attempt outlasts its process."""
         return (
             f"{self.cause}, but attempt {self.context.attempt} still executes a call that cannot "
-            "be stopped. No further attempt starts on its node until that returns"
+            "be stopped. Its node starts no further attempt or compensation until that returns"
         )
+
+    @property
+    def postponement(self) -> Postpone:
+        """The command for an operation that must not begin before the attempt is quiescent."""
+        if monotonic() < self.deadline:
+            return Postpone(self.status, self.delay)
+        remedy = "Restart its node, and give the call a timeout of its own or the option `:process`"
+        return Postpone(f"{self.status}. {remedy}", None)
 
     @property
     def delay(self) -> int:
@@ -110,10 +118,7 @@ def postponement(call: tuple[str, int], step: Step, *, is_isolated: bool) -> Pos
     """
     now = monotonic()
     if (earlier := _live.get(call)) is not None:
-        if now < earlier.deadline:
-            return Postpone(earlier.status, earlier.delay)
-        remedy = "Restart its node, and give the call a timeout of its own or the option `:process`"
-        return Postpone(f"{earlier.status}. {remedy}", None)
+        return earlier.postponement
     if is_isolated:
         for other in _live.values():
             if (other.is_suspect or other.context.has_used_thread) and now < other.excludes_until:
@@ -125,6 +130,11 @@ def postponement(call: tuple[str, int], step: Step, *, is_isolated: bool) -> Pos
     elif step.name in _thread_users and (text := _exclusion()):
         return Postpone(text, _EXCLUSION_MS)
     return None
+
+
+def compensation_postponement(uid: str) -> Postpone | None:
+    """Return the command for a compensation that a stopped step of its run could overtake."""
+    return next((step.postponement for call, step in _live.items() if call[0] == uid), None)
 
 
 def _exclusion() -> str:

@@ -319,10 +319,23 @@ def test_retry_waits_for_the_thread_of_the_last_attempt(
 
 
 def test_thread_that_never_returns_blocks_its_run(program: Program) -> None:
-    _, run = time_out_with_a_thread(program)
+    pay, run = time_out_with_a_thread(program)
     program.stall(600)
     for action in (partial(program.advance, 1000), run.resume):
         action()
         assert (run.state, run.record.attempts, program.effects) == ("blocked", 1, ["pay"])
     run.cancel()
+    assert (run.state, program.effects) == ("blocked", ["pay"])
+    program.do(end_work, pay.processes[0])
+    run.resume()
     assert (run.result, run.entries[0].attempts) == (CANCELLED, 1)
+
+
+def test_compensation_waits_for_the_thread_of_a_stopped_step(program: Program) -> None:
+    pay, run = time_out_with_a_thread(program)
+    run.cancel()
+    program.advance(1000)
+    assert program.effects == ["pay"] and "still executes" in run.record.error
+    program.do(end_work, pay.processes[0])
+    program.advance(1000)
+    assert (run.result, program.effects) == (CANCELLED, ["pay", "undo"])
