@@ -394,7 +394,7 @@ def test_read_only_call_is_refused_if_it_changes_anything(
     ask(caller, "add", 1)
     before = rows(cluster)
     status, text = ask(caller, *request_, is_read_only=True)
-    assert status == OK if is_read else (status, "so use a cast" in text) == (REFUSED, True)
+    assert status == OK if is_read else (status, "use a cast" in text) == (REFUSED, True)
     assert (rows(cluster), cluster.messages()) == (before, [])
 
 

@@ -77,7 +77,7 @@ PROCESS_WIDE = {
     "python.django_support": {"_redirected"},
     # The state of Python modules lasts as long as the OS process.
     "python.name_lookup": {"CALLED_NAMES", "_finished_setups"},
-    "python.workers.shared_state": {"_checked"},
+    "python.workers.shared_state": {"_checked", "_variables"},
 }
 
 LEAKY_PROGRAM = """

@@ -332,7 +332,7 @@ def test_thread_that_never_returns_blocks_its_run(program: Program) -> None:
 
 
 def test_compensation_waits_for_the_thread_of_a_stopped_step(program: Program) -> None:
-    pay, run = time_out_with_a_thread(program)
+    pay, run = time_out_with_a_thread(program, interruptible=True)
     run.cancel()
     program.advance(1000)
     assert program.effects == ["pay"] and "still executes" in run.record.error
