@@ -9,10 +9,11 @@ import trio
 from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
 from meshrt.process.behaviours.bounded_mailbox import BoundedMailbox
+from meshrt.process.core.message_types import TypedMessage
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.python.marshalling import handle_of, to_python
+from meshrt.python.marshalling import MESSAGE, handle_of, to_python
 from meshrt.python.pid_handle import PidHandle, is_ambiguous, to_pid
 
 PROCESS: Final[ContextVar[Process]] = ContextVar("mesh process")
@@ -55,13 +56,23 @@ async def receive() -> Any:
             return Abort.SUCCEEDED
 
         await wait_task_rescheduled(leave)
-    return read_message(inbox.popleft(), MESSAGE_TYPES.get([]))
+    return read_message(process, inbox.popleft(), MESSAGE_TYPES.get([]))
 
 
-def read_message(message: Any, types: list[Any]) -> Any:
-    """Convert a message of a mailbox whose handle has these `message_types`."""
-    is_typed = len(types) == 1 and is_ambiguous(types)
-    return to_python(message, types[0] if is_typed else None)
+def read_message(process: Pid, message: Any, types: list[Any]) -> Any:
+    """Convert a message of a process whose handle has these `message_types`.
+
+    Raises `Mismatch` if neither the sender nor the handle has supplied a type that is needed.
+    """
+    type_: Any = MESSAGE if hasattr(process, "has_ambiguous_messages") else None
+    if isinstance(message, TypedMessage):
+        type_ = message.type
+        message = message.content
+        if not is_ambiguous([type_], (MESSAGE,)):
+            return to_python(message, type_)
+    if types and None not in types:
+        type_ = types[0] if is_ambiguous(types) else None
+    return to_python(message, type_)
 
 
 def send(pid: PidHandle | Pid, message: Any) -> None:

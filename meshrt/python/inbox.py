@@ -14,11 +14,12 @@ from typing import Any
 
 import trio
 
+from meshrt.process.core.message_types import python_actor
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import spawn
+from meshrt.process.core.spawning import spawn_entry
 from meshrt.process.core.system_messages import content_of
 from meshrt.python.async_actor import MESSAGE_TYPES, read_message
 from meshrt.python.embedding import check_can_wait
@@ -38,7 +39,7 @@ class Inbox:
 
     def __init__(self) -> None:
         self._post = _Post()
-        self.pid: PidHandle = in_process(handle_of, spawn, self._post.collect)
+        self.pid: PidHandle = in_process(handle_of, spawn_entry, self._post.collect)
         self._types: list[Any] = []
         self.pid.message_types = self._types
         weakref.finalize(self, _end, self.pid.pid).atexit = False
@@ -56,7 +57,7 @@ class Inbox:
         except BaseException:
             self._post.withdraw(message)
             raise
-        return read_message(message.result(), self._types)
+        return read_message(self.pid.pid, message.result(), self._types)
 
     async def aget(self) -> Any:
         """Await the next message in asyncio or Trio. A cancelled call consumes no message."""
@@ -66,7 +67,7 @@ class Inbox:
         except BaseException:
             self._post.withdraw(message)
             raise
-        return read_message(message.result(), self._types)
+        return read_message(self.pid.pid, message.result(), self._types)
 
 
 class _Post:
@@ -100,6 +101,7 @@ class _Post:
                     return
             self.messages.insert(0 if first else len(self.messages), message)
 
+    @python_actor
     def collect(self, me: Process) -> Generator[Any, Any, None]:
         """Run the inbox's process, which moves each message into this queue."""
         while True:
@@ -132,12 +134,13 @@ def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> PidHandle
         finally:
             MESSAGE_TYPES.reset(before)
 
+    @python_actor
     def entry(me: Process) -> Generator[Any, Any, Any]:
         try:
             return (yield from by_trio(me, run))
         except Exception as failure:
             raise panic_of(failure, function.__name__) from None
 
-    handle = in_process(handle_of, spawn, entry)
+    handle = in_process(handle_of, spawn_entry, entry)
     handle.message_types = types
     return handle

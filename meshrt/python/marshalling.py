@@ -11,7 +11,8 @@ compiler therefore describes each type as a constant (`meshc.lower.foreign.descr
     ("Custom", to_python, to_mesh)     a handle with generated conversions
     0                                  the first type parameter, in the `mesh_types` of a class
     None                               a type that Python has chosen, which keeps Python's objects
-    MESSAGE                            a message to an untyped pid
+    MESSAGE                            a value in a message whose type is unknown
+    PYTHON_MESSAGE                     the same between Python code, which keeps a `datetime`
 """
 
 from __future__ import annotations
@@ -47,6 +48,12 @@ __mesh_preemptible__ = True
 __mesh_bindings__ = True
 
 MESSAGE = "Message"
+PYTHON_MESSAGE = "PythonMessage"
+
+_AMBIGUOUS = (
+    "a value in this message could be a DateTime or Json, because its type is unknown. Declare the "
+    "type of the message in the function that sends it, or put the value in a field of a struct"
+)
 
 # The types that have the same values in both languages.
 _NATIVE = ("String", "Int", "Float", "Bool", "Bytes")
@@ -176,6 +183,11 @@ def to_python(value: Any, type_: Any = None) -> Any:
     if kind == "DateTime":
         return convert.from_datetime(value)
     cls = value.__class__
+    if kind == MESSAGE:
+        if cls in (int, str) or cls.__name__ == "PreciseInstant":
+            raise Mismatch(_AMBIGUOUS)
+        # The first part stands for the name of a declared type.
+        parts = [kind] * (len(value) if cls is tuple else 1 + getattr(cls, "mesh_parameters", 0))
     if cls in _SCALAR_CLASSES or kind in ("Python", "Object") or cls.__class__ is MeshType:
         return value
     if kind == "Custom":
@@ -223,7 +235,10 @@ def handle_of(pid: Pid, message: Any = None) -> PidHandle:
     # A program without processes must not import Trio.
     from meshrt.python.pid_handle import PidHandle
 
-    return PidHandle(pid, partial(to_mesh, type_=message or MESSAGE))
+    if message not in (None, MESSAGE):
+        return PidHandle(pid, partial(to_mesh, type_=message), message)
+    untyped = PYTHON_MESSAGE if hasattr(pid, "is_python_actor") else MESSAGE
+    return PidHandle(pid, partial(to_mesh, type_=untyped))
 
 
 def _wrap(value: Any, arguments: tuple[Any, ...]) -> Any:
@@ -304,7 +319,7 @@ def to_mesh(value: Any, type_: Any = None) -> Any:
             return parts[1](value)
         case "Python":
             return value
-        case None | "Message":
+        case None | "Message" | "PythonMessage":
             return _read_untyped(value, kind)
     return convert.to_library_value(to_mesh(value), kind)
 
@@ -325,8 +340,10 @@ def _read_untyped(value: Any, type_: str | None) -> Any:
         return _unwrap(value, ()) if isinstance(value, Record) else value
     declared = cls if hasattr(cls, "mesh_types") else struct_bound_to(cls)
     if declared is not None:
-        arguments = getattr(value, "mesh_arguments", ()) or (MESSAGE,) * declared.mesh_parameters
-        return _read_declared(value, declared.mesh_type, arguments)
+        own = getattr(value, "mesh_arguments", ()) if type_ == MESSAGE else ()
+        return _read_declared(value, declared.mesh_type, own or (type_,) * declared.mesh_parameters)
+    if type_ == PYTHON_MESSAGE:
+        return value
     return to_mesh(
         value, {"datetime": "DateTime", "Decimal": "Decimal"}.get(cls.__name__, "Python")
     )

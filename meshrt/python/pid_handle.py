@@ -11,6 +11,7 @@ from typing import Any
 import trio
 
 from meshrt.process.core.dead_letters import send_from, sender_site
+from meshrt.process.core.message_types import with_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -24,16 +25,17 @@ class PidHandle:
     """A handle through which Python code sends messages to a process.
 
     `convert` turns a Python value into a message, and raises `Mismatch` if the value does not have
-    the process's message type. If Python code reads the mailbox, `message_types` collects the
-    descriptor of `T` for each `Pid<T>` that the handle has been passed as.
+    the process's message type, whose descriptor is `type_`. If Python code reads the mailbox,
+    `message_types` collects the descriptor of `T` for each `Pid<T>` that the handle was passed as.
     """
 
-    __slots__ = ("_convert", "_token", "message_types", "pid")
+    __slots__ = ("_convert", "_token", "_type", "message_types", "pid")
 
     mesh_address = True
 
-    def __init__(self, pid: Pid, convert: Callable[[Any], Any]) -> None:
+    def __init__(self, pid: Pid, convert: Callable[[Any], Any], type_: Any = None) -> None:
         self.pid = pid
+        self._type = type_
         self._convert = convert
         self.message_types: list[Any] | None = None
         self._token = scheduler.token
@@ -45,6 +47,8 @@ class PidHandle:
         mailbox, and raises `MeshCallError` otherwise.
         """
         mesh_message = self._convert(message)
+        if hasattr(self.pid, "is_python_actor") or is_ambiguous([self._type]):
+            mesh_message = with_type(self.pid, mesh_message, self._type)
         is_in_scheduler = scheduler.token is not None and threading.get_ident() == scheduler.thread
         if self.pid.is_routed and not is_in_scheduler:
             _deliver(self.pid, copy_for_thread(mesh_message))
@@ -79,10 +83,10 @@ def _deliver(pid: Any, message: object) -> None:
     in_cluster(lambda _result: None, Suspending(pid.deliver), None, (message,))
 
 
-def is_ambiguous(types: list[Any]) -> bool:
-    """Return whether descriptors mention a type that has the class of `Int` or `String`."""
+def is_ambiguous(types: list[Any], names: tuple[str, ...] = ("DateTime", "Json")) -> bool:
+    """Return whether descriptors mention one of `names`, which have the classes of other types."""
     return any(
-        is_ambiguous(list(part)) if isinstance(part, tuple) else part in ("DateTime", "Json")
+        is_ambiguous(list(part), names) if isinstance(part, tuple) else part in names
         for part in types
     )
 

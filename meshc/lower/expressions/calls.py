@@ -34,6 +34,7 @@ from meshc.lower.expressions.functions import refers_to
 from meshc.lower.expressions.literals import map_of
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.expressions.specialized_calls import simpler_call
+from meshc.lower.foreign.messages import attach_type, prepare_receiver
 from meshc.lower.inlining.list_combinators import inline_call
 from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import distinct
@@ -61,6 +62,7 @@ from meshc.types.environment.refs import (
     SupervisorRef,
     TraitRef,
 )
+from meshc.types.mailboxes.uses import message_type
 from meshc.types.terms.term import Type
 from meshc.types.typed import RemoteStart
 
@@ -271,6 +273,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if isinstance(ref, DynamicMethodRef):
         return _call_by_class(f, ref, values, f.type_of(node), out)
     if isinstance(ref, LibraryRef):
+        prepare_receiver(f, ref.function.name, f.type_of(callee), values, out)
         if ref.function.name in ENCODING:
             return encoding_call(f, callee, values, out)
         special = by_result_type(f, ref.function.name, values, f.type_of(node), f.type_of(callee))
@@ -463,6 +466,9 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
             )
             checked = f.py.choose(is_leaf, message, checked)
         message = checked
+    values = [pid, message]
+    attach_type(f, values, message_type(f.type_of(node.args[0])) or f.type_of(node.args[1]), out)
+    pid, message = values
     kind = f.module.typed.near_sends.get(node)
     if kind is not None:
         require_local = f.runtime("meshrt.process.core.sendable", "require_local")
@@ -491,7 +497,12 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     if isinstance(ref, ActorRef) or (isinstance(ref, FunctionRef) and suspends(f, ref)):
         values = f.values(node.args, out)
         values += dictionaries_of(f, node.target)
-        return f.py.call(f.runtime("meshrt.process", "spawn" + suffix), [target(f, ref), *values])
+        if isinstance(ref, ActorRef):
+            spawn = f.runtime("meshrt.process", "spawn" + suffix)
+            return f.py.call(spawn, [target(f, ref), *values])
+        # The function may be a Python actor, whose process `spawn_value` prepares.
+        function = f.py.call(f.runtime("meshrt.process", "Suspending"), [target(f, ref)])
+        return f.py.call(f.runtime("meshrt.process", f"spawn_value{suffix}"), [function, *values])
     if isinstance(node.target, tree.Closure):
         f.module.discarded_results[node.target] = END_PROCESS
     values = f.values([node.target, *node.args], out)

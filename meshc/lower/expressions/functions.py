@@ -31,6 +31,7 @@ from meshc.lower.dictionaries.parameters import (
 from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_simple_expression
 from meshc.lower.expressions.parameter_names import parameter_name
+from meshc.lower.foreign.messages import MESSAGE_TYPES
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.loops.tail_calls import as_loop
 from meshc.lower.loops.tail_modulo_cons import is_cons_step, prepend_collected, returns_in_operand
@@ -406,9 +407,12 @@ def _define(
         body = as_generator(py, body)
     leading = ["me"] if f.has_me else []
     function = py.function(name, py.arguments(leading + params), body)
-    if any(isinstance(node, tree.PythonCode) for node in clauses[0].body.statements):
+    code = next((s for s in clauses[0].body.statements if isinstance(s, tree.PythonCode)), None)
+    if code is not None:
         foreign = f.module.names.import_name("meshrt.values.preemption_marks", "foreign")
         function.decorator_list.append(py.name(foreign))
+        if "trio" in code.options:
+            function.decorator_list.append(py.name(f.runtime(MESSAGE_TYPES, "python_actor")))
     if terminate is not None:
         terminating = f.runtime("meshrt.process", "terminating")
         function.decorator_list.append(py.name(terminating))

@@ -142,7 +142,8 @@ class Conversions:
         if message is None or isinstance(message, TVar):
             return self.marshalled("to_python", type_, value)
         name = self.f.names.claim("message")
-        return f"{address}({value}, lambda {name}: {self.from_python(message, name)})"
+        described = descriptor(self.f.module, message, self.special_descriptor)
+        return f"{address}({value}, lambda {name}: {self.from_python(message, name)}, {described})"
 
     def callback(self, type_: TFun, value: str) -> str:
         """Return the wrapper through which Python code calls the Mesh function `value`."""

@@ -14,6 +14,7 @@ spawning        process creation, and the functions that other nodes may start
 entry_points    the adapter for plain functions, and the code that an entry runs
 suspending      function values that may suspend
 sendable        run-time checks of messages
+message_types   the types of the messages that Python code reads
 scheduler       the run queue and the scheduler's state
 timers          the timer heap
 carrier         the pooled Trio tasks that run processes

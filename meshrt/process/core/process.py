@@ -123,6 +123,8 @@ class Process(Pid):
         "budget",
         "carrier",
         "exit_reason",
+        "has_ambiguous_messages",
+        "is_python_actor",
         "mailbox",
         "nested",
         "number",
@@ -153,6 +155,9 @@ class Process(Pid):
     pending_exit: Reason | None
     on_terminate: Callable[[], Any] | None
     role: Role | None
+    # Only `message_types` sets these two slots, so that other processes do not pay for them.
+    has_ambiguous_messages: bool
+    is_python_actor: bool
     _timer: Timer | None
     _greenlet: greenlet | None
     _links: dict[Pid, None] | None

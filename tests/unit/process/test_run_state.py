@@ -44,6 +44,7 @@ PROCESS_WIDE = {
     "node.instrument": {"INSTRUMENTS"},
     "node.wire.transport": {"ON_SEND"},
     "process.core.instrument": {"POLICY"},
+    "process.core.message_types": {"HAS_PYTHON_ACTORS"},
     "process.core.process": {"OBSERVERS"},
     "sockets.connection": {"BEFORE_SEND"},
     "web.http.connection": {"ON_HEAD"},

@@ -1,0 +1,107 @@
+"""A `DateTime` or `Json` in a message reaches Python as such, or reading it is an error."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from pathlib import Path
+from queue import SimpleQueue
+from typing import Any
+
+import pytest
+
+import meshc.importer
+from meshrt.python import Inbox, Mismatch, receive, send, start, subscribe
+from tests.support.python_host import python_host
+
+AT = datetime(2024, 1, 2, tzinfo=UTC)
+
+
+@pytest.fixture(scope="module")
+def messages(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Any]:
+    with python_host(tmp_path_factory.mktemp("host")):
+        yield meshc.importer.install(Path(__file__).parent / "values" / "messages.mpl")
+
+
+class Actor:
+    """An async function that keeps each message, or the error of reading it, for `get`."""
+
+    def __init__(self) -> None:
+        self._received: SimpleQueue[Any] = SimpleQueue()
+
+    async def run(self) -> None:
+        while True:
+            try:
+                self._received.put(await receive())
+            except Mismatch as failure:
+                self._received.put(failure)
+
+    def get(self, timeout: float) -> Any:
+        if isinstance(message := self._received.get(timeout=timeout), Mismatch):
+            raise message
+        return message
+
+
+@pytest.fixture(params=["inbox", "start", "spawn"])
+def mailbox(request: pytest.FixtureRequest, messages: Any) -> tuple[Any, Any]:
+    """Return the untyped pid of a mailbox that Python reads, and its reader."""
+    if request.param == "inbox":
+        inbox = Inbox()
+        return inbox.pid, inbox
+    actor = Actor()
+    return (start if request.param == "start" else messages.direct)(actor.run), actor
+
+
+def test_message_has_the_type_of_its_send(messages: Any, mailbox: Any) -> None:
+    pid, reader = mailbox
+    messages.tell_all(pid, AT, [1])
+    at, number, parts, box, json = (reader.get(60) for _ in range(5))
+    assert (at, number, parts, box.value, json) == (AT, 7, ([1], "1", [AT], {"a": [1]}), AT, [1])
+
+
+def test_actor_that_has_not_started_gets_the_type(messages: Any) -> None:
+    actor = Actor()
+    messages.tell_new_actor(actor.run, AT)
+    assert actor.get(60) == AT
+
+
+def test_message_from_python_keeps_its_values(messages: Any, mailbox: Any) -> None:
+    pid, reader = mailbox
+    send(pid, [AT, 1, messages.Box(AT)])
+    at, number, box = reader.get(60)
+    assert (at, number, box.value) == (AT, 1, AT)
+
+
+def test_typed_handle_supplies_the_type(messages: Any) -> None:
+    actor = Actor()
+    send(messages.typed(messages.direct(actor.run)), {"a": 1})
+    assert actor.get(60) == {"a": 1}
+
+
+@pytest.mark.parametrize("sender", ["relay_time", "publish"])
+def test_value_of_unknown_type_is_an_error(messages: Any, mailbox: Any, sender: str) -> None:
+    pid, reader = mailbox
+    getattr(messages, sender)(pid, AT)
+    with pytest.raises(Mismatch, match="could be a DateTime"):
+        reader.get(60)
+
+
+def test_generic_sender_uses_the_type_of_the_mailbox(messages: Any) -> None:
+    times, counts = Inbox(), Inbox()
+    messages.relay_typed(times.pid, AT)
+    messages.relay_count(counts.pid)
+    assert (times.get(60), counts.get(60)) == ((1, AT), 1)
+
+
+def test_mailbox_that_mesh_could_also_read_does_not_guess(messages: Any) -> None:
+    actor = Actor()
+    messages.tell_all(messages.indirect(actor.run), AT, 1)
+    with pytest.raises(Mismatch, match="could be a DateTime"):
+        actor.get(60)
+    assert messages.to_job(AT) == AT
+
+
+def test_subscription_has_the_type_of_its_group(messages: Any) -> None:
+    with subscribe(messages.times()) as subscription:
+        messages.times().publish(AT)
+        assert subscription.get(60_000) == AT
