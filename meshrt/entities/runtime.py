@@ -181,8 +181,10 @@ def current_driver() -> Driver:
         scheduler.at_shutdown(_leave)
     defer_until_commit.value = defer_effect
     # The store of a test only ever has the test's build.
-    steps = [] if TEST_MODE.is_active else [SchemaStep(store)]
+    schemas = SchemaStep(store)
+    steps = [] if TEST_MODE.is_active else [schemas]
     driver = _driver.value = Driver(TYPES, settings, store, SystemClock(), steps, registry.revision)
+    driver.writer.add_operation("schemas", lambda: schemas.refresh_at, schemas.refresh)
     store.check_migration = partial(check_migration, store, driver.host)
     driver.on_refused.append(_on_refused)
     driver.host.on_fenced.append(_disconnect_clients)

@@ -100,6 +100,12 @@ MAX_ATOMS: Final = 65_536
 """The maximum number of new atoms that peers may create. Atoms are never freed."""
 INT_MAX: Final = 2**63 - 1
 
+DISUSED_FIELDS: Final[set[tuple[str, str]]] = per_run(set())
+"""The fields that builds have recorded in the store, and that no running member declares.
+
+They have the form of `RETIRED_FIELDS`. Only a program with a bound struct maintains the set.
+"""
+
 RETIRED_FIELDS: Final[set[tuple[str, str]]] = per_run(set())
 """The optional fields that earlier builds have stored and this build has removed.
 
@@ -540,6 +546,12 @@ def unknown_fields_in(data: bytes) -> set[tuple[str, str]]:
 
     _replace_unknown_fields(data, collect)
     return unknown_fields
+
+
+def unknown_keys_of(value: Struct) -> list[str]:
+    """Return the keys of the unknown fields of a struct value."""
+    is_extended = type(value) is not value.__class__
+    return [*_unpack(value.mesh_constructor.data, strict_map_key=False)] if is_extended else []
 
 
 def _unknown_keys(cls: type[Struct], keys: Collection[Any]) -> list[str]:

@@ -18,11 +18,12 @@ from typing_extensions import TypeAliasType
 
 import meshc.importer
 from meshc.cli import main
-from meshrt.python import Inbox, MeshError, Mismatch, send
+from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, send
 from meshrt.python.bound_classes import binding_of
 from meshrt.python.class_fields import fields_of_class, instantiate
 from meshrt.python.marshalling import to_mesh, to_python
-from meshrt.values import NONE, Panic
+from meshrt.terms.codec import DISUSED_FIELDS
+from meshrt.values import NONE, Panic, Some
 from meshrt.values.unknown_fields import ExtendedConstructor
 from tests.support.emitted_code import emitted_module
 from tests.support.python_host import python_host
@@ -105,6 +106,41 @@ def test_unknown_fields_survive_in_the_same_instance(bound: Any) -> None:
         to_python(constructor(NONE, NONE))
     assert len(binding_of(struct).extended) < 10
     assert to_mesh(usage, ("Type", "Main.Usage")).mesh_constructor is constructor
+
+
+def newer_usage() -> Any:
+    """Return the dict for a `Usage` with the unknown field `x`."""
+    struct = sys.modules["mesh.main"].Usage
+    return to_python(ExtendedConstructor(struct, b"\x81\xa1x\x01")(NONE, NONE))
+
+
+@pytest.mark.parametrize("route", ["result", "iterator", "callback"])
+def test_copy_that_would_lose_unknown_fields_is_an_error(bound: Any, route: str) -> None:
+    usages = [newer_usage(), {"type": "plain"}]
+    assert bound.pass_on(route, lambda items: items[::-1], usages) == 2
+    assert bound.pass_on(route, lambda items: [{**items[1]}], usages) == 1
+    with pytest.raises(MeshPanic, match="would lose the field `x`"):
+        bound.pass_on(route, copy.deepcopy, usages)
+
+
+def test_copy_may_drop_a_field_that_no_running_build_declares(bound: Any) -> None:
+    assert bound.pass_on("result", list, []) == 0
+    DISUSED_FIELDS.add(("Main.Usage", "x"))
+    try:
+        assert bound.pass_on("result", copy.deepcopy, [newer_usage()]) == 1
+    finally:
+        DISUSED_FIELDS.clear()
+
+
+@pytest.mark.parametrize("mode", ["never", pytest.param("always", marks=pytest.mark.slow)])
+def test_worker_call_keeps_unknown_fields_or_fails(
+    bound: Any, mode: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_WORKERS", mode)
+    usage = to_mesh(bound.counted(newer_usage(), False), ("Type", "Main.Usage"))
+    assert (usage.tokens, usage.mesh_constructor.data) == (Some(1), b"\x81\xa1x\x01")
+    with pytest.raises(MeshPanic, match="would lose the field `x`"):
+        bound.counted(newer_usage(), True)
 
 
 def test_stubs_name_the_real_class(tmp_path: Path) -> None:

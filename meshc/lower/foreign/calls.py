@@ -26,14 +26,14 @@ import ast
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
-from meshc.lower.foreign.conversions import Conversions, holds_object
+from meshc.lower.foreign.conversions import LOST_FIELDS, Conversions, holds_object, may_hold_struct
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted
 from meshc.lower.pyast.names import mangle
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.types.foreign.expressions import expression_of
-from meshc.types.terms.term import TCon, TFun, Type
+from meshc.types.terms.term import TCon, TFun, Type, prune
 
 
 @into_rule(tree.PythonCode)
@@ -54,17 +54,28 @@ class _Call:
         name = unit.name if isinstance(unit, tree.FunctionDef) else unit[1]  # type: ignore[index]
         self.function = str(name).rpartition(".")[2]
         self.crosses_threads = f.suspends
-        self.conversions = Conversions(f, self.function, crosses_threads=self.crosses_threads)
         self.call = f.module.typed.python_calls[node]
         self.is_in_worker = self.call.key in f.module.effects.worker_calls
         self.result = self.signature.result
         self.error: Type | None = None
         if isinstance(self.result, TCon) and self.result.built_in == "Result":
             self.result, self.error = self.result.args
+        params = self.signature.params
+        received = [self.result, *(t for t in map(prune, params) if isinstance(t, TFun))]
+        can_lose = all(any(may_hold_struct(f.module, t) for t in ts) for ts in (params, received))
+        self.sent = f.names.claim("sent") if can_lose else ""
+        # Only the node knows which unknown fields are disused, so it checks a worker's result.
+        sent = "" if self.is_in_worker else self.sent
+        self.conversions = Conversions(f, self.function, crosses_threads=f.suspends, sent=sent)
 
     def lower(self, out: Statements) -> None:
         """Append the statements of the function body to `out`."""
         attempt: Statements = []
+        if self.sent:
+            py = self.f.py
+            arguments = py.tuple_([self.f.env[name].value for name in self.node.parameters or ()])
+            sent = py.call(self.f.runtime(LOST_FIELDS, "sent_structs"), [arguments])
+            out.append(py.assign(self.sent, sent))
         if self.is_in_worker:
             attempt.append(self.send_to_worker())
         elif "with" in self.node.options:
@@ -95,7 +106,7 @@ class _Call:
         uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
         # A worker, or the thread that replaces it, has its own copy of the arguments.
         is_shared = self.crosses_threads and not self.is_in_worker
-        conversions = Conversions(self.f, self.function, crosses_threads=is_shared)
+        conversions = Conversions(self.f, self.function, crosses_threads=is_shared, sent=self.sent)
         substitutions: dict[str, str] = {}
         for name, type_ in zip(self.node.parameters or (), self.signature.params, strict=True):
             if name not in uses:
@@ -193,8 +204,12 @@ class _Call:
         text = f"{self.runtime('workers.calls', 'WorkerSite')}(globals(), {listed})"
         site = module_constant(f, f"site of {call}", f"{call}s", parse_expression(f, text))
         arguments = [py.name("me"), site, py.tuple_([*map(py.name, parameters)])]
-        entry = self.runtime("workers.calls", "in_worker")
-        return py.return_(py.yield_from(py.call(entry, arguments)))
+        value: ast.expr = py.yield_from(
+            py.call(self.runtime("workers.calls", "in_worker"), arguments)
+        )
+        if self.sent:
+            value = py.call(f.runtime(LOST_FIELDS, "without_loss"), [py.name(self.sent), value])
+        return py.return_(value)
 
     def lower_with(self, expression: ast.expr) -> ast.stmt:
         """Lower a `:with` declaration: call the last parameter with the context manager's value."""

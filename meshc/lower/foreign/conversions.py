@@ -23,6 +23,7 @@ from meshc.types.terms.term import (
 
 _CONVERT = "meshrt.python.convert"
 MARSHALLING = "meshrt.python.marshalling"
+LOST_FIELDS = "meshrt.python.lost_fields"
 
 # The Python classes of the types that need no conversion.
 _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "Bytes": "bytes"}
@@ -35,11 +36,13 @@ class Conversions:
     """A generator of conversion code for one foreign function.
 
     `function` is the name shown in error messages. If `crosses_threads` is true, the Python code
-    and the iterators that it returns run in a separate thread.
+    and the iterators that it returns run in a separate thread. `sent` is the variable with the
+    `lost_fields.sent_structs` of the call, if it has one.
     """
 
-    def __init__(self, f: Lowerer, function: str, *, crosses_threads: bool) -> None:
+    def __init__(self, f: Lowerer, function: str, *, crosses_threads: bool, sent: str = "") -> None:
         self.f = f
+        self.sent = sent
         self.function = function
         self.crosses_threads = crosses_threads
 
@@ -204,7 +207,10 @@ class Conversions:
 
     def received(self, type_: Type, value: str) -> str:
         """Return `from_python` for a complete argument or result, with a copy if it needs one."""
-        return self.copied(type_, self.from_python(type_, value))
+        converted = self.from_python(type_, value)
+        if self.sent and may_hold_struct(self.f.module, type_):
+            converted = f"{self.runtime('without_loss', LOST_FIELDS)}({self.sent}, {converted})"
+        return self.copied(type_, converted)
 
     def from_python(self, type_: Type, value: str) -> str:
         """Return source that checks the Python variable `value` and converts it to Mesh."""
@@ -339,6 +345,14 @@ def bind_early(name: str, value: str, function: str) -> str:
     item by the time the function is called.
     """
     return f"(lambda {name}: {function})({value})"
+
+
+def may_hold_struct(module: ModuleContext, type_: Type) -> bool:
+    """Return whether a type mentions a type variable, or a declared type that is not opaque."""
+    type_ = prune(type_)
+    if isinstance(type_, TCon) and type_.module is not None:
+        return class_of(module, type_) is None
+    return isinstance(type_, TVar) or any(may_hold_struct(module, t) for t in children(type_))
 
 
 def holds_object(module: ModuleContext, type_: Type) -> bool:

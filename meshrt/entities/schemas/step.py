@@ -4,14 +4,23 @@ from __future__ import annotations
 
 import time
 from collections.abc import Awaitable, Callable
-from typing import Final
+from math import inf
+from typing import TYPE_CHECKING, Final
 
 from meshrt.entities.admission import Candidate, Round
 from meshrt.entities.rules.host import Host
-from meshrt.entities.schemas.tasks import Rounds, Task
+from meshrt.entities.schemas.tasks import Rounds, Task, complete
 from meshrt.schema.registry import SCHEMA_TEXTS, current_schema
 from meshrt.store.tables import SqlStore
 from meshrt.system.settings import SCHEMA_CHECK
+from meshrt.terms.codec import DISUSED_FIELDS
+from meshrt.values import TYPES
+
+if TYPE_CHECKING:
+    from meshrt.entities.schemas.records import History
+
+# The seconds between two updates of `DISUSED_FIELDS`.
+_REFRESH_INTERVAL: Final = 5.0
 
 BEFORE_SEARCH: Final[list[Callable[[], None]]] = []
 """Functions that add sources to the search. A start calls them only if it may read rows."""
@@ -21,11 +30,17 @@ BEFORE_MIGRATION: Final[list[Callable[[SqlStore], Awaitable[None]]]] = []
 
 
 class SchemaStep:
-    """The `admission.Step` that admits the running program's schema to `store`."""
+    """The `admission.Step` that admits the running program's schema to `store`.
+
+    Attributes:
+        refresh_at: The monotonic time at which `refresh` is due.
+    """
 
     def __init__(self, store: SqlStore) -> None:
         self._store = store
         self._admitted: object = None
+        self._history: History | None = None
+        self.refresh_at = inf
 
     def __call__(self, candidate: Candidate) -> Round:
         return Rounds(self._run(candidate))
@@ -45,6 +60,29 @@ class SchemaStep:
             self._store, build, candidate, only_warns=only_warns, before_search=BEFORE_SEARCH
         )
         self._admitted = candidate.member, build
+        if any(hasattr(cls, "mesh_bound_class") for cls in [*TYPES.values()]):
+            yield from self._find_disused_fields()
+
+    async def refresh(self) -> None:
+        """Update `DISUSED_FIELDS`, because members may have joined or left."""
+        await complete(self._find_disused_fields())
+
+    def _find_disused_fields(self) -> Task[None]:
+        from meshrt.entities.schemas.records import History
+
+        history = self._history = self._history or History(self._store)
+        yield from history.read()
+        is_declared = {
+            (name, field.key): record.is_live
+            for record in sorted(history.records(), key=lambda record: record.is_live)
+            for name, struct in record.schema.structs.items()
+            for field in struct.fields.values()
+        }
+        disused = {field for field, is_live in is_declared.items() if not is_live}
+        # Other threads read the set, so it is never emptied in between.
+        DISUSED_FIELDS.intersection_update(disused)
+        DISUSED_FIELDS.update(disused)
+        self.refresh_at = time.monotonic() + _REFRESH_INTERVAL
 
 
 async def check_migration(store: SqlStore, host: Host) -> None:

@@ -67,3 +67,18 @@ end
 pub fn echo(message :: Message) -> Message = message
 
 pub fn limited(prompt :: Prompt, n :: Int) -> Prompt = %{prompt | max_tokens: n}
+
+@python("f(usages)", :here) fn here<T>(f :: Python, usages :: List<T>) -> List<T>
+@python("f(usages)") fn streamed(f :: Python, usages :: List<Usage>) -> Iter<Usage>
+@python("take(f(usages))")
+fn called_back(f :: Python, usages :: List<Usage>, take :: Fun(List<Usage>) -> Int) -> Int
+
+pub fn pass_on(route :: String, f :: Python, usages :: List<Usage>) -> Int = case route do
+  "result" -> List.length(here(f, usages))
+  "iterator" -> Iter.count(streamed(f, usages))
+  _ -> called_back(f, usages, List.length)
+end
+
+@python("chat_classes.count_token", :process) fn in_worker(usage :: Usage, copies :: Bool) -> Usage
+
+pub fn counted(usage :: Usage, copies :: Bool) -> Usage = in_worker(usage, copies)

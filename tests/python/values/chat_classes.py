@@ -28,3 +28,8 @@ class Message:
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Signed(Message):
     author: str
+
+
+def count_token(usage: Usage, copies: bool) -> Usage:
+    usage["tokens"] = 1
+    return {**usage} if copies else usage

@@ -6,7 +6,9 @@ import os
 import shlex
 from collections.abc import Iterator
 from functools import cache, partial
+from math import inf
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import msgpack
@@ -39,7 +41,7 @@ from meshrt.store.queries import row_pages
 from meshrt.store.shards import shard_of
 from meshrt.store.sqlite.store import SqliteStore
 from meshrt.store.tables import SqlStore
-from meshrt.terms.codec import LIST, RETIRED_FIELDS, STRUCT, VARIANT
+from meshrt.terms.codec import DISUSED_FIELDS, LIST, RETIRED_FIELDS, STRUCT, VARIANT
 from meshrt.terms.stored import encode_term
 from meshrt.workflows.evidence import add_sources
 from meshrt.workflows.rules import journal
@@ -188,6 +190,7 @@ def site(
     store = SqliteStore(f"{tmp_path}/s.db") if is_sqlite else PostgresStore(url)
     yield Site(store)
     RETIRED_FIELDS.clear()
+    DISUSED_FIELDS.clear()
     trio.run(store.aclose)
 
 
@@ -355,6 +358,23 @@ def test_repeated_admission_does_not_check_a_running_member_again(
         finish(begin(candidate._replace(member=2)))
     monkeypatch.setenv("MESH_SCHEMA_CHECK", "warn")
     finish(begin(candidate._replace(member=2)))
+
+
+@only_sqlite
+def test_field_is_disused_while_no_member_declares_it(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(step, "SCHEMA_TEXTS", {"mesh.main": ""})
+    monkeypatch.setattr(step, "TYPES", {"Main.Cart": SimpleNamespace(mesh_bound_class="a.Cart")})
+    monkeypatch.setattr(step, "current_schema", partial(build, *NO_NOTE))
+    note = "Main.Cart", build().structs["Main.Cart"].fields["note"].key
+    site.start()
+    begin = SchemaStep(site.store)
+    finish(begin(Candidate(1, "", {}, site.log.append)))
+    assert {note} == DISUSED_FIELDS and begin.refresh_at < inf
+    site.start(stays=True)
+    trio.run(begin.refresh)
+    assert not DISUSED_FIELDS
 
 
 def test_only_unfinished_runs_are_evidence(site: Site) -> None:
