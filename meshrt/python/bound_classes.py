@@ -12,7 +12,7 @@ from meshrt.python.convert import wrong
 from meshrt.python.errors import Mismatch
 from meshrt.python.exception_mapping import text_of
 from meshrt.python.name_lookup import declared_class
-from meshrt.values import TYPES, Panic
+from meshrt.values import TYPES, Panic, Some
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -44,11 +44,13 @@ class Binding:
     Attributes:
         fields: The fields of `cls`, by name.
         names: The name in `cls` of each field of the struct.
+        unset_if_none: The names of the fields that the class leaves unset for Mesh's `None`. Each
+            maps to whether its type also has a `Some` for Python's `None`.
         extended: By `id`, each instance whose struct has unknown fields, and their constructor.
     """
 
     def __init__(self, struct: Any) -> None:
-        from meshrt.python.class_fields import fields_of_class
+        from meshrt.python.class_fields import can_be_unset, fields_of_class
 
         self.struct = struct
         self.title = f"`{struct.mesh_bound_class}`"
@@ -70,6 +72,13 @@ class Binding:
         for name, field in fields.items():
             if field.is_required and name not in self.names:
                 raise Panic(f"{unfit}, which requires `{name}`. Add that field to the struct")
+        self.unset_if_none: dict[str, bool] = {}
+        for name, type_ in zip(self.names, struct.mesh_types, strict=True):
+            match type_ if can_be_unset(self.cls, fields[name]) else None:
+                case ("Option", ("Option", _)):
+                    self.unset_if_none[name] = True
+                case ("Option", item) | (int() as item) if fields[name].default is None:
+                    self.unset_if_none[name] = item == "Json"
         BOUND_ATTRIBUTES[self.cls] = list(fields)
 
     def create(self, original: Any, values: list[Any]) -> Any:
@@ -92,8 +101,14 @@ class Binding:
     def _instantiate(self, values: list[Any]) -> Any:
         from meshrt.python.class_fields import instantiate
 
+        named = dict(zip(self.names, values, strict=True))
+        for name in self.unset_if_none:
+            if named[name] is None:
+                del named[name]
+            elif named[name].__class__ is Some:
+                named[name] = named[name]._0
         try:
-            return instantiate(self.cls, self.fields, dict(zip(self.names, values, strict=True)))
+            return instantiate(self.cls, self.fields, named)
         except RecursionError:
             raise
         except Exception as failure:
@@ -124,6 +139,8 @@ class Binding:
             is_none = field not in struct.mesh_defaults or (
                 is_option and issubclass(self.cls, dict)
             )
+            if name in rest and name in self.unset_if_none:
+                rest[name] = self._option_of(instance, name, rest[name])
             values.append(rest.pop(name, None if is_none else ...))
         recreated = None
         for name, value in rest.items():
@@ -140,3 +157,19 @@ class Binding:
                     f"{type(instance).__name__}. Declare it in the struct and in {self.title}"
                 )
         return values
+
+    def _option_of(self, instance: Any, name: str, value: Any) -> Any:
+        """Return None for a field that is unset, and `Some(None)` for an explicit None."""
+        from meshrt.python.class_fields import is_clearable
+
+        is_set = isinstance(instance, dict) or name in instance.model_fields_set
+        if not is_set and value is self.fields[name].default:
+            return None
+        if value is None and self.unset_if_none[name]:
+            return Some(None)
+        if value is None and is_clearable(self.cls, self.fields, name):
+            raise Mismatch(
+                f"struct `{self.struct.mesh_name}` would lose the explicit None in `{name}` of a "
+                f"{type(instance).__name__}. Declare the field as `Option<T?>`, or leave it unset"
+            )
+        return value

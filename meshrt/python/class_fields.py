@@ -75,6 +75,17 @@ def fields_of_class(cls: Any) -> dict[str, ClassField] | None:
     }
 
 
+def can_be_unset(cls: Any, field: ClassField) -> bool:
+    """Return whether an instance records that a field was omitted."""
+    return not field.is_required and (issubclass(cls, dict) or hasattr(cls, "model_fields"))
+
+
+def is_clearable(cls: Any, fields: dict[str, ClassField], name: str) -> bool:
+    """Return whether a field belongs to a partial update, in which None differs from no value."""
+    is_partial = issubclass(cls, dict) or not any(f.is_required for f in fields.values())
+    return is_partial and can_be_unset(cls, fields[name]) and fields[name].default is None
+
+
 def _unwrapped(hint: Any) -> Any:
     """Return the underlying type of a `NewType`, an alias, or a `Literal` of one class."""
     if isinstance(hint, NewType):
@@ -141,10 +152,7 @@ def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any])
         if (hint := fields[name].hint) is not None:
             values[name] = _adapt(value, hint)
     if issubclass(cls, dict):
-        return {k: v for k, v in values.items() if v is not None or fields[k].is_required}
-    if hasattr(cls, "model_fields"):
-        # An update through `model_dump(exclude_unset=True)` would otherwise erase these fields.
-        values = {k: v for k, v in values.items() if not (v is None is fields[k].default)}
+        return values
     if hasattr(cls, "model_fields") and (
         not cls.model_config.get("validate_by_alias", True)
         or any(not isinstance(f.validation_alias, str | None) for f in cls.model_fields.values())

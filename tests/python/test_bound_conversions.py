@@ -194,11 +194,29 @@ def test_indirect_annotation_restores_its_class(hint: Any, expected: object) -> 
     assert (type(item), item) == (type(expected), expected)
 
 
+def test_nested_option_keeps_a_missing_key_and_none_apart(bound: Any) -> None:
+    for edit, text in (
+        ({}, "None None"),
+        ({"text": None, "extra": None}, "Some(None) Some(null)"),
+        ({"text": "a", "extra": 1}, "Some(Some(a)) Some(1)"),
+    ):
+        assert bound.edit(edit) == (edit, text)
+
+
+def test_option_does_not_drop_a_key_whose_value_is_none(bound: Any) -> None:
+    with pytest.raises(Mismatch, match=r"would lose the explicit None in `title`"):
+        bound.edit({"title": None})
+
+
 @pytest.mark.external
-def test_none_leaves_a_pydantic_field_unset_if_that_is_its_default() -> None:
-    text = str | None
-    cls = import_module("pydantic").create_model(
-        "User", a=(text, None), b=(text, ""), c=(text, ...)
-    )
-    user = instantiate(cls, fields_of_class(cls) or {}, dict.fromkeys("abc"))
-    assert user.model_dump(exclude_unset=True) == {"b": None, "c": None}
+def test_pydantic_patch_keeps_the_fields_that_are_set(bound: Any) -> None:
+    for fields in ({}, {"text": None}, {"text": "a", "title": "b"}, {"is_open": True}):
+        assert bound.patch(bound.Patch(**fields)).model_dump(exclude_unset=True) == fields
+    with pytest.raises(Mismatch, match=r"would lose the explicit None in `title`"):
+        bound.patch(bound.Patch(title=None))
+
+
+@pytest.mark.external
+def test_none_is_unset_in_a_model_with_a_required_field(bound: Any) -> None:
+    prompt = bound.limited(bound.Prompt(maxTokens=1, sizes=[], choice=None), 1)
+    assert prompt.model_fields_set == {"max_tokens", "sizes"}

@@ -96,11 +96,16 @@ class Comparison:
         if any(is_open(member.cls) for member in members):
             return []
         if mesh.kind == "Option":
-            if to_python and not any(_is_subclass(NoneType, member.cls) for member in members):
+            item = mesh.parts[0]
+            # In a field, the outer of two options stands for a field that is unset.
+            can_be_unset = item.kind == "Option" and isinstance(slot.owner, type)
+            is_nullable = any(_is_subclass(NoneType, member.cls) for member in members)
+            if to_python and not (is_nullable or can_be_unset):
                 message = f"`{mesh.text}` can be `None`, which Python does not expect"
                 return [Finding(mesh.place, message, slot.origin, "declare a type without `?`")]
             others = tuple(member for member in members if member != NONE)
-            return self._part(mesh.parts[0], others, slot, to_python) if others else []
+            item = item.parts[0] if can_be_unset else item
+            return self._part(item, others, slot, to_python) if others else []
         attempts = [self._member(mesh, member, slot, to_python) for member in members]
         fitting = [findings for findings in attempts if findings is not None]
         if not fitting:

@@ -36,7 +36,7 @@ from meshc.tools.python_signatures.annotations import (
 )
 from meshc.tools.python_signatures.names import Finder, Missing, stub_scope_of
 from meshc.types.foreign.marshalling import CONVERTIBLE
-from meshrt.python.class_fields import is_text_class
+from meshrt.python.class_fields import fields_of_class, is_clearable, is_text_class
 
 _Role = Literal["parameter", "result", "field"]
 
@@ -240,10 +240,14 @@ class _Writer:
             self.types.append(f'@python("{dotted}") {self._visibility}type {name}')
             return name
         lines = [f'@python("{dotted}")', f"{self._visibility}struct {name} do"]
+        reflected = fields_of_class(cls) or {}
         for key, slot in fields.items():
             optional = (NONE,) if slot.default is None else ()
             type_ = self._type((*slot.annotation, *optional), "field")
             default = _literal(slot.default, type_)
+            is_nullable = NONE in slot.annotation and type_ != "Json?" and key in reflected
+            if is_nullable and is_clearable(cls, reflected, key):
+                type_ = f"Option<{type_}>"
             field = f"{key}_" if key in KEYWORDS and key not in FIELDS else key
             lines.append(f"  {field} :: {type_}{default and f' = {default}'}")
         self.types.append("\n".join([*lines, "end"]))

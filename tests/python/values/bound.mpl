@@ -82,3 +82,19 @@ end
 @python("chat_classes.count_token", :process) fn in_worker(usage :: Usage, copies :: Bool) -> Usage
 
 pub fn counted(usage :: Usage, copies :: Bool) -> Usage = in_worker(usage, copies)
+
+@python("chat_classes.Edit") pub struct Edit do
+  text :: Option<String?>
+  extra :: Json?
+  title :: String?
+end deriving(Eq)
+
+@python("chat_models.Patch") pub struct Patch do
+  text :: Option<String?>
+  is_open :: Option<Bool?>
+  title :: String?
+end deriving(Eq)
+
+pub fn edit(value :: Edit) -> (Edit, String) = (value, "${value.text} ${value.extra}")
+
+pub fn patch(value :: Patch) -> Patch = value

@@ -16,6 +16,12 @@ class Usage(TypedDict):
     tokens: NotRequired[int]
 
 
+class Edit(TypedDict, total=False):
+    text: str | None
+    extra: object
+    title: str | None
+
+
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Message:
     role: Role | None

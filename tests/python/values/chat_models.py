@@ -20,3 +20,9 @@ class Prompt(BaseModel, strict=True, extra="allow"):
 
 class Choice(BaseModel):
     kind: Literal["text"] = Field(validation_alias=AliasPath("kinds", 0))
+
+
+class Patch(BaseModel):
+    text: str | None = None
+    is_open: bool = True
+    title: str | None = None

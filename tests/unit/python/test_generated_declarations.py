@@ -26,6 +26,7 @@ class Role(enum.Enum):
 class Usage(TypedDict):
     at: datetime
     end: NotRequired[int]
+    note: NotRequired[str | None]
 @dataclass
 class Message:
     LIMIT: ClassVar[int] = 1
@@ -54,6 +55,7 @@ DECLARATIONS = r"""@python("llm.Usage")
 pub struct Usage do
   at :: DateTime
   end_ :: Int? = None
+  note :: Option<String?> = None
 end
 @python("llm.Message")
 pub struct Message do

@@ -130,6 +130,8 @@ struct Plain do name :: Bool; other :: Int = 1 end # Bool
 @python("shop.get") fn j4() -> Plain
 @python("shop.Row") struct Row do id :: Int; end_ :: String? end
 @python("shop.row") fn k1(row :: Row) -> Row
+@python("shop.Row") struct Edit do id :: Int; end_ :: Option<String?> end
+@python("shop.row") fn k4(row :: Edit) -> Edit
 @python("shop.row") fn k2(row :: Plain) # Plain
 @python("shop.put") fn k3(row :: Row) # Row
 """
