@@ -13,6 +13,7 @@ import sys
 import typing
 from collections import ChainMap, abc
 from contextlib import suppress
+from datetime import datetime
 from enum import Enum
 from functools import cache
 from importlib import import_module
@@ -39,6 +40,10 @@ class Member(NamedTuple):
     cls: Any
     arguments: tuple[Annotation, ...] = ()
     is_fixed: bool = False
+
+
+class NaiveDatetime(datetime):
+    """The class for pydantic's annotation of that name. A `DateTime` always has a time zone."""
 
 
 Annotation = tuple[Member, ...]
@@ -80,6 +85,8 @@ def normalize(hint: Any, scope: abc.Mapping[str, Any], outer: tuple[Any, ...] = 
         # This is a placeholder for a class of the Mesh project.
         return (ANY,)
     if origin.__module__.startswith("pydantic."):
+        if origin.__name__ == NaiveDatetime.__name__:
+            return (Member(NaiveDatetime),)
         # Classes such as `EmailStr` have no instances. Type checkers see an alias instead.
         alias = scope_of(origin.__module__)[origin.__name__]
         return (Member(origin),) if alias is origin else inner(alias)

@@ -10,7 +10,7 @@ from __future__ import annotations
 import inspect
 from collections import abc
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from types import FunctionType, NoneType
@@ -20,6 +20,7 @@ from meshc.tools.python_signatures.annotations import (
     NONE,
     Annotation,
     Member,
+    NaiveDatetime,
     Slot,
     enum_values,
     family,
@@ -61,7 +62,7 @@ _CONVERSIONS: Final = {
     "String": _Conversion(str),
     "Atom": _Conversion(str),
     "Bytes": _Conversion(bytes, accepted=(bytearray, memoryview)),
-    "DateTime": _Conversion(datetime),
+    "DateTime": _Conversion(datetime, rejected=(NaiveDatetime, time, timedelta)),
     "Decimal": _Conversion(Decimal, accepted=(int,)),
     "Unit": _Conversion(NoneType),
     "List": _Conversion(list, (tuple,), methods=("__len__",), rejected=_NO_LISTS),
@@ -73,7 +74,7 @@ _CONVERSIONS: Final = {
     "Json": _Conversion(dict, (), (list, tuple, str, int, float, NoneType), ("tolist", "item")),
 }
 _PRIMITIVES: Final = (int, float, bool, str, bytes, NoneType)
-_SCALARS: Final = (*_PRIMITIVES, datetime, Decimal)
+_SCALARS: Final = (*_PRIMITIVES, datetime, NaiveDatetime, Decimal)
 _GENERATORS: Final = (abc.Generator, abc.AsyncGenerator)
 
 
@@ -146,7 +147,8 @@ class Comparison:
                 return []
         if to_python and is_model(slot.owner) and not (cls in _PRIMITIVES or member.arguments):
             # pydantic creates values such as dates, URLs and nested models from plain data.
-            return []
+            is_rejected = mesh.kind == "DateTime" and cls in _CONVERSIONS[mesh.kind].rejected
+            return None if is_rejected else []
         if not _converts(_CONVERSIONS[mesh.kind], cls, to_python):
             return None
         parts = _paired_parts(mesh, member)

@@ -75,6 +75,8 @@ def read(key): ...
 def wrapped(session: int) -> int: ...
 @functools.cache
 def cached(key: int) -> int: ...
+def local_time() -> NaiveDatetime: ...
+NaiveDatetime = type("NaiveDatetime", (), {"__module__": "pydantic.types"})
 print("discarded")
 threading.Thread(target=threading.Event().wait).start()
 """
@@ -112,6 +114,7 @@ type Mode do A end
 @python("shop.wrapped") fn h1() -> String
 @python("shop.cached") fn h2(key :: Int) -> String # String
 @python("shop.client.get") fn h3()
+@python("shop.local_time") fn h4() -> DateTime # DateTime
 @python("shop.Till") type Till
 @python("shop.find") type Found # "shop.find"
 @python("shop.Till") fn i1(number :: String) -> Till # String
@@ -226,6 +229,29 @@ def test_only_certain_mismatches_are_reported(project: Path) -> None:
 @pytest.mark.external
 def test_only_certain_mismatches_with_real_libraries_are_reported(project: Path) -> None:
     assert_marked_errors(project, LIBRARIES, MODELS)
+
+
+@pytest.mark.slow
+@pytest.mark.external
+def test_datetime_does_not_match_a_model_field_that_rejects_it(project: Path) -> None:
+    python = """
+import datetime, pydantic
+class Event(pydantic.BaseModel):
+    at: pydantic.NaiveDatetime
+class Delay(pydantic.BaseModel):
+    at: datetime.timedelta | datetime.time
+def put(event: Event, delay: Delay) -> None: ...
+def now() -> pydantic.NaiveDatetime: ...
+"""
+    declarations = """
+@python("shop.Event") struct Event do at :: DateTime end # DateTime
+@python("shop.Delay") struct Delay do at :: DateTime end # DateTime
+@python("shop.put") fn put(event :: Event, delay :: Delay)
+@python("shop.now") fn a1() -> DateTime # DateTime
+@python("datetime.datetime") type Naive
+@python("shop.now") fn a2() -> Naive
+"""
+    assert_marked_errors(project, declarations, python)
 
 
 def test_clean_result_is_cached_until_an_imported_file_changes(project: Path) -> None:
