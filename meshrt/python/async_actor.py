@@ -64,12 +64,9 @@ def read_message(process: Pid, message: Any, types: list[Any]) -> Any:
 
     Raises `Mismatch` if neither the sender nor the handle has supplied a type that is needed.
     """
-    type_: Any = MESSAGE if hasattr(process, "has_ambiguous_messages") else None
     if isinstance(message, TypedMessage):
-        type_ = message.type
-        message = message.content
-        if not is_ambiguous([type_], (MESSAGE,)):
-            return to_python(message, type_)
+        return to_python(message.content, message.type)
+    type_: Any = MESSAGE if hasattr(process, "has_ambiguous_messages") else None
     if types and None not in types:
         type_ = types[0] if is_ambiguous(types) else None
     return to_python(message, type_)

@@ -51,8 +51,8 @@ MESSAGE = "Message"
 PYTHON_MESSAGE = "PythonMessage"
 
 _AMBIGUOUS = (
-    "a value in this message could be a DateTime or Json, because its type is unknown. Declare the "
-    "type of the message in the function that sends it, or put the value in a field of a struct"
+    "a value in this message could be a DateTime or Json, because its type is unknown. Put the "
+    "value in a field of a struct"
 )
 
 # The types that have the same values in both languages.

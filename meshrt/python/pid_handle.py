@@ -83,10 +83,10 @@ def _deliver(pid: Any, message: object) -> None:
     in_cluster(lambda _result: None, Suspending(pid.deliver), None, (message,))
 
 
-def is_ambiguous(types: list[Any], names: tuple[str, ...] = ("DateTime", "Json")) -> bool:
-    """Return whether descriptors mention one of `names`, which have the classes of other types."""
+def is_ambiguous(types: list[Any]) -> bool:
+    """Return whether descriptors mention a type that has the class of `Int` or `String`."""
     return any(
-        is_ambiguous(list(part), names) if isinstance(part, tuple) else part in names
+        is_ambiguous(list(part)) if isinstance(part, tuple) else part in ("DateTime", "Json")
         for part in types
     )
 

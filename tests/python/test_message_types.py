@@ -78,10 +78,15 @@ def test_typed_handle_supplies_the_type(messages: Any) -> None:
     assert actor.get(60) == {"a": 1}
 
 
-@pytest.mark.parametrize("sender", ["relay_time", "publish"])
-def test_value_of_unknown_type_is_an_error(messages: Any, mailbox: Any, sender: str) -> None:
+def test_generic_function_can_send_a_number(messages: Any, mailbox: Any) -> None:
     pid, reader = mailbox
-    getattr(messages, sender)(pid, AT)
+    messages.relay_number(pid)
+    assert reader.get(60) == 1
+
+
+def test_value_of_unknown_type_is_an_error(messages: Any, mailbox: Any) -> None:
+    pid, reader = mailbox
+    messages.publish(pid, AT)
     with pytest.raises(Mismatch, match="could be a DateTime"):
         reader.get(60)
 

@@ -23,7 +23,7 @@ def attach_type(f: Lowerer, values: list[ast.expr], type_: Type | None, out: Sta
         return
 
     def special(part: Type) -> str | None:
-        return f.dictionary_scope.descriptors.get(part, "'Message'") if _is_open(part) else None
+        return f.dictionary_scope.descriptors.get(part, "None") if _is_open(part) else None
 
     f.save(values, out)
     described = parse_expression(f, descriptor(f.module, type_, special))
@@ -49,13 +49,13 @@ def _is_open(type_: Type) -> bool:
 
 
 def _is_ambiguous(type_: Type | None) -> bool:
-    """Return whether a value may have a `DateTime` or `Json` outside of a declared field."""
+    """Return whether a type has a `DateTime` or `Json` outside of a declared field."""
     # Types share their parts, so a walk without `seen` could take exponential time.
     seen: set[int] = set()
     stack = [type_] if type_ else []
     while stack:
         part = prune(stack.pop())
-        if _is_open(part) or part in (TCon("DateTime"), TCon("Json")):
+        if part in (TCon("DateTime"), TCon("Json")):
             return True
         if id(part) not in seen and not (isinstance(part, TCon) and is_address(part)):
             seen.add(id(part))

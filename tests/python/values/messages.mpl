@@ -25,7 +25,7 @@ pub fn typed(pid :: Pid) -> Pid<Json> = pid
 
 fn relay(to :: Pid, message) = send(to, message)
 
-pub fn relay_time(to :: Pid, at :: DateTime) = relay(to, Some(at))
+pub fn relay_number(to :: Pid) = relay(to, 1)
 
 pub fn relay_typed(to :: Pid<(Int, DateTime)>, at :: DateTime) = relay(to, (1, at))
 
