@@ -160,16 +160,7 @@ class Binding:
 
     def _option_of(self, instance: Any, name: str, value: Any) -> Any:
         """Return None for a field that is unset, and `Some(None)` for an explicit None."""
-        from meshrt.python.class_fields import is_clearable
-
         is_set = isinstance(instance, dict) or name in instance.model_fields_set
         if not is_set and value is self.fields[name].default:
             return None
-        if value is None and self.unset_if_none[name]:
-            return Some(None)
-        if value is None and is_clearable(self.cls, self.fields, name):
-            raise Mismatch(
-                f"struct `{self.struct.mesh_name}` would lose the explicit None in `{name}` of a "
-                f"{type(instance).__name__}. Declare the field as `Option<T?>`, or leave it unset"
-            )
-        return value
+        return Some(None) if value is None and self.unset_if_none[name] else value

@@ -203,17 +203,14 @@ def test_nested_option_keeps_a_missing_key_and_none_apart(bound: Any) -> None:
         assert bound.edit(edit) == (edit, text)
 
 
-def test_option_does_not_drop_a_key_whose_value_is_none(bound: Any) -> None:
-    with pytest.raises(Mismatch, match=r"would lose the explicit None in `title`"):
-        bound.edit({"title": None})
+def test_plain_option_accepts_a_key_whose_value_is_none(bound: Any) -> None:
+    assert bound.edit({"title": None}) == bound.edit({})
 
 
 @pytest.mark.external
 def test_pydantic_patch_keeps_the_fields_that_are_set(bound: Any) -> None:
     for fields in ({}, {"text": None}, {"text": "a", "title": "b"}, {"is_open": True}):
         assert bound.patch(bound.Patch(**fields)).model_dump(exclude_unset=True) == fields
-    with pytest.raises(Mismatch, match=r"would lose the explicit None in `title`"):
-        bound.patch(bound.Patch(title=None))
 
 
 @pytest.mark.external
