@@ -119,13 +119,13 @@ class Binding:
 
         Raises `Mismatch` if a field is missing, or if the struct would lose a value.
         """
-        from meshrt.python.class_fields import values_of
+        from meshrt.python.class_fields import other_data_of, values_of
 
         struct = self.struct
         if isinstance(instance, dict):
             rest = dict(instance)
         elif not issubclass(self.cls, dict) and isinstance(instance, self.cls):
-            rest = values_of(instance)
+            rest = other_data_of(instance) | values_of(instance)
         else:
             wrong(instance, self.title)
         values = []
@@ -148,14 +148,19 @@ class Binding:
                 continue
             # No value is lost if the class computes it again.
             if recreated is None:
-                recreated = (
-                    {} if isinstance(instance, dict) else values_of(self._instantiate(values))
-                )
+                new = None if isinstance(instance, dict) else self._instantiate(values)
+                recreated = {} if new is None else other_data_of(new) | values_of(new)
             if name not in recreated or (recreated[name] == value) is not True:
                 raise Mismatch(
                     f"struct `{struct.mesh_name}` would lose the field `{name}` of a "
                     f"{type(instance).__name__}. Declare it in the struct and in {self.title}"
                 )
+        origin = getattr(instance, "__pydantic_generic_metadata__", {}).get("origin")
+        if not isinstance(instance, dict) and self.cls not in (type(instance), origin):
+            raise Mismatch(
+                f"struct `{struct.mesh_name}` would turn `{type(instance).__name__}` into its base "
+                f"class {self.title}. Bind the subclass, or declare the class as an opaque `type`"
+            )
         return values
 
     def _option_of(self, instance: Any, name: str, value: Any) -> Any:

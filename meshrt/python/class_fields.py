@@ -6,6 +6,7 @@ import dataclasses
 import sys
 from contextlib import suppress
 from datetime import date
+from decimal import Decimal
 from enum import Enum
 from pathlib import PurePath
 from types import NoneType, SimpleNamespace, UnionType
@@ -23,6 +24,8 @@ from typing import (
     get_type_hints,
 )
 from uuid import UUID
+
+_DATA_CLASSES = (int, float, str, bytes, list, tuple, dict, set, date, Decimal, UUID, Enum)
 
 
 class ClassField(NamedTuple):
@@ -146,13 +149,56 @@ def values_of(instance: Any) -> dict[str, Any]:
     return values | (getattr(instance, "__pydantic_extra__", None) or {})
 
 
+def other_data_of(instance: Any) -> dict[str, Any]:
+    """Return the public attributes and the declared private ones, if they hold plain data.
+
+    Other objects, such as locks and clients, are no state that a new instance would miss.
+    """
+    cls = type(instance)
+    public = getattr(instance, "__dict__", {}).items()
+    # A `cached_property` stores its value under its own name.
+    values = {name: value for name, value in public if name[0] != "_" and not _is_cache(cls, name)}
+    private = getattr(instance, "__pydantic_private__", None) or {}
+    values |= {name: private[name] for name in private if name in cls.__private_attributes__}
+    return {name: value for name, value in values.items() if isinstance(value, _DATA_CLASSES)}
+
+
+def _is_cache(cls: type, name: str) -> bool:
+    return hasattr(getattr(cls, name, None), "__get__")
+
+
 def instantiate(cls: Any, fields: dict[str, ClassField], values: dict[str, Any]) -> Any:
-    """Create an instance from the values of its fields. Raises what the class's validation does."""
+    """Create an instance from the values of its fields. Raises what the class's validation does.
+
+    Raises ValueError if a second validation would change a field again, because a value that came
+    from Python has already had its first.
+    """
     for name, value in values.items():
         if (hint := fields[name].hint) is not None:
             values[name] = _adapt(value, hint)
     if issubclass(cls, dict):
         return values
+    instance = _construct(cls, fields, values)
+    if _changed_field(instance, values):
+        once = {name: getattr(instance, name) for name in values}
+        if name := _changed_field(_construct(cls, fields, once), once):
+            raise ValueError(
+                f"each validation changes `{name}` again. Make the validation idempotent, or "
+                "declare the class as an opaque `type`"
+            )
+    return instance
+
+
+def _changed_field(instance: Any, values: dict[str, Any]) -> str:
+    for name, old in values.items():
+        new = getattr(instance, name, old)
+        # NaN differs from itself.
+        if new is not old and (new == old) is not True and repr(new) != repr(old):
+            return name
+    return ""
+
+
+def _construct(cls: Any, fields: dict[str, ClassField], values: dict[str, Any]) -> Any:
     if hasattr(cls, "model_fields") and (
         not cls.model_config.get("validate_by_alias", True)
         or any(not isinstance(f.validation_alias, str | None) for f in cls.model_fields.values())

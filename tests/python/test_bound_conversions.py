@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import copy
 import sys
+from collections import UserDict
 from collections.abc import Iterator
 from dataclasses import make_dataclass
 from http import HTTPMethod
@@ -20,7 +21,7 @@ import meshc.importer
 from meshc.cli import main
 from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, send
 from meshrt.python.bound_classes import binding_of
-from meshrt.python.class_fields import fields_of_class, instantiate
+from meshrt.python.class_fields import fields_of_class, instantiate, other_data_of
 from meshrt.python.marshalling import to_mesh, to_python
 from meshrt.terms.codec import DISUSED_FIELDS
 from meshrt.values import NONE, Panic, Some
@@ -77,6 +78,49 @@ def test_field_that_the_struct_lacks_is_not_dropped(bound: Any, classes: Any) ->
     }.items():
         with pytest.raises(Mismatch, match=f"would lose the field `{field}`"):
             bound.echo(message)
+
+
+def test_subclass_does_not_become_its_base_class(bound: Any, classes: Any) -> None:
+    with pytest.raises(Mismatch, match="would turn `Urgent` into its base class"):
+        bound.echo(classes.Urgent(role=None))
+
+
+def test_data_outside_of_the_fields_is_not_dropped(bound: Any, classes: Any) -> None:
+    cart = classes.Cart(5)
+    assert (cart.label, bound.total(cart)) == ("5", 5)
+    cart.discount = 10
+    with pytest.raises(Mismatch, match="would lose the field `discount`"):
+        bound.total(cart)
+
+
+def test_validation_must_not_change_a_value_twice() -> None:
+    def create(validate: Any, value: object) -> Any:
+        members = {"__post_init__": lambda self: setattr(self, "value", validate(self.value))}
+        cls = make_dataclass("Price", ["value"], namespace=members)
+        return instantiate(cls, fields_of_class(cls) or {}, {"value": value}).value
+
+    assert create(abs, -5) == 5 and str(create(lambda value: value + 0, float("nan"))) == "nan"
+    with pytest.raises(ValueError, match="each validation changes `value` again"):
+        create(lambda dollars: dollars * 100, 5)
+
+
+@pytest.mark.external
+def test_pydantic_state_is_not_changed_silently() -> None:
+    pydantic = import_module("pydantic")
+
+    class Mail(pydantic.BaseModel):
+        data: Any = b""
+        _token: str = "anonymous"
+
+    assert other_data_of(Mail()) == {"data": b"", "_token": "anonymous"}
+    cls = pydantic.create_model("Attachment", data=(pydantic.Base64Bytes, ...))
+    with pytest.raises(ValueError, match="each validation changes `data` again"):
+        instantiate(cls, fields_of_class(cls) or {}, {"data": b"WVdKag=="})
+
+
+def test_mapping_is_not_converted_to_a_list_of_its_keys() -> None:
+    with pytest.raises(Mismatch, match="expected List, found UserDict"):
+        to_mesh(UserDict(a=1), ("List", "String"))
 
 
 def test_wrong_value_names_its_field(bound: Any, classes: Any) -> None:

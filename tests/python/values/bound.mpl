@@ -98,3 +98,9 @@ end deriving(Eq)
 pub fn edit(value :: Edit) -> (Edit, String) = (value, "${value.text} ${value.extra}")
 
 pub fn patch(value :: Patch) -> Patch = value
+
+@python("chat_classes.Cart") pub struct Cart do
+  total :: Int
+end
+
+pub fn total(cart :: Cart) -> Int = cart.total

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from enum import Enum
+from functools import cached_property
+from threading import Lock
 from typing import NotRequired, TypedDict
 
 
@@ -39,3 +41,20 @@ class Signed(Message):
 def count_token(usage: Usage, copies: bool) -> Usage:
     usage["tokens"] = 1
     return {**usage} if copies else usage
+
+
+class Urgent(Message):
+    """A subclass without further fields."""
+
+
+@dataclass
+class Cart:
+    total: int
+
+    def __post_init__(self) -> None:
+        self.discount = 0
+        self.lock = Lock()
+
+    @cached_property
+    def label(self) -> str:
+        return str(self.total)
