@@ -72,7 +72,7 @@ def test_compat_lists_the_calls_with_nested_keys(tmp_path: Path, call: str, stat
 def test_call_is_blocked_if_its_nested_step_has_become_a_function(tmp_path: Path) -> None:
     store = OldStore(f"sqlite:{tmp_path}/store.db", 4).setting
     source = (FOLDER / "main.mpl").read_text().replace("@step fn inner", "fn inner")
-    (tmp_path / "main.mpl").write_text(source.replace("ids.split(\" \")", '["nested"]'))
+    (tmp_path / "main.mpl").write_text(source.replace('ids.split(" ")', '["nested"]'))
     first = meshc(store, "run", str(tmp_path)).stdout
     assert "may have called was removed" in first and "effect nested" not in first
     meshc(store, "workflows", "resume", "flow", "nested")
