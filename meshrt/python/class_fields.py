@@ -152,7 +152,7 @@ def values_of(instance: Any) -> dict[str, Any]:
 def other_data_of(instance: Any) -> dict[str, Any]:
     """Return the public attributes and the declared private ones, if they hold plain data.
 
-    Other objects, such as locks and clients, are no state that a new instance would miss.
+    A new instance can replace other objects, such as locks and clients.
     """
     cls = type(instance)
     public = getattr(instance, "__dict__", {}).items()

@@ -186,7 +186,7 @@ def to_python(value: Any, type_: Any = None) -> Any:
     if kind == MESSAGE:
         if cls in (int, str) or cls.__name__ == "PreciseInstant":
             raise Mismatch(_AMBIGUOUS)
-        # The first part stands for the name of a declared type.
+        # The first part replaces the name of a declared type.
         parts = [kind] * (len(value) if cls is tuple else 1 + getattr(cls, "mesh_parameters", 0))
     if cls in _SCALAR_CLASSES or kind in ("Python", "Object") or cls.__class__ is MeshType:
         return value

@@ -98,7 +98,7 @@ class Comparison:
             return []
         if mesh.kind == "Option":
             item = mesh.parts[0]
-            # In a field, the outer of two options stands for a field that is unset.
+            # In a field, the outer of two options represents a field that is unset.
             can_be_unset = item.kind == "Option" and isinstance(slot.owner, type)
             is_nullable = any(_is_subclass(NoneType, member.cls) for member in members)
             if to_python and not (is_nullable or can_be_unset):

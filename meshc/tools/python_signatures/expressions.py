@@ -174,7 +174,7 @@ class _Expression:
                 self._declaration.parameters[argument.id].place,
                 f"`{argument.id}` is passed as Python's parameter `{parameter.name}`",
                 signature.parameters[argument.id].origin,
-                f"pass it by keyword, as in `{ast.unparse(node.func)}({argument.id}={argument.id})`",
+                f"use a keyword, as in `{ast.unparse(node.func)}({argument.id}={argument.id})`",
                 is_certain=False,
             )
             for argument, parameter in zip(node.args, parameters, strict=False)

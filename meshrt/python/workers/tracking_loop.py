@@ -62,7 +62,7 @@ class TrackingLoop(asyncio.SelectorEventLoop):
         super().set_default_executor(executor)
         self._executor: Executor = executor
 
-    def run_in_executor(self, executor: Any, func: Any, *args: Any) -> Any:
+    def run_in_executor(self, executor: Any, func: Any, *args: Any) -> Any:  # type: ignore[override]
         future = (executor or self._executor).submit(func, *args)
         if (work := _WORK.get()) is not None:
             work.threads.add(future)
