@@ -5,10 +5,12 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from decimal import DefaultContext, Inexact
 from pathlib import Path
 
 import pytest
 
+from meshrt.values import decimal
 from tests.support import forking
 
 MANIFEST = '[package]\nname = "post"\nversion = "0.1.0"\n[python]\n'
@@ -240,14 +242,10 @@ def test_steps_round_as_configured(tmp_path: Path, settings: str, workers: str) 
     assert python(tmp_path, MESH_WORKERS=workers).stdout == "3 3\n"
 
 
-def test_decimal_operators_ignore_the_traps_of_python_code(tmp_path: Path) -> None:
-    settings = "from decimal import *\ngetcontext().traps[Inexact] = True\nHALF = Decimal('0.5')"
-    main = """
-@python("settings.HALF + 0") fn half() -> Decimal
-fn main() = println("${Decimal.round(half() + Decimal.from(2), 0)}")
-"""
-    create(tmp_path, main, settings=settings)
-    assert python(tmp_path).stdout == "3\n"
+def test_decimal_operators_ignore_the_traps_of_python_code(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(DefaultContext.traps, Inexact, True)
+    monkeypatch.setattr(decimal, "_exact", None)
+    assert decimal.decimal_of("2.5").round_to(0) == decimal.decimal_of(3)
 
 
 def test_failed_import_in_a_submodule_is_named(tmp_path: Path) -> None:
