@@ -319,6 +319,7 @@ class Server:
         try:
             reply = _returned(call, await resolve(value))
         except BaseException as failure:
+            work.note_failure(failure)
             reply = _raised(failure)
         await work.finish(lambda: call.is_cancelled, has_failed=reply[0] == protocol.RAISED)
         del self._tasks[call]

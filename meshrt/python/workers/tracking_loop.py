@@ -12,6 +12,7 @@ from collections.abc import Callable
 from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import ContextVar
+from traceback import walk_tb
 from typing import Any, Final
 
 # All async calls share these threads, also for DNS. asyncio's default is 4 more than the cores.
@@ -27,6 +28,16 @@ class CallWork:
         self.threads: set[object] = set()
         self.children: list[asyncio.SubprocessTransport] = []
         _WORK.set(self)
+
+    def note_failure(self, failure: BaseException) -> None:
+        """Record the thread that AnyIO abandons if `failure` has cancelled the wait for it.
+
+        Such a thread does not use the loop's executors, and gives no sign when it returns. The call
+        therefore lasts until the node has stopped the worker.
+        """
+        functions = (frame.f_code.co_name for frame, _ in walk_tb(failure.__traceback__))
+        if isinstance(failure, asyncio.CancelledError) and "run_sync_in_worker_thread" in functions:
+            self.threads.add(object())
 
     async def finish(self, is_cancelled: Callable[[], bool], *, has_failed: bool) -> None:
         """Cancel the gathered tasks of a failed call, and wait until interrupted work is over.

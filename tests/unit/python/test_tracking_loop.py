@@ -8,6 +8,7 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
+import anyio.to_thread
 import pytest
 
 from meshrt.python.workers.tracking_loop import CallWork, TrackingLoop
@@ -82,5 +83,25 @@ def test_failed_call_stops_its_gathered_tasks_but_no_background_task() -> None:
             await asyncio.gather(hang("outer"), nested())
         await work.finish(lambda: False, has_failed=True)
         assert sorted(stopped) == ["inner", "outer"] and not background.done()
+
+    run(main)
+
+
+def test_cancelled_call_does_not_finish_beside_a_thread_of_anyio() -> None:
+    async def main() -> None:
+        work = CallWork()
+        loop = asyncio.get_running_loop()
+        release = threading.Event()
+
+        def block() -> None:
+            loop.call_soon_threadsafe(work.task.cancel)
+            release.wait(60)
+
+        try:
+            await anyio.to_thread.run_sync(block)
+        except asyncio.CancelledError as failure:
+            work.note_failure(failure)
+        release.set()
+        assert work.threads
 
     run(main)
