@@ -22,6 +22,7 @@ from meshc import ProjectError
 from meshc.discovery import MANIFEST, discover, project_root
 from meshc.manifest.graph import manifest_in
 from meshc.manifest.installed import package_roots
+from meshc.source_directories import source_entries
 from meshrt.loading.source_snapshot import SOURCE_SUFFIXES, SourceSnapshot, canonical, written
 
 SECONDS = 0.3
@@ -30,8 +31,6 @@ SECONDS = 0.3
 WAITING: Final = "Waiting for changes; press Ctrl-C to stop."
 
 _MANIFESTS: Final = (MANIFEST, "mesh.lock")
-_SKIPPED: Final = ("__pycache__", "node_modules", "site-packages", "target")
-_ENVIRONMENT_MARKERS: Final = ("pyvenv.cfg", "conda-meta")
 
 
 class _File(NamedTuple):
@@ -124,7 +123,9 @@ class FileWatcher:
             elif (path := os.path.realpath(path)) not in seen:
                 seen.add(path)
                 is_entire |= is_own or os.path.exists(f"{path}/__init__.py")
-                for entry in _entries(path, (*SOURCE_SUFFIXES, MANIFEST) if is_own else (".py",)):
+                for entry in source_entries(
+                    path, (*SOURCE_SUFFIXES, MANIFEST) if is_own else (".py",)
+                ):
                     if is_entire and not (entry.is_symlink() and os.path.isdir(entry)):
                         visit(entry.path, is_own=is_own, is_entire=True)
                     else:
@@ -153,18 +154,3 @@ def _drop_bytecode(paths: Iterable[str]) -> None:
     for path in paths:
         with suppress(OSError):
             os.remove(cache_from_source(path))
-
-
-def _entries(directory: str, suffixes: tuple[str, ...]) -> list[os.DirEntry[str]]:
-    """Return the source files and the subdirectories that may have some."""
-    try:
-        entries = [e for e in os.scandir(directory) if e.name[0] != "." and e.name not in _SKIPPED]
-    except OSError:
-        return []
-    return [entry for entry in entries if entry.name.endswith(suffixes) or _may_have_sources(entry)]
-
-
-def _may_have_sources(entry: os.DirEntry[str]) -> bool:
-    is_directory = os.path.isdir(entry) if entry.is_symlink() else entry.is_dir()
-    markers = (os.path.join(entry, name) for name in _ENVIRONMENT_MARKERS)
-    return is_directory and not any(map(os.path.exists, markers))

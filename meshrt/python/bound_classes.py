@@ -11,6 +11,7 @@ import sys
 from meshrt.python.convert import wrong
 from meshrt.python.errors import Mismatch
 from meshrt.python.exception_mapping import text_of
+from meshrt.python.lost_fields import is_distinctive, warn_about_copy
 from meshrt.python.name_lookup import declared_class
 from meshrt.values import TYPES, Panic, Some
 
@@ -38,6 +39,12 @@ def struct_bound_to(cls: type) -> Any:
     return None
 
 
+def _drop_unreferenced(entries: dict[int, tuple[Any, Any]]) -> None:
+    for key, entry in entries.copy().items():
+        if sys.getrefcount(entry[0]) <= 2:
+            entries.pop(key, None)
+
+
 class Binding:
     """The correspondence between the compiled class `struct` and the Python class `cls`.
 
@@ -47,6 +54,7 @@ class Binding:
         unset_if_none: The names of the fields that the class leaves unset for Mesh's `None`. Each
             maps to whether its type also has a `Some` for Python's `None`.
         extended: By `id`, each instance whose struct has unknown fields, and their constructor.
+        shared: The same for those values in the fields of such instances that identify a copy.
     """
 
     def __init__(self, struct: Any) -> None:
@@ -56,6 +64,7 @@ class Binding:
         self.title = f"`{struct.mesh_bound_class}`"
         self.cls = declared_class(struct.mesh_bound_class, struct.__module__)
         self.extended: dict[int, tuple[Any, Any]] = {}
+        self.shared: dict[int, tuple[Any, Any]] = {}
         self.extended_limit = 0
         unfit = f"struct `{struct.mesh_name}` does not fit {self.title}"
         fields = fields_of_class(self.cls)
@@ -87,16 +96,29 @@ class Binding:
         if original.mesh_constructor is not self.struct:
             # Dicts and classes with slots have neither room for this nor weak references.
             if len(self.extended) > self.extended_limit:
-                for key, entry in self.extended.copy().items():
-                    if sys.getrefcount(entry[0]) <= 2:
-                        self.extended.pop(key, None)
-                self.extended_limit = 2 * len(self.extended)
+                _drop_unreferenced(self.extended)
+                _drop_unreferenced(self.shared)
+                self.extended_limit = 2 * len(self.extended) + len(self.shared)
             self.extended[id(instance)] = instance, original.mesh_constructor
+            for value in filter(is_distinctive, values):
+                self.shared[id(value)] = value, original.mesh_constructor
+        elif self.shared:
+            for value in values:
+                self.shared.pop(id(value), None)
         return instance
 
-    def constructor_for(self, instance: Any) -> Any:
-        """Return the constructor of the struct that restores the unknown fields of an instance."""
-        return self.extended.get(id(instance), (None, self.struct))[1]
+    def constructor_for(self, instance: Any, values: list[Any]) -> Any:
+        """Return the constructor of the struct that restores the unknown fields of an instance.
+
+        Logs a warning if its fields `values` show that it is a copy of such an instance.
+        """
+        if entry := self.extended.get(id(instance)):
+            return entry[1]
+        if self.shared and (
+            entry := next(filter(None, map(self.shared.get, map(id, values))), None)
+        ):
+            warn_about_copy(entry[1](*values))
+        return self.struct
 
     def _instantiate(self, values: list[Any]) -> Any:
         from meshrt.python.class_fields import instantiate
@@ -165,7 +187,8 @@ class Binding:
 
     def _option_of(self, instance: Any, name: str, value: Any) -> Any:
         """Return None for a field that is unset, and `Some(None)` for an explicit None."""
-        is_set = isinstance(instance, dict) or name in instance.model_fields_set
-        if not is_set and value is self.fields[name].default:
+        from meshrt.python.class_fields import is_unset
+
+        if is_unset(instance, name):
             return None
         return Some(None) if value is None and self.unset_if_none[name] else value

@@ -83,10 +83,15 @@ def can_be_unset(cls: Any, field: ClassField) -> bool:
     return not field.is_required and (issubclass(cls, dict) or hasattr(cls, "model_fields"))
 
 
-def is_clearable(cls: Any, fields: dict[str, ClassField], name: str) -> bool:
-    """Return whether a field belongs to a partial update, in which None differs from no value."""
-    is_partial = issubclass(cls, dict) or not any(f.is_required for f in fields.values())
-    return is_partial and can_be_unset(cls, fields[name]) and fields[name].default is None
+def is_unset(instance: Any, name: str) -> bool:
+    """Return whether a field of a model was omitted, and a new instance would get its value too."""
+    if isinstance(instance, dict) or name in instance.model_fields_set:
+        return False
+    # The value may have changed in place, and a factory may need the other fields.
+    with suppress(Exception):
+        default = type(instance).model_fields[name].get_default(call_default_factory=True)
+        return getattr(instance, name) is default or (getattr(instance, name) == default) is True
+    return False
 
 
 def _unwrapped(hint: Any) -> Any:

@@ -2,6 +2,9 @@
 
 A copy of a bound struct cannot be told from a new instance. If a call receives a value with unknown
 fields, it may therefore return only those values of the struct that it has received.
+
+Outside of a call, a program keeps what it receives for any time. There, an instance that shares an
+object with such a value is probably its copy. That is no proof, so it only causes a warning.
 """
 
 from __future__ import annotations
@@ -21,18 +24,18 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+# The structs and the keys of the fields that a warning has named.
+_reported: set[tuple[Any, str]] = set()
+
 
 def sent_structs(arguments: tuple[Any, ...]) -> Sent | None:
     """Return the structs whose unknown fields a call with these Mesh values could lose."""
     if not (EXTENDED_CLASSES and any(hasattr(c, "mesh_bound_class") for c in [*EXTENDED_CLASSES])):
         return None
-    from meshrt.terms.codec import DISUSED_FIELDS, unknown_keys_of
-
     sent: Sent = {}
     others = []
     for value in _bound_structs(arguments):
-        keys = [k for k in unknown_keys_of(value) if (value.mesh_type, k) not in DISUSED_FIELDS]
-        if keys:
+        if keys := _keys_in_use(value):
             sent[value.__class__] = keys[0], []
         else:
             others.append(value)
@@ -55,6 +58,37 @@ def without_loss(sent: Sent | None, result: Any) -> Any:
                 "drop the field, pass a struct literal"
             )
     return result
+
+
+def is_distinctive(value: Any) -> bool:
+    """Return whether two instances that hold this same object are unlikely to be unrelated."""
+    if isinstance(value, str | bytes | tuple):
+        return len(value) > 1
+    # CPython shares the small integers.
+    if isinstance(value, int):
+        return abs(value) > 256
+    return value is not None and not hasattr(value, "mesh_tag")
+
+
+def warn_about_copy(original: Any) -> None:
+    """Log once for each unknown field of the struct value `original` that a copy has lost it."""
+    from meshrt import log
+
+    for key in _keys_in_use(original):
+        if (original.__class__, key) not in _reported:
+            _reported.add((original.__class__, key))
+            text = (
+                f"Python has passed a copy of a `{original.mesh_name}` that had the field "
+                f"`{key.partition('#')[0]}` of another build. The copy lacks that field, so "
+                "storing it resets the field. Upgrade this program, or change the instance in place"
+            )
+            log.report("warning", "mesh.python", text, prefix="Mesh warning: ")
+
+
+def _keys_in_use(value: Any) -> list[str]:
+    from meshrt.terms.codec import DISUSED_FIELDS, unknown_keys_of
+
+    return [k for k in unknown_keys_of(value) if (value.mesh_type, k) not in DISUSED_FIELDS]
 
 
 def _bound_structs(value: Any) -> Iterator[Any]:

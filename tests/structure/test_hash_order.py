@@ -24,6 +24,7 @@ ALLOWED = {
     "entities/schemas/search.py: row_facts": "sorted by texts that all differ",
     "web/http/routes.py: router.routes": "a tuple with the name of a set",
     "web/http/routes.py: self.routes": "a tuple with the name of a set",
+    "python/bound_classes.py: id(value)": "the key of a dict",
     "python/thread_copy.py: id(value)": "the key of a dict",
     "python/workers/shared_state.py: common": "only its minimum is used",
     "schema/defaults.py: id(first)": "a member of a set that is never iterated",

@@ -92,6 +92,7 @@ end deriving(Eq)
 @python("chat_models.Patch") pub struct Patch do
   text :: Option<String?>
   is_open :: Option<Bool?>
+  tags :: Option<List<String>?>
   title :: String?
 end deriving(Eq)
 

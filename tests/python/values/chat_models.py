@@ -26,3 +26,4 @@ class Patch(BaseModel):
     text: str | None = None
     is_open: bool = True
     title: str | None = None
+    tags: list[str] = Field(default_factory=list)

@@ -44,7 +44,6 @@ PROCESS_WIDE = {
     "node.instrument": {"INSTRUMENTS"},
     "node.wire.transport": {"ON_SEND"},
     "process.core.instrument": {"POLICY"},
-    "process.core.message_types": {"HAS_PYTHON_ACTORS"},
     "process.core.process": {"OBSERVERS"},
     "sockets.connection": {"BEFORE_SEND"},
     "web.http.connection": {"ON_HEAD"},
@@ -77,6 +76,7 @@ PROCESS_WIDE = {
     "python.classes": {"CLASSES"},
     "python.django_support": {"_redirected"},
     # The state of Python modules lasts as long as the OS process.
+    "python.lost_fields": {"_reported"},
     "python.name_lookup": {"CALLED_NAMES", "_finished_setups"},
     "python.workers.shared_state": {"_checked", "_variables"},
 }
