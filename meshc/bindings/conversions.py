@@ -10,6 +10,7 @@ from meshc.bindings.context import BindingContext
 from meshc.bindings.exceptions import exception_class
 from meshc.bindings.type_hints import GROUPS, NAMES, WORKFLOWS, hint, run_class
 from meshc.lower.foreign.conversions import Conversions, bind_early
+from meshc.lower.foreign.descriptors import descriptor
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.print import show_stored
 from meshc.types.terms.term import TCon, TFun, Type, free_variables, prune
@@ -77,6 +78,8 @@ class InboundConversions(Conversions):
             converted = self.from_python(type_.args[0], part)
             if type_.built_in == "Group":
                 converted += f", lambda {part}: {self.to_python(type_.args[0], part)}"
+            elif type_.built_in == "Name":
+                converted += f", {descriptor(module, type_.args[0], lambda _: None)}"
         return f"{cls}({value}, lambda {part}: {converted})"
 
     def from_python(self, type_: Type, value: str) -> str:

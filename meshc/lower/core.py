@@ -269,7 +269,8 @@ class DictionaryScope(NamedTuple):
     """The Python names of the dictionary parameters in scope.
 
     They supply the methods, JSON decoders and encoders, zeros, printed forms and descriptors of
-    type parameters.
+    type parameters. A descriptor in `sent` is None unless a message needs it. `received` has the
+    type variables of the values that a `receive` binds.
     """
 
     methods: dict[Dictionary, str]
@@ -278,6 +279,8 @@ class DictionaryScope(NamedTuple):
     zeros: dict[TVar, str]
     printed: dict[TVar, str]
     descriptors: dict[Type, str]
+    sent: dict[Type, str]
+    received: frozenset[TVar]
 
 
 class Lowerer:
@@ -304,7 +307,7 @@ class Lowerer:
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
         self.try_failure_handler: FailureHandler | None = None
-        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {}, {})
+        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {}, {}, {}, frozenset())
 
     # -- expressions
 

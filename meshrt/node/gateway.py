@@ -55,7 +55,7 @@ def _service_request(
             raise malformed(request)
     if not isinstance(receiver, Pid | str) or arguments.__class__ is not tuple:
         raise malformed(request)
-    if handler is None and len(arguments) != 1:
+    if handler is None and len(arguments) not in (1, 2):
         raise malformed(request)
     return receiver, handler, arguments
 

@@ -19,8 +19,11 @@ from meshrt.node.wire.messages import (
     Send,
     SendMany,
     TracedRequest,
+    TypedSend,
 )
 from meshrt.process.core.entity_runtime import ENTITIES, ENTITY_RECEIVER
+from meshrt.process.core.message_types import portable, with_type
+from meshrt.process.core.process import Process
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -100,6 +103,10 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
             host.start_call(connection, message)
         elif message.__class__ is TracedRequest:
             host.serve(connection, message)
+        elif message.__class__ is TypedSend:
+            process = find(message.number) if message.creation == creation else None
+            if isinstance(process, Process):
+                process.send(with_type(process, message.message, portable(message.type)))
         elif isinstance(message, GroupMessage):
             host.receive_group_message(connection, message)
         else:

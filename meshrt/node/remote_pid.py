@@ -15,6 +15,7 @@ from meshrt.node.wire.messages import WireReason
 from meshrt.node.wire.outbox import NO_OUTBOX, SMALL_TERM
 from meshrt.process.core.dead_letters import record_dead_letter
 from meshrt.process.core.instrument import preemption_point
+from meshrt.process.core.message_types import without_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, local
 from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
@@ -72,7 +73,7 @@ def _instrumented(plain: _Send) -> _Send:
     def send(pid: RemotePid, message: object) -> None:
         plain(pid, message)
         for instrument in INSTRUMENTS:
-            instrument.message_sent(pid.router.cluster, pid, pid.triple, message)
+            instrument.message_sent(pid.router.cluster, pid, pid.triple, without_type(message))
 
     return cast("_Send", send) if INSTRUMENTS else plain
 
@@ -115,6 +116,12 @@ class RemotePid(Pid):
         return session is None or session.is_leaving
 
     @property
+    def accepts_types(self) -> bool:
+        """Whether the node is connected, and accepts the type of a message, as 0.3.0 does not."""
+        session = self.router.cluster.session_with(self.triple)
+        return session is not None and session.connection.peer.is_extended
+
+    @property
     def maybe_alive(self) -> bool:
         return self.router.cluster.session_with(self.triple) is not None
 
@@ -126,7 +133,7 @@ class RemotePid(Pid):
             try:
                 data = outbox.pack(message)
             except Exception:
-                # The slow path reports the error.
+                # The slow path sends a `TypedMessage`, and reports an error.
                 self.router.send(self, message)
                 return
             if len(data) < SMALL_TERM:

@@ -18,7 +18,8 @@ from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Protocol
 
-from meshrt.node.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge
+from meshrt.node.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge, TypedSend
+from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
@@ -51,7 +52,11 @@ class Sender:
     def send(self, pid: RemotePid, message: object) -> None:
         """Send a message from the running process, which is parked while the connection is full."""
         triple = pid.triple
-        self._send(pid, Send(triple.number, triple.creation, message))
+        fields = triple.number, triple.creation, without_type(message)
+        if isinstance(message, TypedMessage) and pid.accepts_types:
+            self._send(pid, TypedSend(*fields, portable(message.type)))
+        else:
+            self._send(pid, Send(*fields))
 
     def check(self, pid: RemotePid, message: object) -> None:
         """Panic if `message` cannot be serialized."""
@@ -59,7 +64,7 @@ class Sender:
         if session is None:
             return
         try:
-            session.connection.outbox.pack(message)
+            session.connection.outbox.pack(without_type(message))
         except Exception as error:
             self.fail(unsendable_message(error))
 

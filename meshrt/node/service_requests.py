@@ -12,12 +12,13 @@ from math import ceil, inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.node.remote_pid import text_to_wire
+from meshrt.node.remote_pid import RemotePid, text_to_wire
 from meshrt.node.wire.messages import CallReply, Request, TracedRequest
 from meshrt.node.wire.statuses import INCOMPATIBLE
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import STOP, accept, record_timeout, timeout_reason
 from meshrt.process.core.current_node import CURRENT_NODE
+from meshrt.process.core.message_types import portable, with_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import NOPROC
@@ -85,14 +86,17 @@ def deliver(
 ) -> Generator[Any, Any, None]:
     """Put a cast into a mailbox, or the message `arguments[0]` if `handler` is None.
 
-    Waits up to `timeout` seconds while the mailbox is full. Raises `CallFailed`.
+    The descriptor of a message's type may follow it in `arguments`. Waits up to `timeout` seconds
+    while the mailbox is full. Raises `CallFailed`.
     """
     end = monotonic() + timeout
 
     def attempt(pid: Pid) -> _Attempt:
         if isinstance(pid, Process):
             return None, _enqueue(pid, handler, arguments, _context_of(me))
-        return (yield from pid.call(me, DELIVERY, (handler, arguments), _ms_until(end)))
+        omits_type = handler is None and not (isinstance(pid, RemotePid) and pid.accepts_types)
+        fields = handler, arguments[:1] if omits_type else arguments
+        return (yield from pid.call(me, DELIVERY, fields, _ms_until(end)))
 
     yield from _repeat(me, target, handler[0] if handler else "", attempt, end, waits_for_room=True)
 
@@ -103,8 +107,8 @@ def serve_delivery(process: Process | None, connection: Connection, request: Req
     match request.args:
         case ((str(), str(), str()) as handler, tuple(arguments)):
             reason = _enqueue(process or NULL_PID, handler, arguments, context)
-        case (None, (message,)):
-            reason = _enqueue(process or NULL_PID, None, (message,), context)
+        case (None, (_,) | (_, _) as arguments):
+            reason = _enqueue(process or NULL_PID, None, tuple(arguments), context)
         case ():
             reason = OVERLOADED if process and process.unread >= MAX_BACKLOG else None
         case _:
@@ -189,7 +193,8 @@ def _enqueue(
         return OVERLOADED
     if handler is not None:
         return accept(process, handler, arguments, None, context)
-    process.send(arguments[0])
+    message, *type_ = arguments
+    process.send(with_type(process, message, portable(type_[0])) if type_ else message)
     return None
 
 

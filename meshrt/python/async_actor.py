@@ -64,9 +64,11 @@ def read_message(process: Pid, message: Any, types: list[Any]) -> Any:
 
     Raises `Mismatch` if neither the sender nor the handle has supplied a type that is needed.
     """
-    if isinstance(message, TypedMessage):
-        return to_python(message.content, message.type)
     type_: Any = MESSAGE if hasattr(process, "has_ambiguous_messages") else None
+    if isinstance(message, TypedMessage):
+        message, type_ = message.content, message.type
+        if type_ != MESSAGE:
+            return to_python(message, type_)
     if types and None not in types:
         type_ = types[0] if is_ambiguous(types) else None
     return to_python(message, type_)

@@ -237,8 +237,24 @@ def handle_of(pid: Pid, message: Any = None) -> PidHandle:
 
     if message not in (None, MESSAGE):
         return PidHandle(pid, partial(to_mesh, type_=message), message)
-    untyped = PYTHON_MESSAGE if hasattr(pid, "is_python_actor") else MESSAGE
-    return PidHandle(pid, partial(to_mesh, type_=untyped))
+    if hasattr(pid, "is_python_actor"):
+        return PidHandle(pid, partial(to_mesh, type_=PYTHON_MESSAGE))
+    return PidHandle(pid, partial(_untyped_message, pid))
+
+
+class _UntypedMessage(str):
+    """The descriptor `MESSAGE` for one conversion, which records whether a value lost its type."""
+
+    is_ambiguous = False
+
+
+def _untyped_message(pid: Pid, value: Any) -> Any:
+    """Return the object to send to an untyped pid whose reader may be Mesh or Python code."""
+    from meshrt.process.core.message_types import with_type
+
+    type_ = _UntypedMessage(MESSAGE)
+    message = to_mesh(value, type_)
+    return with_type(pid, message, MESSAGE) if type_.is_ambiguous else message
 
 
 def _wrap(value: Any, arguments: tuple[Any, ...]) -> Any:
@@ -339,14 +355,17 @@ def _read_untyped(value: Any, type_: str | None) -> Any:
     if type_ is None:
         return _unwrap(value, ()) if isinstance(value, Record) else value
     declared = cls if hasattr(cls, "mesh_types") else struct_bound_to(cls)
+    own = getattr(value, "mesh_arguments", ()) if declared and type_ == MESSAGE else ()
+    kind = {"datetime": "DateTime", "Decimal": "Decimal"}.get(cls.__name__, "Python")
+    if isinstance(type_, _UntypedMessage):
+        from meshrt.python.pid_handle import is_ambiguous
+
+        type_.is_ambiguous |= is_ambiguous([kind, *own])
     if declared is not None:
-        own = getattr(value, "mesh_arguments", ()) if type_ == MESSAGE else ()
         return _read_declared(value, declared.mesh_type, own or (type_,) * declared.mesh_parameters)
     if type_ == PYTHON_MESSAGE:
         return value
-    return to_mesh(
-        value, {"datetime": "DateTime", "Decimal": "Decimal"}.get(cls.__name__, "Python")
-    )
+    return to_mesh(value, kind)
 
 
 def _read_declared(value: Any, stored_name: str, arguments: tuple[Any, ...]) -> Any:

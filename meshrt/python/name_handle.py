@@ -13,10 +13,14 @@ from meshrt.values.structs.typed_names import Name, global_name
 
 @dataclass(frozen=True, slots=True, repr=False)
 class NameHandle:
-    """A `Name<T>`. `convert` checks a Python value, and converts it to a `T`."""
+    """A `Name<T>`. `convert` checks a Python value, and converts it to a `T`.
+
+    `message_type` is the descriptor of `T`.
+    """
 
     name: Name
     convert: Callable[[Any], Any] = field(compare=False)
+    message_type: Any = field(compare=False)
 
     @property
     def pid(self) -> PidHandle:
@@ -24,7 +28,8 @@ class NameHandle:
         # This import is slow, and programs that use only pids do not need it.
         from meshrt.node.client.pids import RoutedPid
 
-        return PidHandle(RoutedPid(global_name(self.name.text, self.name.type)), self.convert)
+        pid = RoutedPid(global_name(self.name.text, self.name.type))
+        return PidHandle(pid, self.convert, self.message_type)
 
     def __repr__(self) -> str:
         return str(self.name)

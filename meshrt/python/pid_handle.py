@@ -20,6 +20,8 @@ from meshrt.python.convert import wrong
 from meshrt.python.errors import Mismatch
 from meshrt.python.thread_copy import copy_for_thread
 
+_AMBIGUOUS = ("DateTime", "Json", "Message")
+
 
 class PidHandle:
     """A handle through which Python code sends messages to a process.
@@ -84,9 +86,9 @@ def _deliver(pid: Any, message: object) -> None:
 
 
 def is_ambiguous(types: list[Any]) -> bool:
-    """Return whether descriptors mention a type that has the class of `Int` or `String`."""
+    """Return whether descriptors mention a type that may have the class of `Int` or `String`."""
     return any(
-        is_ambiguous(list(part)) if isinstance(part, tuple) else part in ("DateTime", "Json")
+        is_ambiguous(list(part)) if isinstance(part, tuple) else part in _AMBIGUOUS
         for part in types
     )
 

@@ -11,8 +11,10 @@ from typing import Any
 import pytest
 
 import meshc.importer
+from meshrt.process.core.message_types import portable
 from meshrt.python import Inbox, Mismatch, receive, send, start, subscribe
 from tests.support.python_host import python_host
+from tests.unit.diagnostics.examples import reported
 
 AT = datetime(2024, 1, 2, tzinfo=UTC)
 
@@ -82,6 +84,97 @@ def test_generic_function_can_send_a_number(messages: Any, mailbox: Any) -> None
     pid, reader = mailbox
     messages.relay_number(pid)
     assert reader.get(60) == 1
+
+
+def test_generic_function_supplies_the_type_of_its_call(messages: Any, mailbox: Any) -> None:
+    pid, reader = mailbox
+    messages.relay_all(pid, AT, [1])
+    assert [reader.get(60) for _ in range(6)] == [AT, (1, [1]), (1, "2"), 3, AT, AT]
+    messages.forward(pid, AT)
+    assert reader.get(60) == AT
+
+
+def test_forwarder_of_untyped_messages_does_not_guess(messages: Any) -> None:
+    inbox = Inbox()
+    single, chain = messages.untyped_forwarders(inbox.pid)
+    send(single, 1)
+    assert inbox.get(60) == 1
+    send(chain, AT)
+    messages.forward_in_job(inbox.pid, AT)
+    for _ in range(2):
+        with pytest.raises(Mismatch, match="could be a DateTime"):
+            inbox.get(60)
+
+
+def test_generic_argument_that_would_lose_its_type_on_another_node_is_rejected() -> None:
+    source = """actor tell(to :: Pid, message) do
+  send(to, message)
+end
+actor echo(to :: Pid) do
+  receive do
+    message -> send(to, message)
+  end
+end
+fn start(to :: Pid, at :: DateTime) do
+  send(Node.spawn("a@b:1", echo, to), at)
+  Node.spawn("a@b:1", tell, to, 1)
+  Node.spawn("a@b:1", tell, to, at)
+end
+fn main() = ()
+"""
+    [error] = reported({"main.mpl": source})
+    assert error.message == "`tell` cannot be started on another node"
+    assert source[error.span.start :].startswith("tell, to, at)")
+
+
+def test_generic_handler_does_not_guess(messages: Any) -> None:
+    inbox = Inbox()
+    messages.deliver(inbox.pid, AT)
+    assert inbox.get(60) is True
+    with pytest.raises(Mismatch, match="could be a DateTime"):
+        inbox.get(60)
+
+
+def test_name_supplies_its_type(messages: Any) -> None:
+    actor = Actor()
+    pid = messages.direct(actor.run)
+    assert messages.register(pid)
+    send(messages.times_name().pid, AT)
+    messages.relay_number(pid)
+    assert (actor.get(60), actor.get(60)) == (AT, 1)
+
+
+@pytest.mark.parametrize("is_boxed", [False, True])
+def test_untyped_send_from_python_loses_no_type(messages: Any, is_boxed: bool) -> None:
+    actor = Actor()
+    pid = messages.indirect(actor.run)
+    send(pid, 1)
+    assert actor.get(60) == 1
+    send(pid, [messages.Box(AT) if is_boxed else AT])
+    with pytest.raises(Mismatch, match="could be a DateTime"):
+        actor.get(60)[0].value  # noqa: B018 - a field is converted when it is read
+
+
+@pytest.mark.parametrize(
+    ("type_", "expected"),
+    [
+        (
+            ("Tuple", "Json", ("Pid", ("Object", "a.B", "m"))),
+            ("Tuple", "Json", ("Pid", None)),
+        ),
+        (("List", ("Custom", print, print)), ("List", None)),
+        ((1, (), b""), (None, None, None)),
+    ],
+)
+def test_descriptor_of_a_peer_names_no_code(type_: object, expected: object) -> None:
+    assert portable(type_) == expected
+
+
+def test_descriptor_of_a_peer_may_have_any_depth() -> None:
+    type_: object = "Json"
+    for _ in range(100_000):
+        type_ = ("List", type_)
+    assert "Message" in repr(portable(type_))
 
 
 def test_value_of_unknown_type_is_an_error(messages: Any, mailbox: Any) -> None:

@@ -16,6 +16,7 @@ from collections.abc import Sequence
 
 from meshc.lower.core import DictionaryScope, Lowerer
 from meshc.lower.foreign.descriptors import descriptor
+from meshc.lower.foreign.messages import message_descriptor
 from meshc.lower.foreign.names import parse_expression
 from meshc.lower.json.decoders import decoder
 from meshc.lower.json.encoders import encoder
@@ -23,7 +24,7 @@ from meshc.types.constraints.traits import ZEROS
 from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.refs import Dictionary, TypeEvidence
 from meshc.types.terms.print import show_identity
-from meshc.types.terms.term import CONCRETE, DESCRIPTOR, TCon, TVar, Type, free_variables
+from meshc.types.terms.term import CONCRETE, DESCRIPTOR, SENT, TCon, TVar, Type, free_variables
 
 DictionaryParams = list[tuple[str, Dictionary]]
 """Dictionary parameters, each with its Python name."""
@@ -34,7 +35,7 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
     methods, decoders = dict(f.dictionary_scope.methods), dict(f.dictionary_scope.decoders)
     encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
     printed = dict(f.dictionary_scope.printed)
-    descriptors = dict(f.dictionary_scope.descriptors)
+    descriptors, sent = dict(f.dictionary_scope.descriptors), dict(f.dictionary_scope.sent)
     taken: DictionaryParams = []
     for dictionary in dictionaries:
         if dictionary.method:
@@ -47,10 +48,14 @@ def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Dict
             name = printed[dictionary.variable] = f.names.claim("type_name")
         elif dictionary.trait == DESCRIPTOR:
             name = descriptors[dictionary.variable] = f.names.claim("descriptor")
+        elif dictionary.trait == SENT:
+            name = sent[dictionary.variable] = f.names.claim("message_type")
         else:
             name = zeros[dictionary.variable] = f.names.claim("zero")
         taken.append((name, dictionary))
-    f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros, printed, descriptors)
+    f.dictionary_scope = DictionaryScope(
+        methods, decoders, encoders, zeros, printed, descriptors, sent, f.dictionary_scope.received
+    )
     return taken
 
 
@@ -79,6 +84,8 @@ def evidence_value(f: Lowerer, passed: TypeEvidence) -> ast.expr:
     if passed.trait == DESCRIPTOR:
         known = f.dictionary_scope.descriptors.get
         return parse_expression(f, descriptor(f.module, passed.type, known))
+    if passed.trait == SENT:
+        return parse_expression(f, message_descriptor(f, passed.type))
     return zero(f, passed.type) or f.py.constant(None)
 
 
@@ -98,6 +105,8 @@ def _printed_type(f: Lowerer, type_: Type) -> ast.expr:
 
 def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
     """Return whether the parameter's default is correct for this type."""
+    if passed.trait == SENT:
+        return message_descriptor(f, passed.type) == "None"
     in_scope = f.dictionary_scope.encoders if passed.trait == "ToJson" else f.dictionary_scope.zeros
     return not decides(passed.type, passed.trait, in_scope.__contains__)
 

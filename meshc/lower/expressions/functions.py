@@ -31,7 +31,7 @@ from meshc.lower.dictionaries.parameters import (
 from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_simple_expression
 from meshc.lower.expressions.parameter_names import parameter_name
-from meshc.lower.foreign.messages import MESSAGE_TYPES
+from meshc.lower.foreign.messages import MESSAGE_TYPES, allow_forwarding
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.loops.tail_calls import as_loop
 from meshc.lower.loops.tail_modulo_cons import is_cons_step, prepend_collected, returns_in_operand
@@ -374,6 +374,7 @@ def _define(
 ) -> ast.FunctionDef:
     """Lower clauses to a Python function, using the scope of `f`."""
     py = f.py
+    allow_forwarding(f, clauses)
     params = name_params(f, clauses)
     if ref is not None:
         f.tail = _tail(f, clauses, ref, params, observed=terminate is not None)

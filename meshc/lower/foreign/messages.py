@@ -3,61 +3,122 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.foreign.descriptors import descriptor
 from meshc.lower.foreign.names import parse_expression
-from meshc.types.mailboxes.uses import message_type
-from meshc.types.terms.term import TCon, TFun, TVar, Type, children, is_address, prune
+from meshc.syntax import tree
+from meshc.syntax.walk import descendants
+from meshc.types.resolution.sendable import RECEIVERS, TIMERS, sent_type
+from meshc.types.terms.term import (
+    GENERIC,
+    SHARED_ENCODINGS,
+    TCon,
+    TVar,
+    Type,
+    children,
+    free_variables,
+    is_address,
+    prune,
+)
 
 MESSAGE_TYPES = "meshrt.process.core.message_types"
 
-# The position of the receiver in each library function that causes later messages to it.
-_RECEIVERS = {"Group.join": 1, "Name.register": 1, "Pg.listen": 2}
-_TIMERS = ("Timer.send_after", "Timer.start", "Timer.send_every")
+_UNKNOWN = repr("Message")
 
 
 def attach_type(f: Lowerer, values: list[ast.expr], type_: Type | None, out: Statements) -> None:
     """Attach its type to the message `values[-1]` for the pid `values[0]`, if Python needs it."""
-    if type_ is None or not _is_ambiguous(type_):
+    condition = _condition(f, type_)
+    if type_ is None or not condition:
         return
-
-    def special(part: Type) -> str | None:
-        return f.dictionary_scope.descriptors.get(part, "None") if _is_open(part) else None
-
     f.save(values, out)
-    described = parse_expression(f, descriptor(f.module, type_, special))
-    typed = f.py.call(f.runtime(MESSAGE_TYPES, "with_type"), [values[0], values[-1], described])
-    is_needed = f.py.name(f.runtime(MESSAGE_TYPES, "HAS_PYTHON_ACTORS"))
-    values[-1] = f.py.choose(is_needed, typed, values[-1])
+    arguments = [values[0], values[-1], parse_expression(f, _descriptor(f, type_))]
+    typed: ast.expr = f.py.call(f.runtime(MESSAGE_TYPES, "with_type"), arguments)
+    if condition != "True":
+        typed = f.py.choose(parse_expression(f, condition), typed, values[-1])
+    values[-1] = typed
 
 
 def prepare_receiver(
     f: Lowerer, name: str, signature: Type | None, values: list[ast.expr], out: Statements
 ) -> None:
     """Adapt the arguments `values` of the library function `name`, if it sends messages."""
-    if not isinstance(signature, TFun):
-        return
-    if name in _TIMERS:
-        attach_type(f, values, signature.params[-1], out)
-    elif (at := _RECEIVERS.get(name)) and _is_ambiguous(message_type(signature.params[at])):
-        values[at] = f.py.call(f.runtime(MESSAGE_TYPES, "mark_ambiguous"), [values[at]])
+    type_ = sent_type(name, signature)
+    if name in TIMERS:
+        attach_type(f, values, type_, out)
+    elif type_ is not None and _condition(f, type_):
+        arguments = [values[RECEIVERS[name]], parse_expression(f, message_descriptor(f, type_))]
+        values[RECEIVERS[name]] = f.py.call(f.runtime(MESSAGE_TYPES, "mark_ambiguous"), arguments)
 
 
-def _is_open(type_: Type) -> bool:
-    return isinstance(type_, TVar) or type_ in (TCon("Any"), TCon("Ptr"))
+def allow_forwarding(f: Lowerer, clauses: Sequence[tree.Clause]) -> None:
+    """Let a function learn at run time that a value from its `receive` has lost its type.
+
+    It gets no descriptor from a remote spawn, or for the messages of an untyped pid.
+    """
+    received = [
+        type_
+        for clause in clauses
+        for node in descendants(clause.body)
+        if isinstance(node, tree.Receive)
+        for arm in node.arms
+        for pattern in (arm.pattern, *descendants(arm.pattern))
+        if isinstance(pattern, tree.PName) and (type_ := f.type_of(pattern))
+    ]
+    if received:
+        scope = f.dictionary_scope
+        f.dictionary_scope = scope._replace(received=frozenset(free_variables(received)))
 
 
-def _is_ambiguous(type_: Type | None) -> bool:
-    """Return whether a type has a `DateTime` or `Json` outside of a declared field."""
+def message_descriptor(f: Lowerer, type_: Type) -> str:
+    """Return the source of a descriptor, which is None at run time if Python does not need it."""
+    condition = _condition(f, type_)
+    described = _descriptor(f, type_) if condition else "None"
+    is_plain = condition in ("", "True", described)
+    return described if is_plain else f"({described} if {condition} else None)"
+
+
+def _descriptor(f: Lowerer, type_: Type) -> str:
+    def special(part: Type) -> str | None:
+        if isinstance(part, TCon) and is_address(part) and free_variables([part]):
+            return repr(part.name)
+        if not isinstance(part, TVar):
+            return "None" if part in (TCon("Any"), TCon("Ptr")) else None
+        sources = [_evidence(f, part)]
+        if part in f.dictionary_scope.received:
+            sources.append(f"{f.runtime(MESSAGE_TYPES, 'forwarded_type')}()")
+        return " or ".join(filter(None, sources)) or "None"
+
+    return descriptor(f.module, type_, special)
+
+
+def _evidence(f: Lowerer, variable: TVar) -> str:
+    """Return the source of a type parameter's descriptor, or "" for an undetermined type."""
+    return f.dictionary_scope.sent.get(variable, _UNKNOWN if variable.level == GENERIC else "")
+
+
+def _condition(f: Lowerer, type_: Type | None) -> str:
+    """Return the source of a test for a `DateTime` or `Json` outside of a declared field.
+
+    It is empty if the type has none.
+    """
+    tests = []
     # Types share their parts, so a walk without `seen` could take exponential time.
     seen: set[int] = set()
     stack = [type_] if type_ else []
     while stack:
         part = prune(stack.pop())
-        if part in (TCon("DateTime"), TCon("Json")):
-            return True
-        if id(part) not in seen and not (isinstance(part, TCon) and is_address(part)):
-            seen.add(id(part))
-            stack += children(part)
-    return False
+        if id(part) in seen or (isinstance(part, TCon) and is_address(part)):
+            continue
+        seen.add(id(part))
+        if isinstance(part, TCon) and part.built_in in SHARED_ENCODINGS:
+            return "True"
+        if isinstance(part, TVar):
+            tests.append(_evidence(f, part))
+            if part in f.dictionary_scope.received:
+                flag = f.runtime(MESSAGE_TYPES, "HAS_AMBIGUOUS")
+                tests.append(f"{flag} and {f.runtime(MESSAGE_TYPES, 'forwarded_type')}()")
+        stack += children(part)
+    return "True" if _UNKNOWN in tests else " or ".join(filter(None, dict.fromkeys(tests)))

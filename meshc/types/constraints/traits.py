@@ -33,6 +33,7 @@ from meshc.types.terms.term import (
     CONCRETE,
     DESCRIPTOR,
     KEY,
+    SENT,
     SUM,
     TEXT,
     ZERO,
@@ -69,7 +70,7 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR})
+_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR, SENT})
 _CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
 _OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
 """The trait that a built-in or derived implementation requires of the components."""
@@ -402,6 +403,9 @@ class _Search:
                 bound.attach(cx, part, self.span)
         elif trait in (CONCRETE, DESCRIPTOR):
             self.stack.extend(_Goal(child, trait) for child in children(part))
+        elif trait == SENT:
+            if not (isinstance(part, TCon) and is_address(part)):
+                self.stack.extend(_Goal(child, trait) for child in children(part))
         elif trait in JSON_TRAITS:
             lacking = _find_missing_json(cx, part, trait, self.span, self.origin)
             if lacking is not None:

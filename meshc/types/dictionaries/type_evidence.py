@@ -6,7 +6,8 @@ whether strings must be quoted, and a zero value for `Map.get` and sums. The bou
 value's class and provide no zero. A caller passes evidence only if it differs from the default.
 
 `Name.of` and `Group.of` need the printed type, which the bound `CONCRETE` records. A generic
-`@python` function needs the descriptor of its values, which `DESCRIPTOR` records.
+`@python` function needs the descriptor of its values, which `DESCRIPTOR` records. A function that
+sends a value needs that descriptor only if it has a `DateTime` or `Json`, which `SENT` records.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     CONCRETE,
     DESCRIPTOR,
+    SENT,
     SHARED_ENCODINGS,
     ZERO,
     Scheme,
@@ -26,11 +28,12 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
+    is_address,
     prune,
 )
 from meshc.types.terms.unify import lower_level
 
-_TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)
+_TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR, SENT)
 
 WITHOUT_DEFAULT = ("FromJson", CONCRETE)
 """The traits whose evidence every caller must pass, so the type must be known."""
@@ -59,7 +62,7 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
     """
     if trait in WITHOUT_DEFAULT or trait == DESCRIPTOR:
         return True
-    decisive = SHARED_ENCODINGS if trait == "ToJson" else SUMMED
+    decisive = SUMMED if trait == ZERO else SHARED_ENCODINGS
     stack = [type_]
     while stack:
         part = prune(stack.pop())
@@ -68,7 +71,9 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
                 return True
         elif isinstance(part, TCon) and part.built_in in decisive:
             return True
-        if trait == "ToJson":
+        elif trait == SENT and isinstance(part, TCon) and is_address(part):
+            continue
+        if trait != ZERO:
             stack.extend(children(part))
     return False
 
@@ -77,9 +82,12 @@ def keep_monomorphic(type_: Type, level: int) -> None:
     """Prevent generalization at `level` of the variables in `type_` that need type evidence.
 
     This applies to values, whose evidence is fixed when they are created, and to service handlers,
-    which cannot receive evidence.
+    which cannot receive evidence. They can send a value without evidence, because a Python reader
+    then rejects what it cannot convert.
     """
     for variable in deeper(type_, level):
-        for bound in variable.bounds or ():
-            if isinstance(bound, TraitBound) and bound.trait in _TRAITS:
-                lower_level(variable, level)
+        others = [b for b in variable.bounds or () if getattr(b, "trait", None) != SENT]
+        if any(isinstance(bound, TraitBound) and bound.trait in _TRAITS for bound in others):
+            lower_level(variable, level)
+        else:
+            variable.bounds = others or None

@@ -17,6 +17,7 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import count, service_help, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.traits import require
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, ClientRef, FunctionRef, LibraryRef
@@ -37,6 +38,7 @@ from meshc.types.terms.term import (
     JSON,
     NEVER,
     PID,
+    SENT,
     UNIT,
     TCon,
     TFun,
@@ -155,6 +157,7 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
     actual = infer(cx, env, message, accepted)
     note_sent(cx, message.span, actual, node)
     note_captured(cx, env, message)
+    require(cx, accepted or actual, SENT, message.span)
     if accepted is None:
         return UNIT
     failure = coerce(cx, accepted, actual, message.span, message)

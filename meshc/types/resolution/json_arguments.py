@@ -22,6 +22,7 @@ from meshc.types.terms.term import (
     DESCRIPTOR,
     JSON,
     KEY,
+    SENT,
     STRING,
     SUM,
     TEXT,
@@ -39,7 +40,7 @@ _CONTAINERS = COLLECTIONS | {"Option", "Result"}
 
 # The traits for which it makes no difference whether a value is a String or a Json.
 _NEUTRAL_TRAITS = frozenset(
-    {"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, TEXT, ZERO, DESCRIPTOR}
+    {"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, TEXT, ZERO, DESCRIPTOR, SENT}
 )
 
 

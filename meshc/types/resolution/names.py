@@ -66,14 +66,14 @@ from meshc.types.resolution.derived_functions import (
     use_static,
 )
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
-from meshc.types.resolution.sendable import note_sent
+from meshc.types.resolution.sendable import note_sent, sent_type
 from meshc.types.resolution.shared_variants import defer_variant, variant_for
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS, call_text
 from meshc.types.resolution.unknown_names import (
     report_no_member,
     report_undefined,
 )
-from meshc.types.terms.term import ERROR, INT, STRING, Scheme, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import ERROR, INT, SENT, STRING, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.typed import RemoteOperation
 from meshrt.library.types import LIBRARY_TYPES
 
@@ -216,6 +216,8 @@ def use(
         type_ = use_library(cx, node, value, node.span)
         if value.function.name == "Group.publish" and isinstance(type_, TFun):
             note_sent(cx, node.span, type_.params[1])
+        if (sent := sent_type(value.function.name, type_)) is not None:
+            require(cx, sent, SENT, node.span)
         return type_
     if isinstance(value, StaticInfo):
         return use_static(cx, node, value)

@@ -42,6 +42,20 @@ _UNSTORABLE = {
     "Any": "a value of unknown type",
 }
 
+RECEIVERS = {"Group.join": 1, "Pg.listen": 2}
+"""The position of the pid in each library function that causes later messages to it."""
+
+TIMERS = ("Timer.send_after", "Timer.start", "Timer.send_every")
+
+
+def sent_type(name: str, signature: Type | None) -> Type | None:
+    """Return the type of the messages that the library function `name` causes, if it does."""
+    if not isinstance(signature, TFun):
+        return None
+    if name in RECEIVERS:
+        return next(iter(children(prune(signature.params[RECEIVERS[name]]))), None)
+    return signature.params[-1] if name in TIMERS else None
+
 
 def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = None) -> None:
     """Schedule a check that `type_` can be sent to another process.

@@ -191,6 +191,9 @@ CONCRETE = "Concrete"
 DESCRIPTOR = "<descriptor>"
 """Pseudo-trait on a type whose values are converted for Python. Every type satisfies it."""
 
+SENT = "<sent>"
+"""Pseudo-trait on the type of a message, which Python code may read. Every type satisfies it."""
+
 ZERO = "<zero>"
 """Pseudo-trait on the result type of `Map.get` and `Iter.sum`.
 

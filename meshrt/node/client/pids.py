@@ -22,6 +22,7 @@ from meshrt.node.wire import statuses
 from meshrt.node.wire.peer_log import printable
 from meshrt.process.behaviours.call_failure import OVERLOADED, CallFailed
 from meshrt.process.behaviours.service import CALL_TIMEOUT, timeout_reason
+from meshrt.process.core.message_types import TypedMessage, portable, without_type
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.reason import NOPROC, Reason
@@ -101,6 +102,8 @@ class RoutedPid(Pid):
         As on a node, it is dropped if the process has exited. A missing name is a failure.
         """
         seconds, client = max(ms, 0) / 1000, current_client()
+        if handler is None and isinstance(typed := arguments[0], TypedMessage):
+            arguments = typed.content, portable(typed.type)
         try:
             if client is None:
                 me = me or current()
@@ -149,7 +152,7 @@ class RoutedPid(Pid):
 
     def check(self, message: object) -> None:
         if current_client() is not None:
-            encode(message)
+            encode(without_type(message))
 
     def link(self, other: Pid) -> None:
         assert isinstance(other, Process)

@@ -53,6 +53,7 @@ from meshrt.node.wire.messages import (
     SpawnReply,
     TracedCall,
     TracedRequest,
+    TypedSend,
     Unlink,
     Unlinked,
 )
@@ -408,7 +409,7 @@ def _lane(message: Message, sender: int | None) -> Lane:
 
 
 # For these messages, the caller supplies the sending process.
-_OF_SENDER = frozenset((Send, SendMany, CallReply))
+_OF_SENDER = frozenset((Send, TypedSend, SendMany, CallReply))
 
 # For these messages, a field identifies the sending process.
 _PROCESS_OF: dict[type[Message], Callable[[Any], Lane]] = {

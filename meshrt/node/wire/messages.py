@@ -247,6 +247,13 @@ class Send(Message):
     message: Term
 
 
+@message(0x63)
+class TypedSend(Send):
+    """A `Send` with the descriptor of its type. See `meshrt.process.core.message_types`."""
+
+    type: Term
+
+
 @message(0x11)
 class SendMany(Message):
     """An ordered batch of messages for processes on the receiving node.

@@ -145,7 +145,7 @@ class TlsConnection:
             if self._writer_parked and not self._corked:
                 self._burst = 0
                 self._send_or_queue()
-            elif message.__class__ is not Send:
+            elif not isinstance(message, Send):
                 self._burst += 1
                 if self._burst == PIPELINE_DEPTH:
                     self._burst = 0

@@ -2,7 +2,8 @@
 
 A `DateTime` is an `int` and a `Json` is a `str`, so only the sender knows what they are. If a
 message may have one outside of a declared field, the sender therefore attaches the descriptor of
-its type (`meshrt.python.marshalling`). Mesh code never receives such a message.
+its type (`meshrt.python.marshalling`). The descriptor travels to the node of the receiver. Mesh
+code never receives such a message.
 """
 
 from __future__ import annotations
@@ -12,11 +13,15 @@ from typing import Any, Final, TypeVar
 
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
+from meshrt.process.core.scheduler import scheduler
 
 F = TypeVar("F", bound=Callable[..., Any])
 
-HAS_PYTHON_ACTORS: Final[set[bool]] = set()
-"""A flag for emitted code, which is empty unless Python code may read a mailbox."""
+HAS_AMBIGUOUS: Final[set[bool]] = per_run(set())
+"""A flag for emitted code, which is empty until `mark_ambiguous` has marked a process."""
+
+_MAX_DEPTH: Final = 32
 
 
 class TypedMessage:
@@ -36,20 +41,43 @@ class TypedMessage:
 def python_actor(entry: F) -> F:
     """Mark an entry point for `spawn_entry` whose mailbox is read only by Python code."""
     entry.mesh_prepare = lambda process: setattr(process, "is_python_actor", True)  # type: ignore[attr-defined]
-    HAS_PYTHON_ACTORS.add(True)
     return entry
 
 
 def with_type(pid: Pid, message: object, type_: object) -> object:
     """Return the object to send to `pid` for a message with the descriptor `type_`."""
-    if hasattr(pid, "is_python_actor"):
+    if hasattr(pid, "is_python_actor") or not isinstance(pid, Process):
         return TypedMessage(message, type_)
-    mark_ambiguous(pid)
+    mark_ambiguous(pid, type_)
     return message
 
 
-def mark_ambiguous(pid: Pid) -> Pid:
-    """Record that `pid` may get a `DateTime` or `Json` without its type, and return it."""
-    if isinstance(pid, Process):
+def without_type(message: object) -> object:
+    """Return the message that a result of `with_type` stands for."""
+    return message.content if isinstance(message, TypedMessage) else message
+
+
+def portable(type_: object, depth: int = 0) -> object:
+    """Return a descriptor to send to a peer, or to use for one that a peer has sent.
+
+    It has no functions, and names no module to import. Excessive nesting becomes an unknown type.
+    """
+    if not isinstance(type_, tuple):
+        return type_ if isinstance(type_, str) else None
+    if depth == _MAX_DEPTH:
+        return "Message"
+    is_local = type_[:1] in ((), ("Custom",), ("Object",))
+    return None if is_local else tuple([portable(part, depth + 1) for part in type_])
+
+
+def mark_ambiguous(pid: Pid, type_: object) -> Pid:
+    """Return `pid`, which will get messages without their descriptor `type_`, unless it is None."""
+    if type_ and isinstance(pid, Process):
         pid.has_ambiguous_messages = True
+        HAS_AMBIGUOUS.add(True)
     return pid
+
+
+def forwarded_type() -> str | None:
+    """Return the descriptor for a value that the running process has received without a type."""
+    return "Message" if hasattr(scheduler.running, "has_ambiguous_messages") else None
