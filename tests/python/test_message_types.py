@@ -127,6 +127,12 @@ fn main() = ()
     assert source[error.span.start :].startswith("tell, to, at)")
 
 
+def test_actor_with_a_generic_pid_can_forward_numbers_and_strings(messages: Any) -> None:
+    inbox = Inbox()
+    messages.echo_both(inbox.pid)
+    assert (inbox.get(60), inbox.get(60)) == (1, "2")
+
+
 def test_generic_handler_does_not_guess(messages: Any) -> None:
     inbox = Inbox()
     messages.deliver(inbox.pid, AT)

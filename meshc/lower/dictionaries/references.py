@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.dictionaries.parameters import evidence_value, is_default
 from meshc.lower.dictionaries.zero_values import by_result_value
+from meshc.lower.foreign.messages import scope_for_callee
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
 from meshc.lower.pyast.names import mangle
@@ -94,7 +95,12 @@ def service_of(f: Lowerer, ref: ClientRef) -> ServiceInfo:
 
 def dictionaries_of(f: Lowerer, node: tree.Expr) -> list[ast.expr]:
     """Return the dictionary arguments for the function that `node` refers to."""
-    return _passed_values(f, f.dictionary_arguments(node))
+    passed, scope = f.dictionary_arguments(node), f.dictionary_scope
+    if passed:
+        f.dictionary_scope = scope_for_callee(scope, f.type_of(node))
+    values = _passed_values(f, passed)
+    f.dictionary_scope = scope
+    return values
 
 
 def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr]:

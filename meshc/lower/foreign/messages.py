@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
-from meshc.lower.core import Lowerer, Statements
+from meshc.lower.core import DictionaryScope, Lowerer, Statements
 from meshc.lower.foreign.descriptors import descriptor
 from meshc.lower.foreign.names import parse_expression
 from meshc.syntax import tree
@@ -72,6 +72,16 @@ def allow_forwarding(f: Lowerer, clauses: Sequence[tree.Clause]) -> None:
         f.dictionary_scope = scope._replace(received=frozenset(free_variables(received)))
 
 
+def scope_for_callee(scope: DictionaryScope, signature: Type | None) -> DictionaryScope:
+    """Return a scope that has no descriptor for the variables that only a callee's pids mention.
+
+    `let pid = spawn(echo)` is generic without evidence. The actor learns the types as a forwarder.
+    """
+    of_values = [part for part in _value_types(signature) if isinstance(part, TVar)]
+    variables = [v for v in free_variables([signature] if signature else []) if v not in of_values]
+    return scope._replace(sent={**dict.fromkeys(variables, ""), **scope.sent})
+
+
 def message_descriptor(f: Lowerer, type_: Type) -> str:
     """Return the source of a descriptor, which is None at run time if Python does not need it."""
     condition = _condition(f, type_)
@@ -105,14 +115,7 @@ def _condition(f: Lowerer, type_: Type | None) -> str:
     It is empty if the type has none.
     """
     tests = []
-    # Types share their parts, so a walk without `seen` could take exponential time.
-    seen: set[int] = set()
-    stack = [type_] if type_ else []
-    while stack:
-        part = prune(stack.pop())
-        if id(part) in seen or (isinstance(part, TCon) and is_address(part)):
-            continue
-        seen.add(id(part))
+    for part in _value_types(type_):
         if isinstance(part, TCon) and part.built_in in SHARED_ENCODINGS:
             return "True"
         if isinstance(part, TVar):
@@ -120,5 +123,17 @@ def _condition(f: Lowerer, type_: Type | None) -> str:
             if part in f.dictionary_scope.received:
                 flag = f.runtime(MESSAGE_TYPES, "HAS_AMBIGUOUS")
                 tests.append(f"{flag} and {f.runtime(MESSAGE_TYPES, 'forwarded_type')}()")
-        stack += children(part)
     return "True" if _UNKNOWN in tests else " or ".join(filter(None, dict.fromkeys(tests)))
+
+
+def _value_types(type_: Type | None) -> Iterator[Type]:
+    """Yield the parts of a type, without pids and their message types."""
+    # Types share their parts, so a walk without `seen` could take exponential time.
+    seen: set[int] = set()
+    stack = [type_] if type_ else []
+    while stack:
+        part = prune(stack.pop())
+        if id(part) not in seen and not (isinstance(part, TCon) and is_address(part)):
+            seen.add(id(part))
+            yield part
+            stack += children(part)

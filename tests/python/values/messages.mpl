@@ -73,6 +73,19 @@ pub fn forward_in_job(to :: Pid, at :: DateTime) do
   Job.await(job)
 end
 
+actor echo() do
+  receive do
+    (to, message) -> send(to, message)
+  end
+  echo()
+end
+
+pub fn echo_both(to :: Pid) do
+  let pid = spawn(echo)
+  send(pid, (to, 1))
+  send(pid, (to, "2"))
+end
+
 service Courier do
   fn init() -> Int = 0
 
