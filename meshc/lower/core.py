@@ -270,7 +270,7 @@ class DictionaryScope(NamedTuple):
 
     They supply the methods, JSON decoders and encoders, zeros, printed forms and descriptors of
     type parameters. A descriptor in `sent` is None unless a message needs it. `received` has the
-    type variables of the values that a `receive` binds.
+    type variables of the values that a `receive` binds, each with a name for its process, or "".
     """
 
     methods: dict[Dictionary, str]
@@ -280,7 +280,7 @@ class DictionaryScope(NamedTuple):
     printed: dict[TVar, str]
     descriptors: dict[Type, str]
     sent: dict[Type, str]
-    received: frozenset[TVar]
+    received: dict[TVar, str]
 
 
 class Lowerer:
@@ -307,7 +307,7 @@ class Lowerer:
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
         self.try_failure_handler: FailureHandler | None = None
-        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {}, {}, {}, frozenset())
+        self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {}, {}, {}, {})
 
     # -- expressions
 

@@ -20,6 +20,7 @@ from meshrt.node.wire.messages import Call, CallReply, Request, TracedCall, Trac
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
+from meshrt.process.core.message_types import entry_arguments
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
 from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
@@ -65,11 +66,13 @@ def start_process(host: Host, effect: StartProcess) -> None:
     request = effect.spawn
     cluster = host.cluster
     entry_point = find_function(FUNCTIONS, request.name, request.arity, request.signature)
-    if isinstance(entry_point, str) or len(request.args) != request.arity:
+    is_missing = isinstance(entry_point, str)
+    arguments = None if is_missing else entry_arguments(entry_point, request.arity, request.args)
+    if isinstance(entry_point, str) or arguments is None:
         text = entry_point if isinstance(entry_point, str) else "wrong number of arguments"
         cluster.process_started(effect.connection, request, None, text)
         return
-    process = spawn_entry(entry_point, *request.args)
+    process = spawn_entry(entry_point, *arguments)
     if request.linked:
         process.add_link(host.pid(request.requester))
         cluster.link_before_start(effect.connection, request, process.number)
@@ -79,7 +82,9 @@ def start_process(host: Host, effect: StartProcess) -> None:
 def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     """Run a function for a peer, or for a local caller if `connection` is None."""
     entry_point = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
-    if isinstance(entry_point, str) or len(call.args) != call.arity:
+    is_missing = isinstance(entry_point, str)
+    arguments = None if is_missing else entry_arguments(entry_point, call.arity, call.args)
+    if isinstance(entry_point, str) or arguments is None:
         text = entry_point if isinstance(entry_point, str) else "wrong number of arguments"
         reject_call(host, connection, call, text)
         return
@@ -87,7 +92,7 @@ def start_call(host: Host, connection: Connection | None, call: Call) -> None:
         entry_point = traced_function(call, entry_point)
     task = _CallTask(host, connection, call.request, 0)
     task.requester = call.requester
-    process = spawn(_perform, task, entry_point, call.args)
+    process = spawn(_perform, task, entry_point, arguments)
     task.number = process.number
     process.role = task
     process.at_exit(task.on_exit)

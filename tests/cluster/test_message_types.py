@@ -29,6 +29,16 @@ end
 
 fn relay(to :: Pid, message) = send(to, message)
 
+actor emit(to :: Pid, label, message) do
+  send(to, (label, message))
+end
+
+fn start_all(node :: String, to :: Pid, message) do
+  Node.spawn(node, emit, to, "spawn", message)
+  Node.spawn(Node.self(), emit, to, "local", message)
+  Result.unwrap(Node.call(node, relay, to, ("call", message)))
+end
+
 fn tell(python :: Pid, mesh :: Pid) do
   let at = Result.unwrap(DateTime.from_unix_ms(86400000))
   let document = Result.unwrap(Json.parse("[1]"))
@@ -55,6 +65,9 @@ fn main() do
         Node.connect(node)
         println(Node.self())
       end
+      if role == "node" do
+        start_all(node, Global.whereis("python"), Result.unwrap(Json.parse("[3]")))
+      end
       if role != "gateway" do
         tell(Global.whereis("python"), Global.whereis("mesh"))
       end
@@ -79,4 +92,6 @@ def test_python_actor_gets_the_type_from_another_os_process(
         last = Program(receiver.path, role, last.first_line())
     for line in (f"({DAY}, 7)", "[1]", "'[2]'", f"[{DAY}]", "mesh 3"):
         receiver.expect(line)
+    for label in ("spawn", "local", "call") if route == "node" else ():
+        receiver.expect(f"({label!r}, [3])")
     assert receiver.output.index("[1]") < receiver.output.index("'[2]'")

@@ -11,10 +11,9 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt.process.core.message_types import portable
+from meshrt.process.core.message_types import entry_arguments, portable, with_types
 from meshrt.python import Inbox, Mismatch, receive, send, start, subscribe
 from tests.support.python_host import python_host
-from tests.unit.diagnostics.examples import reported
 
 AT = datetime(2024, 1, 2, tzinfo=UTC)
 
@@ -106,25 +105,26 @@ def test_forwarder_of_untyped_messages_does_not_guess(messages: Any) -> None:
             inbox.get(60)
 
 
-def test_generic_argument_that_would_lose_its_type_on_another_node_is_rejected() -> None:
-    source = """actor tell(to :: Pid, message) do
-  send(to, message)
-end
-actor echo(to :: Pid) do
-  receive do
-    message -> send(to, message)
-  end
-end
-fn start(to :: Pid, at :: DateTime) do
-  send(Node.spawn("a@b:1", echo, to), at)
-  Node.spawn("a@b:1", tell, to, 1)
-  Node.spawn("a@b:1", tell, to, at)
-end
-fn main() = ()
-"""
-    [error] = reported({"main.mpl": source})
-    assert error.message == "`tell` cannot be started on another node"
-    assert source[error.span.start :].startswith("tell, to, at)")
+def test_closure_of_a_forwarder_does_not_guess(messages: Any) -> None:
+    inbox = Inbox()
+    messages.delegate(inbox.pid, AT)
+    with pytest.raises(Mismatch, match="could be a DateTime"):
+        inbox.get(60)
+
+
+def test_timer_function_as_a_value_supplies_the_type(messages: Any) -> None:
+    inbox = Inbox()
+    messages.tell_later(inbox.pid, AT)
+    assert inbox.get(60) == AT
+
+
+def test_remote_start_passes_types_only_to_their_parameters() -> None:
+    def sender(me: object, value: object, message_type: object = None, encode: object = 0) -> None:
+        """Stand for a generic function of any build."""
+
+    assert with_types((1,), None) == (1,)
+    assert entry_arguments(sender, 1, with_types((1,), "Json", "Json")) == (1, "Json")
+    assert entry_arguments(sender, 1, (1, "Json")) is None
 
 
 def test_actor_with_a_generic_pid_can_forward_numbers_and_strings(messages: Any) -> None:

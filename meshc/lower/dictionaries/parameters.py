@@ -1,7 +1,7 @@
 """Dictionary parameters, which follow the declared parameters of a generic function.
 
-Method parameters come first (`meshc.types.dictionaries.passing`), then decoders, encoders, zero
-values, printed types and the descriptors for conversions to Python.
+Method parameters come first (`meshc.types.dictionaries.passing`), then the types of messages,
+decoders, encoders, zero values, printed types and the descriptors for conversions to Python.
 
 The default encoder is `json_value`, which dispatches on the value's class. The default zero
 is None, which causes `Map.get` to panic on a missing key. Callers pass only the arguments that

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.dictionaries.parameters import evidence_value, is_default
 from meshc.lower.dictionaries.zero_values import by_result_value
-from meshc.lower.foreign.messages import scope_for_callee
+from meshc.lower.foreign.messages import scope_for_callee, sender_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
 from meshc.lower.pyast.names import mangle
@@ -70,6 +70,8 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     if isinstance(ref, TraitRef):
         return method_value(f, ref)
     value = target(f, ref)
+    if isinstance(ref, LibraryRef) and not suspends(f, ref):
+        value = sender_value(f, ref.function.name, f.type_of(node), value)
     if node in f.module.typed.durable_names:
         return value
     if isinstance(ref, ClientRef) and service_of(f, ref).is_keyless:

@@ -34,7 +34,7 @@ from meshc.lower.expressions.functions import refers_to
 from meshc.lower.expressions.literals import map_of
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.expressions.specialized_calls import simpler_call
-from meshc.lower.foreign.messages import attach_type, prepare_receiver
+from meshc.lower.foreign.messages import MESSAGE_TYPES, attach_type, prepare_receiver
 from meshc.lower.inlining.list_combinators import inline_call
 from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import distinct
@@ -533,12 +533,16 @@ def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Stateme
     helper = f.module.names.import_name(
         "meshrt.std.node", remote.operation, "node_" + remote.operation
     )
+    arguments: ast.expr = py.tuple_(args)
+    # The type checker allows no evidence other than the types of messages.
+    if types := dictionaries_of(f, node.args[first]):
+        arguments = py.call(f.runtime(MESSAGE_TYPES, "with_types"), [arguments, *types])
     called = [wire_name(remote.target), remote.target.arity, remote.signature]
     if remote.result:
-        values = [*where, *map(py.constant, [*called, remote.result]), py.tuple_(args)]
+        values = [*where, *map(py.constant, [*called, remote.result]), arguments]
     else:
         entry = entry_of(f, remote.target)
         if not is_stable(entry):
             entry = f.spill(entry, out, "entry")
-        values = [*where, *map(py.constant, called), entry, py.tuple_(args)]
+        values = [*where, *map(py.constant, called), entry, arguments]
     return apply(f, py.name(helper), values, True, takes_me=True)

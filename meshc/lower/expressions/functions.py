@@ -374,13 +374,12 @@ def _define(
 ) -> ast.FunctionDef:
     """Lower clauses to a Python function, using the scope of `f`."""
     py = f.py
-    allow_forwarding(f, clauses)
     params = name_params(f, clauses)
     if ref is not None:
         f.tail = _tail(f, clauses, ref, params, observed=terminate is not None)
         f.rebinds |= f.tail is not None
     body: Statements = []
-    prologue: Statements = []
+    prologue = allow_forwarding(f, clauses)
     if terminate is not None:
         prologue.append(_terminate(f, terminate))
         begin = py.attribute(py.name("me"), "begin")

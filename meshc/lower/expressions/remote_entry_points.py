@@ -9,8 +9,9 @@ from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import suspends, target
 from meshc.lower.pyast.names import Locals
 from meshc.modules import naming
+from meshc.types.dictionaries.type_evidence import evidence_parameters
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
-from meshc.types.terms.term import Scheme, Type
+from meshc.types.terms.term import SENT, Scheme, Type
 from meshc.types.typed import TypedModule
 
 
@@ -50,6 +51,11 @@ def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.exp
     names = Locals(f.module.names, None)
     params = [names.claim(f"arg{i + 1}") for i in range(ref.arity)]
     py = f.py
-    return py.lambda_(
-        py.arguments(["me", *params]), py.call(function, [py.name(p) for p in params])
-    )
+    evidence = []
+    if isinstance(ref, FunctionRef):
+        functions = f.module.effects.modules[ref.module].interface.functions
+        evidence = evidence_parameters(functions[ref.name].overloads[ref.arity].type)
+    types = [names.claim("message_type") for parameter in evidence if parameter.trait == SENT]
+    arguments = py.arguments(["me", *params, *types])
+    arguments.defaults = [py.constant(None) for _ in types]
+    return py.lambda_(arguments, py.call(function, [*map(py.name, params + types)]))

@@ -15,6 +15,7 @@ from meshc.types.terms.term import (
     GENERIC,
     SHARED_ENCODINGS,
     TCon,
+    TFun,
     TVar,
     Type,
     children,
@@ -53,23 +54,41 @@ def prepare_receiver(
         values[RECEIVERS[name]] = f.py.call(f.runtime(MESSAGE_TYPES, "mark_ambiguous"), arguments)
 
 
-def allow_forwarding(f: Lowerer, clauses: Sequence[tree.Clause]) -> None:
+def sender_value(f: Lowerer, name: str, signature: Type | None, function: ast.expr) -> ast.expr:
+    """Return the library function `name` as a value, which attaches the types of its messages."""
+    if not (isinstance(signature, TFun) and _condition(f, sent_type(name, signature))):
+        return function
+    names = [f.names.claim("argument") for _ in signature.params]
+    values: list[ast.expr] = [*map(f.py.name, names)]
+    prepare_receiver(f, name, signature, values, [])
+    return f.py.lambda_(f.py.arguments(names), f.py.call(function, values))
+
+
+def allow_forwarding(f: Lowerer, clauses: Sequence[tree.Clause]) -> Statements:
     """Let a function learn at run time that a value from its `receive` has lost its type.
 
-    It gets no descriptor from a remote spawn, or for the messages of an untyped pid.
+    It gets no descriptor for the messages of an untyped or generic pid. Returns the statements that
+    must start the function.
     """
+    nodes = [node for clause in clauses for node in descendants(clause.body)]
     received = [
         type_
-        for clause in clauses
-        for node in descendants(clause.body)
+        for node in nodes
         if isinstance(node, tree.Receive)
         for arm in node.arms
         for pattern in (arm.pattern, *descendants(arm.pattern))
         if isinstance(pattern, tree.PName) and (type_ := f.type_of(pattern))
     ]
-    if received:
-        scope = f.dictionary_scope
-        f.dictionary_scope = scope._replace(received=frozenset(free_variables(received)))
+    variables = free_variables(received)
+    has_closure = any(isinstance(node, tree.Closure | tree.FunctionDef) for node in nodes)
+    name = f.names.claim("receiver") if variables and has_closure and f.has_me else ""
+    scope = f.dictionary_scope
+    f.dictionary_scope = scope._replace(received=dict.fromkeys(variables, name) | scope.received)
+    return [f.py.assign(name, f.process())] if name else []
+
+
+def _forwarded(f: Lowerer, variable: TVar) -> str:
+    return f"{f.runtime(MESSAGE_TYPES, 'forwarded_type')}({f.dictionary_scope.received[variable]})"
 
 
 def scope_for_callee(scope: DictionaryScope, signature: Type | None) -> DictionaryScope:
@@ -98,7 +117,7 @@ def _descriptor(f: Lowerer, type_: Type) -> str:
             return "None" if part in (TCon("Any"), TCon("Ptr")) else None
         sources = [_evidence(f, part)]
         if part in f.dictionary_scope.received:
-            sources.append(f"{f.runtime(MESSAGE_TYPES, 'forwarded_type')}()")
+            sources.append(_forwarded(f, part))
         return " or ".join(filter(None, sources)) or "None"
 
     return descriptor(f.module, type_, special)
@@ -122,7 +141,7 @@ def _condition(f: Lowerer, type_: Type | None) -> str:
             tests.append(_evidence(f, part))
             if part in f.dictionary_scope.received:
                 flag = f.runtime(MESSAGE_TYPES, "HAS_AMBIGUOUS")
-                tests.append(f"{flag} and {f.runtime(MESSAGE_TYPES, 'forwarded_type')}()")
+                tests.append(f"{flag} and {_forwarded(f, part)}")
     return "True" if _UNKNOWN in tests else " or ".join(filter(None, dict.fromkeys(tests)))
 
 

@@ -66,6 +66,11 @@ def _merged_states(mesh: MeshType, cls: type, updates: PartialUpdates) -> Iterat
         field = next((mesh.fields[name] for name in names if name in mesh.fields), None)
         if field is None:
             continue
+        if updates.has_varying_default(cls, key):
+            message = f"`{cls.__name__}.{key}` has a new default each time, so Mesh always sets it"
+            help_ = "a partial update would overwrite the field; use a model without this default"
+            yield Finding(field.place, message, slots[key].origin, help_, is_certain=False)
+            continue
         item = field.parts[0] if field.kind == "Option" else field
         is_cleared = slots[key].default is None
         if item.kind == "Option" or (is_cleared and item.kind == "Json" and item is not field):

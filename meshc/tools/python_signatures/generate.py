@@ -245,6 +245,7 @@ class _Writer:
             return name
         lines = [f'@python("{dotted}")', f"{self._visibility}struct {name} do"]
         partial = self._updates.fields_with_three_states(cls)
+        partial = [key for key in partial if not self._updates.has_varying_default(cls, key)]
         for key, slot in fields.items():
             optional = (NONE,) if slot.default is None else ()
             type_ = self._type((*slot.annotation, *optional), "field")

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from meshc.discovery import MANIFEST
 from meshc.source_directories import source_entries
-from meshc.tools.python_signatures.annotations import NONE, fields_of
+from meshc.tools.python_signatures.annotations import ANY, NONE, fields_of
 from meshrt.python.class_fields import can_be_unset, fields_of_class
 
 _READERS: Final = ("exclude_unset", "model_fields_set")
@@ -42,10 +42,18 @@ class PartialUpdates:
 
         def has_three_states(name: str) -> bool:
             if fields[name].default is None:
-                return is_partial and NONE in slots[name].annotation
+                return is_partial and not {NONE, ANY}.isdisjoint(slots[name].annotation)
             return is_read
 
         return [*filter(has_three_states, optional)]
+
+    @staticmethod
+    def has_varying_default(cls: Any, name: str) -> bool:
+        """Return whether each instance of a model gets another default, such as a new UUID."""
+        with suppress(Exception):
+            factory = cls.model_fields[name].default_factory
+            return (factory() == factory()) is False
+        return False
 
     @cached_property
     def _names(self) -> set[str]:

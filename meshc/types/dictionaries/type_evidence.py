@@ -28,12 +28,12 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     children,
-    is_address,
     prune,
 )
 from meshc.types.terms.unify import lower_level
 
-_TRAITS = ("FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR, SENT)
+# `SENT` comes first, because a remote start passes no other evidence.
+_TRAITS = (SENT, "FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)
 
 WITHOUT_DEFAULT = ("FromJson", CONCRETE)
 """The traits whose evidence every caller must pass, so the type must be known."""
@@ -62,7 +62,7 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
     """
     if trait in WITHOUT_DEFAULT or trait == DESCRIPTOR:
         return True
-    decisive = SUMMED if trait == ZERO else SHARED_ENCODINGS
+    decisive = SHARED_ENCODINGS if trait == "ToJson" else SUMMED
     stack = [type_]
     while stack:
         part = prune(stack.pop())
@@ -71,9 +71,7 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
                 return True
         elif isinstance(part, TCon) and part.built_in in decisive:
             return True
-        elif trait == SENT and isinstance(part, TCon) and is_address(part):
-            continue
-        if trait != ZERO:
+        if trait == "ToJson":
             stack.extend(children(part))
     return False
 

@@ -39,7 +39,6 @@ from meshc.types.terms.term import (
     ZERO,
     Scheme,
     Type,
-    children,
     free_variables,
     prune,
     result_of,
@@ -240,13 +239,7 @@ def _check_types(cx: Context, target: tree.Expr) -> None:
     sent.
     """
     for passed in cx.typed.dictionaries.get(target, ()):
-        if not isinstance(passed, TypeEvidence):
-            continue
-        # A process learns from each message whether its type is unknown, but not from an argument.
-        if passed.trait == SENT and not all(
-            any(decides(part, SENT, lambda _: False) for part in parts)
-            for parts in ([passed.type], children(prune(cx.types[target]))[:-1])
-        ):
+        if not isinstance(passed, TypeEvidence) or passed.trait == SENT:
             continue
         if decides(passed.type, passed.trait, lambda part: part.level == GENERIC):
             need = {"FromJson": "the decoder", "ToJson": "the encoder", ZERO: "the zero value"}.get(

@@ -86,6 +86,22 @@ pub fn echo_both(to :: Pid) do
   send(pid, (to, "2"))
 end
 
+actor delegator() do
+  receive do
+    (to, message) -> spawn(fn -> send(to, message) end)
+  end
+end
+
+pub fn delegate(to :: Pid, at :: DateTime) do
+  let pid :: Pid = spawn(delegator)
+  send(pid, (to, at))
+end
+
+pub fn tell_later(to :: Pid, at :: DateTime) do
+  let later = Timer.send_after
+  later(to, 0, at)
+end
+
 service Courier do
   fn init() -> Int = 0
 

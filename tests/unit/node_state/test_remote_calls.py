@@ -6,9 +6,14 @@ from math import inf
 
 import pytest
 
+from meshrt.node import api
 from meshrt.node.state import effects as do
+from meshrt.node.wire.connection import EXTENDED, PeerInfo
 from meshrt.node.wire.messages import Call, CallReply, Request, Send
+from meshrt.process.core.message_types import with_types
+from meshrt.process.core.process import Process
 from tests.unit.node_state.node_lab import CREATION, NAME, FakeConnection, Lab
+from tests.unit.node_state.scripted_peers import Line, Steps, with_peers
 
 PEER = "p@h"
 FUNCTION = ("work", 1, "(Int)", "String")
@@ -125,3 +130,13 @@ def test_call_to_the_local_node_fails_when_the_node_stops() -> None:
     key = ask(lab, NAME)
     lab.cluster.stop("test", lab.now)
     assert lab.results() == {key: failure("noconnection")}
+
+
+@pytest.mark.parametrize(("flags", "expected"), [(EXTENDED, (1, ("DateTime",))), (0, (1,))])
+def test_call_has_types_only_for_a_peer_that_accepts_them(flags: int, expected: object) -> None:
+    def test(me: Process, _node: object, _hung: Line, peer: Line) -> Steps:
+        peer.peer = PeerInfo(peer.peer.name, peer.peer.creation, flags=flags)
+        yield from api.call(me, peer.peer.name, 0, FUNCTION, with_types((1,), "DateTime"))
+        assert [sent.args for sent in peer.sent if isinstance(sent, Call)] == [expected]
+
+    with_peers(test)

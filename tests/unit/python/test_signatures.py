@@ -241,7 +241,7 @@ class Edit(typing.TypedDict, total=False):
     end: str | None
     title: str | None
     count: int
-    extra: dict | None
+    extra: typing.Any
 """
     declarations = """@python("shop.Edit") struct Edit do
   end_ :: String?
@@ -278,6 +278,11 @@ end"""
     generated = inspector_client.run_query("shop.Update", str(project))
     assert "tags :: Option<List<String>?> = None" in generated
     assert findings(project, generated) == []
+    python += (
+        "    key: str = pydantic.Field(default_factory=lambda: __import__('uuid').uuid4().hex)"
+    )
+    [warning] = findings(project, generated.replace("\nend", "\n  key :: String\nend"), python)
+    assert warning.message == "`Update.key` has a new default each time, so Mesh always sets it"
 
 
 def test_only_certain_mismatches_are_reported(project: Path) -> None:
