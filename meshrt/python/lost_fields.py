@@ -4,7 +4,7 @@ A copy of a bound struct cannot be told from a new instance. If a call receives 
 fields, it may therefore return only those values of the struct that it has received.
 
 Outside of a call, a program keeps what it receives for any time. There, an instance that shares an
-object with such a value is probably its copy. That is no proof, so it only causes a warning.
+object with such a value is probably its copy. This is uncertain, so it only causes a warning.
 """
 
 from __future__ import annotations

@@ -120,7 +120,7 @@ def test_timer_function_as_a_value_supplies_the_type(messages: Any) -> None:
 
 def test_remote_start_passes_types_only_to_their_parameters() -> None:
     def sender(me: object, value: object, message_type: object = None, encode: object = 0) -> None:
-        """Stand for a generic function of any build."""
+        """Represent a generic function of any build."""
 
     assert with_types((1,), None) == (1,)
     assert entry_arguments(sender, 1, with_types((1,), "Json", "Json")) == (1, "Json")

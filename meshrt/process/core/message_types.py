@@ -71,7 +71,7 @@ def entry_arguments(entry: Any, arity: int, arguments: tuple[Any, ...]) -> tuple
 
 
 def without_type(message: object) -> object:
-    """Return the message that a result of `with_type` stands for."""
+    """Return the plain message in a result of `with_type`."""
     return message.content if isinstance(message, TypedMessage) else message
 
 

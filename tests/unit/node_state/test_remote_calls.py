@@ -12,6 +12,7 @@ from meshrt.node.wire.connection import EXTENDED, PeerInfo
 from meshrt.node.wire.messages import Call, CallReply, Request, Send
 from meshrt.process.core.message_types import with_types
 from meshrt.process.core.process import Process
+from meshrt.process.core.spawning import spawn
 from tests.unit.node_state.node_lab import CREATION, NAME, FakeConnection, Lab
 from tests.unit.node_state.scripted_peers import Line, Steps, with_peers
 
@@ -136,7 +137,9 @@ def test_call_to_the_local_node_fails_when_the_node_stops() -> None:
 def test_call_has_types_only_for_a_peer_that_accepts_them(flags: int, expected: object) -> None:
     def test(me: Process, _node: object, _hung: Line, peer: Line) -> Steps:
         peer.peer = PeerInfo(peer.peer.name, peer.peer.creation, flags=flags)
-        yield from api.call(me, peer.peer.name, 0, FUNCTION, with_types((1,), "DateTime"))
+        spawn(api.call, peer.peer.name, 60, FUNCTION, with_types((1,), "DateTime"))
+        while not any(isinstance(sent, Call) for sent in peer.sent):
+            yield me.yield_turn()
         assert [sent.args for sent in peer.sent if isinstance(sent, Call)] == [expected]
 
     with_peers(test)
