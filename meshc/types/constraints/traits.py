@@ -294,8 +294,7 @@ def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
     """Add the `ZERO` bound to the result type if library function `name` can return a zero
     value.
     """
-    signature = prune(function)
-    if name in RETURNS_ZERO and isinstance(signature, TFun):
+    if name in RETURNS_ZERO and isinstance(signature := prune(function), TFun):
         require(cx, signature.result, ZERO, span)
         if name != "Map.get":
             require(cx, signature.result, SUM, span)

@@ -84,7 +84,9 @@ def keep_monomorphic(type_: Type, level: int) -> None:
     then rejects what it cannot convert.
     """
     for variable in deeper(type_, level):
-        others = [b for b in variable.bounds or () if getattr(b, "trait", None) != SENT]
+        if not variable.bounds:
+            continue
+        others = [b for b in variable.bounds if getattr(b, "trait", None) != SENT]
         if any(isinstance(bound, TraitBound) and bound.trait in _TRAITS for bound in others):
             lower_level(variable, level)
         else:

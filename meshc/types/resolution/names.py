@@ -66,7 +66,7 @@ from meshc.types.resolution.derived_functions import (
     use_static,
 )
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
-from meshc.types.resolution.sendable import note_sent, sent_type
+from meshc.types.resolution.sendable import SENDERS, note_sent, sent_type
 from meshc.types.resolution.shared_variants import defer_variant, variant_for
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS, call_text
 from meshc.types.resolution.unknown_names import (
@@ -216,7 +216,7 @@ def use(
         type_ = use_library(cx, node, value, node.span)
         if value.function.name == "Group.publish" and isinstance(type_, TFun):
             note_sent(cx, node.span, type_.params[1])
-        if (sent := sent_type(value.function.name, type_)) is not None:
+        if value.function.name in SENDERS and (sent := sent_type(value.function.name, type_)):
             require(cx, sent, SENT, node.span)
         return type_
     if isinstance(value, StaticInfo):

@@ -46,6 +46,7 @@ RECEIVERS = {"Group.join": 1, "Pg.listen": 2}
 """The position of the pid in each library function that causes later messages to it."""
 
 TIMERS = ("Timer.send_after", "Timer.start", "Timer.send_every")
+SENDERS = frozenset({*RECEIVERS, *TIMERS})
 
 
 def sent_type(name: str, signature: Type | None) -> Type | None:

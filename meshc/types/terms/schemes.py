@@ -8,6 +8,7 @@ from meshc.types.terms.term import (
     TEXT,
     Bound,
     Scheme,
+    TCon,
     TVar,
     Type,
     children,
@@ -45,6 +46,8 @@ def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme 
 
 def deeper(type_: Type, level: int) -> list[TVar]:
     """Return the variables deeper than `level` in `type_` and in their bounds."""
+    if type_.__class__ is TCon and not type_.args:
+        return []
     variables: dict[TVar, None] = {}
     seen: set[int] = set()
     stack = [type_]
