@@ -425,7 +425,12 @@ class _Lifter:
         return path if member is None else (member.name,)
 
     def visit_bound(self, node: tree.Bound, frame: Frame) -> tree.Bound:
-        return self.replace_fields(node, trait=self.type_path(node.trait, node.span, frame))
+        return self.replace_fields(
+            node,
+            trait=self.type_path(node.trait, node.span, frame),
+            args=self.visit_all(node.args, frame),
+            associated=map_nodes(node.associated, lambda child: self.visit(child, frame)),
+        )
 
     def type_path(self, path: tuple[str, ...], span: Span, frame: Frame) -> tuple[str, ...]:
         if len(path) == 1:

@@ -141,6 +141,16 @@ def test_rename_edits_all_files(shared: Editor) -> None:
     assert applied(SHOP, changes[shop.as_uri()]) == SHOP.replace("total", "sum_up")
 
 
+def test_rename_of_a_type_parameter_covers_its_bounds(shared: Editor) -> None:
+    main = (
+        "fn f<Q¦, B>(q :: Q, b :: B, x :: Q.Item) where Q: Iterator, Q.Item: Eq, B: From<Q> = x\n"
+        'fn main() = println("")'
+    )
+    edit = shared.request_at("Rename", "text_document_rename", shared.open(main), new_name="Z")
+    text, _ = marked(main)
+    assert applied(text, (edit.changes or {})[shared.uri("main.mpl")]) == text.replace("Q", "Z")
+
+
 SHORTHAND = """\
 struct Box do
   %s :: Int

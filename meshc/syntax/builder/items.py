@@ -13,6 +13,7 @@ from meshc.syntax.builder.decorators import (
     reject_decorators,
     span_after,
 )
+from meshc.syntax.builder.generics import build_bounds, build_type_params
 from meshc.syntax.builder.patterns import (
     build_clause_params,
     build_plain_params,
@@ -24,7 +25,6 @@ from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     AliasDef,
     Block,
-    Bound,
     Clause,
     FunctionDef,
     ImplDef,
@@ -135,9 +135,9 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         _result_type(cx, result),
-        _bounds(cx, where),
+        build_bounds(cx, where),
         clause,
         is_expression,
         decorated.cluster,
@@ -176,7 +176,7 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         result_type,
         (),
         Clause(cx.span(n), parameters, None, Block(body.span, (body,))),
@@ -197,27 +197,11 @@ def _python_type(cx: TreeBuilder, n: Node) -> SumDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         (),
         ("Display", "Debug", "Eq", "Hash"),
         doc_comment(cx, n),
         _python_code(cx, code),
-    )
-
-
-def _type_params(cx: TreeBuilder, n: Node) -> tuple[str, ...]:
-    if not n.children:
-        return ()
-    return tuple(cx.word(index) for index in cx.optional_words(n.children[0].children[1]))
-
-
-def _bounds(cx: TreeBuilder, n: Node) -> tuple[Bound, ...]:
-    if not n.children:
-        return ()
-    _, first, more = n.children[0].children
-    return tuple(
-        Bound(cx.span(b), cx.word(b.start), cx.path(b.children[2]))
-        for b in [first, *(m.children[1] for m in more.children)]
     )
 
 
@@ -254,7 +238,7 @@ def _struct_def(cx: TreeBuilder, n: Node) -> StructDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         tuple(fields),
         tuple(options),
         _deriving(cx, deriving),
@@ -337,7 +321,7 @@ def _sum_def(cx: TreeBuilder, n: Node) -> SumDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         tuple(_variant(cx, v) for v in variants.children if v.expr.name == "variant"),
         _deriving(cx, deriving),
         doc_comment(cx, n),
@@ -370,7 +354,7 @@ def _alias(cx: TreeBuilder, n: Node) -> AliasDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         cx.walk(target),
         doc_comment(cx, n),
     )
@@ -389,7 +373,7 @@ def _interface(cx: TreeBuilder, n: Node) -> InterfaceDef:
         cx.word(name.start),
         cx.token_span(name.start),
         bool(public.children),
-        _type_params(cx, generics),
+        build_type_params(cx, generics),
         tuple(cx.word(index) for index in associated),
         tuple(methods),
         doc_comment(cx, n),
@@ -432,7 +416,7 @@ def _impl(cx: TreeBuilder, n: Node) -> ImplDef:
         build_type_args(cx, args),
         cx.path(target),
         build_type_args(cx, target_args),
-        _bounds(cx, where),
+        build_bounds(cx, where),
         tuple(associated),
         tuple(methods),
     )

@@ -26,7 +26,7 @@ _PREFIXES = kind_set("- ! not")
 # ------------------------------------------------------------ types
 
 
-@rule("type_args")
+@rule("type_args", "bound_args")
 def _type_args(cx: Formatter, n: Node) -> Part:
     return format_list(cx, n)
 

@@ -282,8 +282,9 @@ class _Walk:
     def visit_bound(self, node: tree.Bound, scope: Scope) -> None:
         path = self.words.path(node.span.start)
         if path:
-            self.add(path[0], scope.get(f"<{node.variable}>"))
-            self.type_path(path[0].end + 1, node.trait)
+            self.add(path[0], scope.get(f"<{node.subject[0]}>"))
+            self.type_path(path[-1].end + 1, node.trait)
+        self.visit_all((*node.args, *(type_ for _, type_ in node.associated)), scope)
 
     def actor(self, node: tree.ActorDef, scope: Scope) -> None:
         self.header(node, "actor")
@@ -384,7 +385,7 @@ class _Walk:
         return Symbol("module", module, qualifier.rpartition(".")[2], place=alias.start)
 
     def type_name(self, node: tree.TypeName, scope: Scope) -> None:
-        parameter = scope.get(f"<{node.path[-1]}>") if len(node.path) == 1 else None
+        parameter = scope.get(f"<{node.path[0]}>")
         if parameter is not None:
             self.add(Span(node.span.start, node.span.start + len(node.path[0])), parameter)
         else:

@@ -30,7 +30,6 @@ from meshc.types.expressions.functions import (
     function_frame,
     infer_bodies,
     parameter_types,
-    require_bounds,
 )
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.try_operator import settle_exits
@@ -211,11 +210,6 @@ class ServiceChecking:
         service.init_in_child = bool(service.init) and (
             self.message is not None or holds_python_objects(cx.world, self.state)
         )
-
-    def require_bounds(self, cx: Context) -> None:
-        """Apply the `where` clause of `init`."""
-        if self._init_frame is not None:
-            require_bounds(cx, self._init_frame, self.service.init[0])
 
     def keep_monomorphic(self, cx: Context) -> None:
         """Prevent generalization of type variables that need type evidence.

@@ -39,9 +39,6 @@ class SupervisorChecking:
         self._type = supervisor.type = TFun(tuple(cx.fresh() for _ in params), pid_of(UNIT))
         parameter_types(cx, self._frame, params, self._type.params, params)
 
-    def require_bounds(self, cx: Context) -> None:
-        """Do nothing, because a supervisor has no `where` clause."""
-
     def infer_body(self, cx: Context) -> None:
         """Check the settings and the children, with the parameters in scope."""
         definition = self._supervisor.definition

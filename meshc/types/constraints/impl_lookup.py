@@ -9,10 +9,11 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RESERVED_KEYS
 from meshc.types.environment.traits import OMITTED_ARGUMENT, ImplInfo, TraitInfo, head_of
-from meshc.types.terms.schemes import instantiate_mapped
+from meshc.types.terms.schemes import deeper, instantiate_mapped
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
     INT,
+    Scheme,
     TCon,
     TFun,
     TTuple,
@@ -145,9 +146,13 @@ def _same(left: Type, right: Type) -> bool:
 
 def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar, Type]:
     """Instantiate `impl` for `type_`, and return the substitution for its type variables."""
-    mapping: dict[TVar, Type] = {}
-    for variable in free_variables(impl.variables):
-        mapping[variable] = cx.fresh()
+    mapping: dict[TVar, Type] = {v: cx.fresh() for v in free_variables(impl.variables)}
+    if impl.has_bound_types:
+        # The bounds determine the variables that the target does not mention, such as `T.Item`.
+        variables = tuple(deeper(TTuple(impl.variables), 0))
+        bounds = [(v, b.general(impl.source)) for v in variables for b in v.unsolved_bounds()]
+        scheme = Scheme(variables, impl.target, tuple((v, b) for v, b in bounds if b and b.types()))
+        mapping = instantiate_mapped(scheme, cx.level)[1] or {}
     cx.unify(substitute(impl.target, mapping), type_, span)
     return mapping
 

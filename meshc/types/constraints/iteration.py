@@ -48,13 +48,17 @@ def item_type(cx: Context, type_: Type, span: Span) -> Type | None:
 
 
 class ItemBound(Obligation):
-    """Constraint that a type is iterable, with items of type `item`."""
+    """Constraint that a type is iterable, with items of type `item`.
 
-    __slots__ = ("item",)
+    `is_written` is set on the bound of a `where` clause, which a `for` loop can rely on.
+    """
+
+    __slots__ = ("is_written", "item")
 
     def __init__(self, item: Type, span: Span | None, origin: Label | None = None) -> None:
         super().__init__(span, origin)
         self.item = item
+        self.is_written = False
 
     def reason(self) -> str:
         return "it is iterated over here"
@@ -89,6 +93,7 @@ class ItemBound(Obligation):
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, ItemBound):
+                bound.is_written |= self.is_written
                 at = self.span or span or Span(0, 0)
                 failure = cx.unify(bound.item, self.item, at)
                 if failure is not None:

@@ -49,6 +49,7 @@ from meshc.types.terms.term import (
     free_variables,
     is_address,
     prune,
+    resolve,
     substitute,
 )
 from meshc.types.terms.unify import lower_level
@@ -85,17 +86,18 @@ class TraitBound(Obligation):
     """Constraint that a type implements the trait with key `trait`.
 
     `args` and `associated` hold the trait arguments and associated types that are constrained so
-    far. `is_generic` means that generic code relies on the bound.
+    far. `is_generic` means that generic code relies on the bound. `is_distinct` means that a
+    `where` clause lists the trait several times, so unknown arguments may turn out to differ.
     """
 
-    __slots__ = ("args", "associated", "is_generic", "trait")
+    __slots__ = ("args", "associated", "is_distinct", "is_generic", "trait")
 
     def __init__(self, trait: str, span: Span | None, origin: Label | None = None) -> None:
         super().__init__(span, origin)
         self.trait = trait
         self.args: tuple[Type, ...] = ()
         self.associated: dict[str, Type] = {}
-        self.is_generic = False
+        self.is_generic = self.is_distinct = False
 
     def reason(self) -> str:
         return f"{trait_name(self.trait)} is needed here"
@@ -113,7 +115,7 @@ class TraitBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> TraitBound:
         bound = TraitBound(self.trait, None, self.origin)
-        bound.is_generic = True
+        bound.is_generic, bound.is_distinct = True, self.is_distinct
         if self.args:
             bound.args = tuple(map(change, self.args))
         if self.associated:
@@ -165,11 +167,16 @@ class TraitBound(Obligation):
             if (
                 isinstance(bound, TraitBound)
                 and bound.trait == self.trait
-                and (not bound.args or not self.args or all(map(fits, bound.args, self.args)))
+                and (not bound.args or not self.args or self._has_arguments_of(bound))
             ):
                 self._merge(cx, bound, variable, self.span or span or Span(0, 0))
                 return
         super().attach(cx, variable, span)
+
+    def _has_arguments_of(self, other: TraitBound) -> bool:
+        if self.is_distinct or other.is_distinct:
+            return resolve(TTuple(self.args)) == resolve(TTuple(other.args))
+        return all(map(fits, other.args, self.args))
 
     def _merge(self, cx: Context, bound: TraitBound, variable: TVar, span: Span) -> None:
         for type_ in self.types():
@@ -298,19 +305,6 @@ def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
         require(cx, signature.result, ZERO, span)
         if name != "Map.get":
             require(cx, signature.result, SUM, span)
-
-
-def declare_bound(cx: Context, type_: Type, trait: str, span: Span) -> None:
-    """Apply a bound from a `where` clause.
-
-    Errors at call sites then point to the clause, not to an operator that requires the same trait.
-    """
-    require(cx, type_, trait, span)
-    variable = prune(type_)
-    if isinstance(variable, TVar):
-        for bound in variable.bounds or ():
-            if isinstance(bound, TraitBound) and bound.trait == trait:
-                bound.span = span
 
 
 def find_missing_trait(cx: Context, type_: Type, trait: str) -> Type | None:

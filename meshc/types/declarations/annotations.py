@@ -14,7 +14,9 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import count, hiding_note
 from meshc.types.constraints.impl_lookup import find_trait
+from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.traits import TraitBound
 from meshc.types.constraints.tuples import any_tuple
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,
@@ -40,6 +42,7 @@ from meshc.types.terms.term import (
     free_variables,
     is_address,
     option_of,
+    prune,
     result_of,
     service_pid,
     service_type,
@@ -65,8 +68,11 @@ def type_variables(names: Iterable[str]) -> tuple[TVar, ...]:
     return tuple(TVar(GENERIC) for _ in names)
 
 
-def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> Type:
-    """Convert an annotation to a type. `params` holds the type parameters in scope."""
+def written_type(cx: Context, expr: tree.TypeExpr, params: dict[str, Type]) -> Type:
+    """Convert an annotation to a type. `params` holds the type parameters in scope.
+
+    An associated type such as `T.Item` is added to `params` at its first mention.
+    """
     if isinstance(expr, tree.TypeName):
         return _resolve_type_name(cx, expr, params)
     if isinstance(expr, tree.TypeTuple):
@@ -82,7 +88,7 @@ def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -
     return result_of(written_type(cx, expr.ok, params), written_type(cx, expr.error, params))
 
 
-def _resolve_type_name(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
+def _resolve_type_name(cx: Context, expr: tree.TypeName, params: dict[str, Type]) -> Type:
     name = expr.path[-1]
     if len(expr.path) == len(expr.args) == 1 and is_address(TCon(name)):
         is_hidden = find_type(cx, expr.path) and not selects_built_in(cx, expr)
@@ -103,6 +109,8 @@ def _resolve_type_name(cx: Context, expr: tree.TypeName, params: Mapping[str, Ty
     if len(expr.path) > 1 and expr.path[0] == "Self":
         associated = params.get(".".join(expr.path))
         return associated if associated is not None else _no_associated(cx, expr, params)
+    if expr.path[0] in params:
+        return _associated_type(cx, expr.path, expr.span, params)
     if name in LIBRARY_TYPES and len(expr.path) == 1:
         return _built_in(cx, name, args, expr)
     if name == "Unit" and len(expr.path) == 1:
@@ -133,7 +141,7 @@ def selects_built_in(cx: Context, expr: tree.TypeName) -> bool:
     )
 
 
-def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> TCon | None:
+def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: dict[str, Type]) -> TCon | None:
     """Return the type `Pid<expr>` if `expr` names a service and not a type, or None."""
     if not isinstance(expr, tree.TypeName) or expr.args:
         return None
@@ -165,7 +173,50 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]
     return None
 
 
-def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
+def _associated_type(
+    cx: Context, path: tuple[str, ...], span: Span, params: dict[str, Type]
+) -> Type:
+    """Return `T.Item` from the bound on `T` that declares `Item`, or report E0042."""
+    name, owner, key = ".".join(path), ".".join(path[:-1]), path[-1]
+    if name in params:
+        return params[name]
+    subject = prune(_associated_type(cx, path[:-1], span, params))
+    if subject is ERROR:
+        return ERROR
+    bounds = subject.unsolved_bounds() if isinstance(subject, TVar) else []
+    traits = [
+        (bound, trait)
+        for bound in bounds
+        if isinstance(bound, TraitBound) and (trait := cx.world.traits.by_key.get(bound.trait))
+    ]
+    found = [(bound, trait) for bound, trait in traits if key in trait.associated]
+    items = [bound.item for bound in bounds if isinstance(bound, ItemBound) and key == "Item"]
+    if items and all(trait.key == "Iterable" for _, trait in found):
+        return items[0]
+    if len(found) != 1:
+        closest = suggest(key, [other for _, trait in traits for other in trait.associated])
+        label = f"no earlier bound on `{owner}` declares `{key}`"
+        help_ = f"add `where {owner}: …` with an interface that declares `type {key}`"
+        if found:
+            label = f"several bounds on `{owner}` declare `{key}`"
+            help_ = f"use a type parameter instead: `{owner}: {found[0][1].name}<{key} = X>`"
+        elif closest:
+            help_ = suggestion_for(f"{owner}.{closest}")
+        cx.error("E0042", f"cannot resolve {name}", span, label=label, helps=[help_])
+        return ERROR
+    bound, trait = found[0]
+    if key in bound.associated:
+        return bound.associated[key]
+    assert isinstance(subject, TVar)
+    params[name] = variable = TVar(subject.level)
+    if (trait.key, key) == ("Iterable", "Item"):
+        ItemBound(variable, span).attach(cx, subject, span)
+    else:
+        bound.associated[key] = variable
+    return variable
+
+
+def _no_associated(cx: Context, expr: tree.TypeName, params: dict[str, Type]) -> Type:
     """Report `Self.X` outside an interface or impl that declares `X` (E0042)."""
     name = ".".join(expr.path)
     associated_names = [key for key in params if key.startswith("Self.")]
@@ -250,7 +301,7 @@ def alias_target(cx: Context, info: AliasInfo) -> Type:
         )
         return ERROR
     info.resolving = True
-    params = dict(zip(definition.type_params, info.variables, strict=True))
+    params: dict[str, Type] = dict(zip(definition.type_params, info.variables, strict=True))
     if _is_unknown_name(cx, definition.target, params):
         assert isinstance(definition.target, tree.TypeName)
         _report_unknown(cx, definition.target, params, alias=info.name)

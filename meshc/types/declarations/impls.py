@@ -11,18 +11,20 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import children
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import TraitBound, has_builtin_impl
+from meshc.types.constraints.traits import has_builtin_impl
 from meshc.types.declarations.annotations import (
     alias_target,
     find_struct_or_sum,
     find_type,
     written_type,
 )
+from meshc.types.declarations.bounds import declare_bounds
 from meshc.types.declarations.declarations import clause_groups
-from meshc.types.declarations.interfaces import takes_self, unique_key
+from meshc.types.declarations.interfaces import takes_self, undefined_letters, unique_key
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.declarations import (
     BUILT_IN_SUMS,
@@ -59,8 +61,11 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     target = _target(cx, item, header, params)
     if target is None:
         return None
+    mentions = [*item.trait_args, *(part for bound in item.bounds for part in children(bound))]
+    params.update((name, TVar(1)) for name in undefined_letters(cx, mentions, params))
     variables = tuple(v for v in params.values() if isinstance(v, TVar))
     params["Self"] = target
+    declare_bounds(cx, item.bounds, params)
     trait = find_trait(cx, item.trait) or _create_implicit_trait(cx, item)
     args = tuple(written_type(cx, arg, params) for arg in item.trait_args)
     if not trait.undeclared and args and len(args) != len(trait.params):
@@ -78,10 +83,9 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     impl = ImplInfo(trait, args, target, variables, item, cx.source, header, params, cx.scope.name)
     _identify(cx, impl, target)
     unique = _is_unique(cx, impl)
-    for bound in item.bounds:
-        _declare_bound(cx, bound, params)
     for name, annotation in item.associated:
         params[f"Self.{name}"] = impl.associated[name] = written_type(cx, annotation, params)
+    impl.has_bound_types = any(b.types() for v in variables for b in v.bounds or ())
     _declare_methods(cx, impl)
     if trait.undeclared:
         _infer_trait(cx, impl)
@@ -298,21 +302,6 @@ def format_impl_trait(impl: ImplInfo) -> str:
     trait_args = impl.definition.trait_args
     text = impl.source.text[trait_args[0].span.start : trait_args[-1].span.end]
     return f"{impl.trait.name}<{' '.join(text.split())}>"
-
-
-def _declare_bound(cx: Context, bound: tree.Bound, params: dict[str, Type]) -> None:
-    variable = params.get(bound.variable)
-    if not isinstance(variable, TVar):
-        cx.error(
-            "E0045",
-            f"undefined type: {bound.variable}",
-            bound.span,
-            label="not a type parameter of the impl's target type",
-        )
-        return
-    trait = find_trait(cx, bound.trait)
-    key = trait.key if trait is not None else bound.trait[-1]
-    TraitBound(key, bound.span).attach(cx, variable, bound.span)
 
 
 def _declare_methods(cx: Context, impl: ImplInfo) -> None:

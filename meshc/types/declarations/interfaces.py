@@ -161,7 +161,9 @@ def _method(
     cx: Context, trait: TraitInfo, signature: tree.MethodSignature, params: dict[str, Type]
 ) -> TraitMethod:
     type_exprs = [param.annotation for param in signature.params] + [signature.result]
-    method_variables = _letters(cx, [annotation for annotation in type_exprs if annotation], params)
+    method_variables = undefined_letters(
+        cx, [annotation for annotation in type_exprs if annotation], params
+    )
     params = {**params, **method_variables}
     has_self = takes_self(signature.params)
     types: list[Type] = []
@@ -202,7 +204,7 @@ def takes_self(params: tuple[tree.Param, ...]) -> bool:
     return named or (isinstance(annotation, tree.TypeName) and annotation.path == ("Self",))
 
 
-def _letters(
+def undefined_letters(
     cx: Context, annotations: Iterable[tree.TypeExpr], params: dict[str, Type]
 ) -> dict[str, TVar]:
     """Return the implicit type variables of a method: undefined names of one uppercase letter.

@@ -107,6 +107,7 @@ class ImplInfo:
         class_name: The run-time class of the target (`GlobalEnv.class_name`).
         is_contested: Whether an earlier module calls another method of the same name on that class.
         is_registered: Whether the runtime calls the impl for every value of the target's classes.
+        has_bound_types: Whether a written bound has arguments or associated types.
         methods: The impl's own methods, excluding the trait's defaults.
         undecided: The methods that cannot be dispatched dynamically
             (`meshc.types.dictionaries.dispatch_tables`).
@@ -126,6 +127,7 @@ class ImplInfo:
     class_name: str = ""
     is_contested: bool = False
     is_registered: bool = False
+    has_bound_types: bool = False
     associated: dict[str, Type] = field(default_factory=dict)
     methods: dict[str, Functions] = field(default_factory=dict)
     statics: set[str] = field(default_factory=set)

@@ -9,13 +9,12 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.modules.naming import INPUT
 from meshc.syntax import tree
 from meshc.types.constraints.errors import Origin
-from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.origins import reasons
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import declare_bound
 from meshc.types.constraints.value_restriction import mark_actor_state
 from meshc.types.declarations.annotations import written_type
+from meshc.types.declarations.bounds import declare_bounds
 from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
@@ -116,6 +115,8 @@ def function_frame(
     params.update((name, cx.fresh()) for name in first.type_params)
     frame = Frame("function", cx.fresh(), type_params=params, level=cx.level)
     frame.rigid = first.type_params
+    if first.bounds:
+        declare_bounds(cx, first.bounds, params)
     if first.result is not None:
         frame.declared = first.result
         frame.result = written_type(cx, first.result, params)
@@ -159,27 +160,6 @@ def infer_bodies(
     settle_exits(cx, env.frame)
     if complete and cx.errors == errors:
         check_clauses(cx, clauses, signature.params)
-
-
-def require_bounds(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
-    """Attach the bounds in the `where` clause to the type parameters.
-
-    The body can rely on these bounds, and callers must satisfy them.
-    """
-    for bound in first.bounds:
-        type_ = frame.type_params.get(bound.variable)
-        if type_ is None:
-            cx.error(
-                "E0045",
-                f"undefined type: {bound.variable}",
-                bound.span,
-                label="not a type parameter of this function",
-                helps=[f"declare it: `fn {first.name}<{bound.variable}>(…)`"],
-            )
-        else:
-            trait = find_trait(cx, bound.trait)
-            key = trait.key if trait is not None else bound.trait[-1]
-            declare_bound(cx, type_, key, bound.span)
 
 
 # ---------------------------------------------------------------- top level
@@ -228,10 +208,6 @@ class FunctionState:
             infer_block(cx, Env(env, frame), definition.terminate, UNUSED)
             cx.discarded.append(definition.terminate)
         settle_exits(cx, self.frame)
-
-    def require_bounds(self, cx: Context) -> None:
-        if isinstance(self.subject, Overload):
-            require_bounds(cx, self.frame, self.subject.clauses[0])
 
     def mark_state(self, cx: Context) -> None:
         """Mark the stateful variables of an actor. Call this before generalizing the group."""

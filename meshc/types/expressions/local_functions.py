@@ -26,7 +26,6 @@ from meshc.types.expressions.functions import (
     declare_signature,
     function_frame,
     infer_bodies,
-    require_bounds,
 )
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.resolution.names import global_value
@@ -94,8 +93,6 @@ def _infer_together(
         owners.append(local_function(cx, run[at][0], signature, level))
         bind_local(cx, owners[-1], signature)
     cx.group = group.union(owners)
-    for frame, at in zip(frames, members, strict=True):
-        require_bounds(cx, frame, run[at][0])
     for frame, at, owner in zip(frames, members, owners, strict=True):
         cx.owner = owner
         assert isinstance(owner.type, TFun)

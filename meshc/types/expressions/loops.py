@@ -88,7 +88,10 @@ def _is_iterable_but_map(iterable: Type) -> bool:
 def _has_iterable_bound(iterable: Type) -> bool:
     """Return whether a type is a variable with an Iterable or Iterator bound."""
     pruned = prune(iterable)
-    return isinstance(pruned, TVar) and not {"Iterable", "Iterator"}.isdisjoint(bound_names(pruned))
+    return isinstance(pruned, TVar) and (
+        not {"Iterable", "Iterator"}.isdisjoint(bound_names(pruned))
+        or any(isinstance(bound, ItemBound) and bound.is_written for bound in pruned.bounds or ())
+    )
 
 
 def _iterate_by_default(cx: Context, node: tree.For, iterable: Type) -> None:

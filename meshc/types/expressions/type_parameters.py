@@ -17,9 +17,13 @@ from meshc.types.terms.unify import reason
 
 def check_type_parameters(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
     """Report E0001 for each of the frame's own type parameters that the body has narrowed."""
+    if not frame.rigid:
+        return
     params = frame.type_params
-    earlier = [name for name in params if name not in frame.rigid]
-    for name in dict.fromkeys(frame.rigid):
+    # Inference may assume that the `Output` of an operator is its operand type.
+    rigid = [n for n in params if n.partition(".")[0] in frame.rigid and not n.endswith(".Output")]
+    earlier = [name for name in params if name not in rigid and not name.endswith(".Output")]
+    for name in rigid:
         pruned = prune(params[name])
         same = next((other for other in earlier if prune(params[other]) is pruned), None)
         earlier.append(name)

@@ -118,6 +118,10 @@ def test_constructs_that_are_easily_corrupted(text: str, expected: str) -> None:
             "fn f(g :: Fun(Int, String) -> Bool) -> (Int) -> Int = g⏎",
         ),
         ("fn f<T>(x::T) where T:Show,T: Eq = x", "fn f<T>(x :: T) where T: Show, T: Eq = x⏎"),
+        (
+            "fn f<T>(x::T) where T:Of< A,Item=Int >,T.Item :Eq = x",
+            "fn f<T>(x :: T) where T: Of<A, Item = Int>, T.Item: Eq = x⏎",
+        ),
         ("-x - -1", "-x - -1⏎"),
         ("xs [0] . a", "xs[0].a⏎"),
         ('%{"a"=>1,"b"=>2}', '%{"a" => 1, "b" => 2}⏎'),

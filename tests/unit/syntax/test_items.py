@@ -123,6 +123,10 @@ INTERFACES = [
         " pub fn peek(self) -> Int do self.top end\nend",
         "impl Stack<Int> for Pile {type Elem = Int; pub fn peek(self) -> Int {self.top}}",
     ),
+    (
+        "impl A for B where T: C<U, Item = List<V>,>, T.Item: D do end",
+        "impl A for B where T: C<U, Item = List<V>>, T.Item: D {}",
+    ),
     ("impl A.B for C.D where T: Show do end", "impl A.B for C.D where T: Show {}"),
     (
         "impl I for T do fn a(self) = 1; fn b(0) = 2 end",

@@ -73,7 +73,13 @@ def _deriving(names: tuple[str, ...] | None) -> str:
 def _bounds(bounds: tuple[tree.Bound, ...]) -> str:
     if not bounds:
         return ""
-    return " where " + ", ".join(f"{b.variable}: {'.'.join(b.trait)}" for b in bounds)
+    return " where " + ", ".join(map(_bound, bounds))
+
+
+def _bound(bound: t.Bound) -> str:
+    parts = [*map(dump, bound.args), *(f"{key} = {dump(x)}" for key, x in bound.associated)]
+    arguments = f"<{', '.join(parts)}>" if parts else ""
+    return f"{'.'.join(bound.subject)}: {'.'.join(bound.trait)}{arguments}"
 
 
 def _clause(clause: tree.Clause, arrow: str = " -> ") -> str:

@@ -1,0 +1,74 @@
+"""Conversion of `where` clauses to bounds on type variables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.syntax import tree
+from meshc.types.constraints.errors import count
+from meshc.types.constraints.impl_lookup import find_trait
+from meshc.types.constraints.iteration import ItemBound
+from meshc.types.constraints.solver import Context
+from meshc.types.constraints.traits import TraitBound
+from meshc.types.declarations.annotations import written_type
+from meshc.types.terms.term import Type
+
+
+def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, Type]) -> None:
+    """Attach the bounds of a `where` clause to the type parameters in `params`.
+
+    Call this before converting other annotations, because the bounds give `T.Item` its meaning.
+    """
+    bounds = sorted(bounds, key=lambda bound: len(bound.subject))
+    for written in bounds:
+        if (name := written.subject[0]) not in params:
+            label = "not a type parameter here"
+            helps = [f"declare it: add `<{name}>` after the name of the function or type"]
+            cx.error("E0045", f"undefined type: {name}", written.span, label=label, helps=helps)
+            continue
+        subject = written_type(cx, tree.TypeName(written.span, written.subject, ()), params)
+        bound = _bound(cx, written, params)
+        bound.is_distinct = (
+            sum(
+                (other.subject, other.trait) == (written.subject, written.trait) for other in bounds
+            )
+            > 1
+        )
+        items = [*bound.args, *filter(None, [bound.associated.get("Item")])]
+        if bound.trait == "Iterable" and items:
+            iterable = ItemBound(items[0], written.span)
+            iterable.is_written = True
+            cx.add_constraint(subject, iterable, written.span)
+        else:
+            cx.add_constraint(subject, bound, written.span)
+
+
+def _bound(cx: Context, written: tree.Bound, params: dict[str, Type]) -> TraitBound:
+    """Return a bound without the arguments that its trait does not have, and report those."""
+    trait, name = find_trait(cx, written.trait), written.trait[-1]
+    bound = TraitBound(trait.key if trait else name, written.span)
+    args = tuple(written_type(cx, arg, params) for arg in written.args)
+    needed = len(trait.params) + (trait.key == "Iterable") if trait else 0
+    declared = list(trait.associated) if trait else []
+    if len(args) == needed:
+        bound.args = args
+    elif args:
+        cx.error(
+            "E0003",
+            f"trait `{name}` takes {count(needed, 'type argument')}, found {len(args)}",
+            written.span,
+            label=f"expected {count(needed, 'type argument')}",
+            helps=[f"name an associated type: `{name}<{key} = …>`" for key in declared[:1]],
+        )
+    for key, annotation in written.associated:
+        if key in declared:
+            declared.remove(key)
+            bound.associated[key] = written_type(cx, annotation, params)
+            continue
+        closest = suggest(key, declared)
+        problem = "repeated" if key in bound.associated else f"not declared by the trait `{name}`"
+        helps = [suggestion_for(closest) if closest else "remove it"]
+        message = f"associated type `{key}` is {problem}"
+        cx.error("E0041", message, written.span, label="in this bound", helps=helps)
+    return bound
