@@ -79,6 +79,9 @@ def _candidates(typed: TypedModule) -> set[TVar]:
     types_by_scope: dict[frozenset[TVar], list[Type]] = {}
     for node, type_ in typed.types.items():
         types_by_scope.setdefault(in_scope.get(node, frozenset()), []).append(type_)
+        if isinstance(node, tree.For):
+            # A loop takes the keys of a known map, but the entries of a generic iterable.
+            candidates -= {typed.types.get(node.iterable)}
     for variables, types in types_by_scope.items():
         candidates -= set(free_variables(types)) - variables
     for node, reference in typed.refs.items():
