@@ -371,9 +371,10 @@ class _Lifter:
         )
 
     def service(self, node: tree.ServiceDef, frame: Frame) -> tree.ServiceDef:
-        inner = Frame(frame, barrier=True)
+        inner = Frame(frame, barrier=True, type_params=node.type_params)
         return self.replace_fields(
             node,
+            bounds=self.visit_all(node.bounds, inner),
             functions=self.visit_all(node.functions, inner),
             handlers=self.visit_all(node.handlers, inner),
             messages=self.visit(node.messages, inner),

@@ -19,6 +19,7 @@ from meshc.types.terms.term import (
     Type,
     children,
     prune,
+    without_instance,
 )
 
 _CONVERT = "meshrt.python.convert"
@@ -124,7 +125,7 @@ class Conversions:
             case "Json" | "DateTime":
                 return f"{self.runtime(f'from_{type_.name.lower()}')}({value})"
             case "Pid":
-                return self._address(type_, value)
+                return self._address(without_instance(type_), value)
         return self.marshalled("to_python", type_, self.copied(type_, value))
 
     def _dict_of(self, type_: TCon, value: str) -> str:
@@ -254,7 +255,8 @@ class Conversions:
             case "Pid":
                 # The handle compares its descriptors, so they contain no new functions.
                 known = self.f.dictionary_scope.descriptors.get
-                parts = [value, *(descriptor(self.f.module, t, known) for t in type_.args)]
+                messages = without_instance(type_).args
+                parts = [value, *(descriptor(self.f.module, t, known) for t in messages)]
                 return f"{self.runtime('to_pid', 'meshrt.python.pid_handle')}({', '.join(parts)})"
             case "Atom" | "Json" | "DateTime" | "Decimal":
                 return f"{self.runtime(f'to_{type_.name.lower()}')}({value})"

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Sequence
 from meshc.lower.core import ModuleContext
 from meshc.modules.naming import python_name
 from meshc.types.environment.declarations import SumInfo, TypeInfo
-from meshc.types.terms.term import TCon, TFun, TVar, Type, children, prune
+from meshc.types.terms.term import TCon, TFun, TVar, Type, children, prune, without_instance
 
 
 def descriptor(module: ModuleContext, type_: Type, special: Callable[[Type], str | None]) -> str:
@@ -16,6 +16,7 @@ def descriptor(module: ModuleContext, type_: Type, special: Callable[[Type], str
     `special` returns the source for a part such as a type parameter, or None for the usual form.
     """
     type_ = prune(type_)
+    type_ = without_instance(type_) if isinstance(type_, TCon) else type_
     if (source := special(type_)) is not None or isinstance(type_, TVar):
         return source or "None"
     if not isinstance(type_, TCon):

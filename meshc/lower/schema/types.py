@@ -15,7 +15,7 @@ from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.types.environment.declarations import DefaultValue, StructInfo, SumInfo
 from meshc.types.terms.print import show_parts
-from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, children, prune
+from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, children, instance_of, prune
 from meshc.types.typed import TypedModule
 from meshrt.schema import model
 from meshrt.values.adt import wire_name
@@ -99,6 +99,9 @@ class TypeTable:
                 continue
             seen.add((id(type_), is_key))
             yield type_, is_key
+            if isinstance(type_, TCon) and instance_of(type_):
+                stack.append((type_.args[0], is_key))
+                continue
             keys = [0] if isinstance(type_, TCon) and type_.built_in in ("Map", "Set") else []
             if (info := self._declaration(type_)) is not None:
                 keys = [at for at, v in enumerate(info.variables) if v in self._key_parameters]

@@ -8,6 +8,7 @@ blocks             blocks, closures and control flow
 expressions        operators, calls and literals
 testing            the syntax of test files
 decorators         `@cluster`, `@entity`, `@index`, `@step`, `@stored` and `@workflow`
+generics           type parameters and `where` clauses
 processes          actors, services and supervisors
 items              statements and all other definitions
 """

@@ -19,6 +19,7 @@ from meshc.syntax.builder.decorators import (
     reject_decorators,
     span_after,
 )
+from meshc.syntax.builder.generics import build_bounds, build_type_params
 from meshc.syntax.builder.patterns import build_plain_params, with_as_name
 from meshc.syntax.doc_comments import doc_before
 from meshc.syntax.token_kinds import CODE
@@ -63,7 +64,7 @@ def doc_comment(cx: TreeBuilder, n: Node) -> str | None:
 
 @rule("actor")
 def _actor(cx: TreeBuilder, n: Node) -> ActorDef:
-    _, name, params, _, lines, _ = n.children
+    _, name, generics, params, where, _, lines, _ = n.children
     terminates = [line for line in lines.children if line.expr.name == "terminate"]
     _at_most_one(cx, terminates, "an actor can have only one `terminate`")
     body = [line for line in lines.children if line.expr.name != "terminate"]
@@ -75,6 +76,8 @@ def _actor(cx: TreeBuilder, n: Node) -> ActorDef:
         build_statements(cx, lines.start, body),
         build_do_block(cx, terminates[0].children[1]) if terminates else None,
         doc_comment(cx, n),
+        build_type_params(cx, generics),
+        build_bounds(cx, where),
     )
 
 
@@ -91,7 +94,7 @@ def _at_most_one(cx: TreeBuilder, members: list[Node], message: str) -> None:
 
 @rule("service")
 def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
-    decorators, _, name, _, lines, _ = n.children
+    decorators, _, name, generics, where, _, lines, _ = n.children
     messages = [line for line in lines.children if line.expr.name == "messages"]
     _at_most_one(cx, messages, "a service can have only one `receive`")
     terminates = [line for line in lines.children if line.expr.name == "service_terminate"]
@@ -100,6 +103,13 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
     for function in functions:
         help_ = "define the function at the top level of the module"
         reject_decorators(cx, function.children[0], "a function of a service", "cluster", help_)
+    is_entity, stored = build_service_decorators(cx, decorators)
+    if is_entity and (generics.children or where.children):
+        cx.problem(
+            generics if generics.children else where,
+            "an entity cannot have type parameters",
+            help="the store records one state type for an entity; define an entity for each type",
+        )
     return ServiceDef(
         cx.span(n),
         cx.word(name.start),
@@ -109,7 +119,10 @@ def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
         _messages(cx, messages[0]) if messages else None,
         _terminate(cx, terminates[0]) if terminates else None,
         doc_comment(cx, n),
-        *build_service_decorators(cx, decorators),
+        is_entity,
+        stored,
+        () if is_entity else build_type_params(cx, generics),
+        () if is_entity else build_bounds(cx, where),
     )
 
 

@@ -192,7 +192,7 @@ def _impl(cx: Formatter, n: Node) -> Part:
 
 @rule("actor")
 def _actor(cx: Formatter, n: Node) -> Part:
-    return _definition(cx, n, "__._", partial(_actor_blanks, cx))
+    return _definition(cx, n, "__..__", partial(_actor_blanks, cx))
 
 
 def _actor_blanks(
@@ -206,7 +206,7 @@ def _actor_blanks(
 
 @rule("service")
 def _service(cx: Formatter, n: Node) -> Part:
-    return _decorated_definition(cx, n, "___", partial(_member_blanks, cx))
+    return _decorated_definition(cx, n, "__.__", partial(_member_blanks, cx))
 
 
 @rule("handler")

@@ -42,7 +42,8 @@ def documented_items(module: TypedModule) -> Iterator[DocItem]:
             lines = [_first_line(text, item)]
             lines += (f"  {stored_prefix(part.stored)}{_first_line(text, part)}" for part in parts)
             if isinstance(item, tree.ServiceDef) and item.stored is not None:
-                lines[0] = f"{stored_prefix(item.stored)}service {item.name}"
+                header = text[item.name_span.start : item.span.end].partition("\n")[0]
+                lines[0] = f"{stored_prefix(item.stored)}service {header.partition(' do')[0]}"
             info = module.interface.services.get(item.name)
             if info is not None and info.definition is item and info.entity is not None:
                 lines[0] = f'@entity("{info.entity.stored_name}") service {item.name}'

@@ -289,12 +289,17 @@ class _Walk:
     def actor(self, node: tree.ActorDef, scope: Scope) -> None:
         self.header(node, "actor")
         inner = dict(scope)
+        self.type_parameters(node, inner)
+        self.visit_all(node.bounds, inner)
         self.visit_all(node.params, inner)
         self.visit(node.body, inner)
         self.visit(node.terminate, inner)
 
     def service(self, node: tree.ServiceDef, scope: Scope) -> None:
         self.header(node, "service")
+        scope = dict(scope)
+        self.type_parameters(node, scope)
+        self.visit_all(node.bounds, scope)
         for function in node.functions:
             if not node.is_entity:
                 symbol = self.global_("client", "start", node.name)

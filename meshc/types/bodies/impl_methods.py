@@ -15,7 +15,7 @@ from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.declarations.annotations import written_type
-from meshc.types.declarations.bounds import declare_bounds
+from meshc.types.declarations.bounds import declare_generics
 from meshc.types.declarations.interfaces import trait_params
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Frame
@@ -103,10 +103,9 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
     overload.of, overload.trait_args = impl.target, impl.args
     first = overload.clauses[0]
     params = first.clause.params
-    names = {**impl.names_in_scope, **{name: cx.fresh() for name in first.type_params}}
+    names = dict(impl.names_in_scope)
     frame = Frame("function", cx.fresh(), type_params=names, level=cx.level)
-    frame.rigid = first.type_params
-    declare_bounds(cx, first.bounds, names)
+    declare_generics(cx, frame, first)
     method = None if impl.trait.undeclared else impl.trait.methods.get(name)
     expected = ExpectedSignature(impl, method) if method is not None else None
     if expected is not None and not expected.check_parameters(cx, overload):

@@ -1,8 +1,8 @@
 """Type inference for services.
 
 `init` returns the initial state, and each handler takes the state and returns the next one. The
-state has a single type for the whole service. It does not occur in the types of the client
-functions, so it must not be generalized with them, and its type variables are created at level 0.
+state does not occur in the types of the client functions. The pid type therefore carries its type
+variables, so that each `start` has its own types and all calls on one pid agree on them.
 
 A service with a `receive` block has a message type, which is inferred as for an actor. Other
 services accept only calls and casts. Their message type is `()`, and `self()` is untyped inside
@@ -11,15 +11,21 @@ them. The pid type of the client functions also names the service (`TCon.service
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.declarations.annotations import written_type
+from meshc.types.declarations.bounds import declare_generics
 from meshc.types.dictionaries.type_evidence import keep_monomorphic
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, service_term
+from meshc.types.environment.refs import ClientRef, LibraryRef
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.actors import note_typed_receive
 from meshc.types.expressions.blocks import infer_block, tail_span
@@ -36,7 +42,10 @@ from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import UNUSED
 from meshc.types.matching.exhaustiveness import check_state_pattern
+from meshc.types.resolution.arguments import only_signals
 from meshc.types.resolution.sendable import holds_python_objects
+from meshc.types.terms.print import show
+from meshc.types.terms.schemes import deeper
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ERROR,
@@ -49,9 +58,11 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    free_variables,
     prune,
     service_pid,
 )
+from meshc.types.terms.unify import lower_level
 from meshc.types.typed import Handler, Service
 
 
@@ -60,7 +71,9 @@ class ServiceChecking:
 
     def __init__(self, cx: Context, service: ServiceInfo) -> None:
         self.service = service
-        self.state: Type = TVar(0) if service.init else INT
+        self._generics = Frame("module", UNIT)
+        declare_generics(cx, self._generics, service.definition)
+        self.state: Type = TVar(0 if service.entity else cx.level) if service.init else INT
         self.message = None if service.definition.messages is None else cx.fresh()
         self._frames: dict[str, Frame] = {}
         self._results: dict[str, Type] = {}
@@ -81,7 +94,7 @@ class ServiceChecking:
             if handler.kind == "call":
                 result = cx.fresh()
                 if handler.result is not None:
-                    result = written_type(cx, handler.result, {})
+                    result = written_type(cx, handler.result, frame.type_params)
                 frame.result = TTuple((self.state, result))
             else:
                 frame.result = self.state
@@ -92,10 +105,12 @@ class ServiceChecking:
 
     def _frame(self, cx: Context) -> Frame:
         """Create the frame for a body that runs in the service's process."""
-        return Frame("handler", cx.fresh(), allows_self=True, message=self.message, level=cx.level)
+        frame = Frame("handler", cx.fresh(), allows_self=True, message=self.message, level=cx.level)
+        frame.type_params = self._generics.type_params
+        return frame
 
     def _declare_init(self, cx: Context) -> None:
-        frame = self._init_frame = function_frame(cx, self.service.init[0], None)
+        frame = self._init_frame = function_frame(cx, self.service.init[0], self._generics)
         frame.kind = "entity" if self.service.entity else "init"
         # `init` is certain to run in the service's process only if there is a `receive`.
         frame.allows_self, frame.message = self.message is not None, self.message
@@ -105,7 +120,9 @@ class ServiceChecking:
     def _declare_address(self, cx: Context) -> tuple[Type, ...]:
         """Declare `start`, and return the client parameters that precede those of a handler."""
         message = UNIT if self.message is None else self.message
-        pid = service_pid(service_term(cx.scope.name, self.service.definition), message)
+        definition = self.service.definition
+        declared = tuple(self._generics.type_params[name] for name in definition.type_params)
+        pid = service_pid(service_term(cx.scope.name, definition), message, declared)
         self.service.clients["start"].type = TFun(self._init_params, pid)
         return (pid,)
 
@@ -211,6 +228,39 @@ class ServiceChecking:
             self.message is not None or holds_python_objects(cx.world, self.state)
         )
 
+    def mark_state(self, cx: Context) -> None:
+        """Make the pid carry the variables of the state. Call this before generalizing."""
+        definition, clients = self.service.definition, self.service.clients
+        declared = free_variables(self._generics.type_params.values())
+        mark_stateful(cx, TTuple(tuple(declared)))
+        variables = [] if self.service.entity else deeper(self.state, -1)
+        if not variables:
+            return
+        types = {name: c.type for name, c in clients.items() if isinstance(c.type, TFun)}
+        visible = deeper(TTuple(tuple(types.values())), -1)
+        instance = tuple(variable for variable in variables if variable in visible)
+        if definition.type_params:
+            if set(free_variables([self.state])).intersection(instance).difference(declared):
+                cx.error(
+                    "E0001",
+                    f"the state of `{definition.name}` has a type that is not declared",
+                    definition.name_span,
+                    label=f"the state has type {show(self.state)}",
+                    helps=["annotate the result of `init`, and add a type parameter if necessary"],
+                )
+            return
+        if not instance or _uses_own_pid(cx, definition):
+            lower_level(self.state, 0)
+        if not instance:
+            return
+        mark_stateful(cx, TTuple(instance))
+        term = service_term(cx.scope.name, definition)
+        shared = service_pid(term, None, tuple(TVar(0) for _ in instance))
+        pid = service_pid(replace(term, pid=shared), self.message or UNIT, instance)
+        for name, type_ in types.items():
+            params = type_.params if name == "start" else (pid, *type_.params[1:])
+            clients[name].type = TFun(params, pid if name == "start" else type_.result)
+
     def keep_monomorphic(self, cx: Context) -> None:
         """Prevent generalization of type variables that need type evidence.
 
@@ -224,10 +274,28 @@ class ServiceChecking:
 
     def generalise(self, cx: Context) -> None:
         """Generalize the types of the client functions."""
+        check_type_parameters(cx, self._generics, self.service.definition)
         if self._init_frame is not None:
             check_type_parameters(cx, self._init_frame, self.service.init[0])
         for client in self.service.clients.values():
             client.type = cx.generalise(_without_inferred_declarations(client))
+
+
+def _uses_own_pid(cx: Context, definition: tree.ServiceDef) -> bool:
+    """Return whether a service's group has a pid of the service whose instance is not recorded."""
+    own = cx.scope.name, definition.name
+    if any(isinstance(r, ClientRef) and (r.module, r.service) == own for r in cx.refs.values()):
+        return True
+    signalled: list[tree.Node] = []
+    # A node precedes its children.
+    for node in descendants(definition):
+        ref = cx.refs.get(node.callee) if isinstance(node, tree.Call) else None
+        is_self = isinstance(ref, LibraryRef) and ref.function.name == "Process.self"
+        if isinstance(node, tree.Send) or (isinstance(node, tree.Call) and only_signals(ref)):
+            signalled += node.args[:1]
+        elif (is_self or isinstance(node, tree.SelfPid)) and node not in signalled:
+            return True
+    return False
 
 
 def _without_inferred_declarations(client: ClientInfo) -> TFun:

@@ -154,6 +154,8 @@ def _check_start(cx: Context, env: Env, name: str, start: tree.Expr) -> None:
     result = prune(expected.result)
     if cx.errors > errors:
         return
+    # `Supervisor.child` returns an untyped pid.
+    cx.widen(result, PID, start.span)
     if failure is not None or not _is_pid(cx, result, start.span):
         type_text = show(actual if failure is not None else result)
         cx.error(

@@ -27,7 +27,7 @@ from meshc.types.constraints.json_mixes import (
 )
 from meshc.types.constraints.solver import Context, Pin
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.terms.service_pids import same_shape, widen
+from meshc.types.terms.service_pids import instance_pairs, same_shape, widen
 from meshc.types.terms.subtypes import (
     are_related,
     is_declared_json,
@@ -51,6 +51,7 @@ from meshc.types.terms.term import (
     rebuilt,
     resolve,
     substitute,
+    without_instance,
 )
 from meshc.types.terms.unify import Failure, reason
 from meshc.types.typed import Coercion
@@ -351,10 +352,14 @@ class _Planner:
         if source.name == "Iter":
             return _unless_trivial("iterator", [self.plan(source.args[0], target.args[0])])
         # A pid consumes its messages, and has no place to check them.
-        if _is_pid(source) and not any(
-            self._checks(expand_pid(target).args, expand_pid(source).args)
-        ):
-            return None
+        if _is_pid(source):
+            source, target = expand_pid(source), expand_pid(target)
+            pairs = instance_pairs(target, source)
+            messages = (without_instance(pid).args for pid in (target, source))
+            if not any(self._cx.unify(*pair, self._span) for pair in pairs) and not any(
+                self.plan(*pair, can_wrap=False) for pair in zip(*messages, strict=False)
+            ):
+                return None
         raise _Inconvertible
 
     def _checks(self, sources: Sequence[Type], targets: Sequence[Type]) -> list[Coercion | None]:

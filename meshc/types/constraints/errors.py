@@ -11,8 +11,8 @@ from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.terms.print import show, show_annotation
-from meshc.types.terms.service_pids import erase_services
-from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.service_pids import erase_services, service_pids
+from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, instance_of, prune
 from meshc.types.terms.unify import Failure
 
 
@@ -64,6 +64,25 @@ def mismatch_notes(failure: Failure) -> list[str]:
     types = prune(failure.left), prune(failure.right)
     names = [type_.built_in for type_ in types if isinstance(type_, TCon)]
     return [note for type_ in types for note in hiding_notes(type_, *names)]
+
+
+def instance_notes(*types: Type) -> list[str]:
+    """Explain how the first generic service in `types` gets its type arguments."""
+    for pid in filter(instance_of, service_pids(TTuple(types))):
+        (service,) = pid.services
+        name = service.name
+        notes = [
+            f"each `{name}.start` has its own types, and all uses of its pid must agree on them"
+        ]
+        if service.pid is not None:
+            notes.append(
+                f"unless it declares its type parameters, as in `service {name}<T>`, the whole "
+                f"program shares one set of types for the pids of `{name}` that pass through a "
+                "`Pid`, a name or a supervisor, and for all of them if the service calls itself "
+                "or passes on `self()`"
+            )
+        return notes
+    return []
 
 
 def arity_help(source: Source, expected: TFun, argument: tree.Node | None) -> str | None:

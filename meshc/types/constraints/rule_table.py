@@ -16,7 +16,6 @@ from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.never import open_never
-from meshc.types.terms.service_pids import widen
 from meshc.types.terms.subtypes import is_declared_json
 from meshc.types.terms.term import JSON, Type
 
@@ -48,5 +47,5 @@ def infer(cx: Context, env: Env, node: tree.Expr, hint: Type | None = None) -> T
         type_ = open_never(type_, cx.level)
     if hint is not None and cx.has_services:
         # A pid that is used as a plain `Pid` must not pass its service on to its neighbours.
-        return widen(type_, hint, mixes=False)
+        return cx.widen(type_, hint, node.span, mixes=False)
     return type_

@@ -24,6 +24,7 @@ from meshc.types.constraints.errors import (
     arity_help,
     conversion_help,
     count,
+    instance_notes,
     mismatch_notes,
     number_help,
     service_help,
@@ -40,6 +41,7 @@ from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import Ref
 from meshc.types.environment.traits import ImplInfo, head_of
+from meshc.types.terms import service_pids
 from meshc.types.terms import unify as unification
 from meshc.types.terms.print import show_inside, show_pair
 from meshc.types.terms.schemes import generalise, instantiate, instantiate_mapped
@@ -273,7 +275,7 @@ class Context:
             label=text,
             labels=labels,
             helps=suggestions,
-            notes=mismatch_notes(failure),
+            notes=mismatch_notes(failure) + instance_notes(actual, expected),
             fix=suggestions[0] if suggestions else None,
         )
 
@@ -328,6 +330,13 @@ class Context:
         if triggered:
             self._settle(triggered, span)
         return failure
+
+    def widen(self, type_: Type, other: Type, span: Span, *, mixes: bool = True) -> Type:
+        """Return `service_pids.widen(type_, other)`, and share the instances that it drops."""
+        widened = service_pids.widen(type_, other, mixes=mixes)
+        if widened is not type_ and (failure := self.unify(widened, type_, span, mixes=True)):
+            self.mismatch(failure, widened, type_, span)
+        return widened
 
     def _settle(self, triggered: Triggered, span: Span) -> None:
         for bounds, type_ in triggered:

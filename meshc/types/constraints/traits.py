@@ -51,6 +51,7 @@ from meshc.types.terms.term import (
     prune,
     resolve,
     substitute,
+    without_instance,
 )
 from meshc.types.terms.unify import lower_level
 from meshrt.library.types import LIBRARY_TYPES
@@ -395,6 +396,7 @@ class _Search:
                 bound.is_generic = goal.is_generic
                 bound.attach(cx, part, self.span)
         elif trait in (CONCRETE, DESCRIPTOR):
+            part = without_instance(part) if isinstance(part, TCon) else part
             self.stack.extend(_Goal(child, trait) for child in children(part))
         elif trait == SENT:
             if not (isinstance(part, TCon) and is_address(part)):

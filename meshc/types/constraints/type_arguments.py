@@ -77,7 +77,10 @@ class TypeArguments:
             return actual
         # A solved constraint may have copied the service into another type, such as a field's.
         is_copied = any(bound.types() for bound in declared.bounds or ())
-        mixes = span is not None and declared not in self._consumed and not is_copied
+        mixes = declared not in self._consumed and not is_copied
         assert declared.ref is not None
-        declared.ref = widen(declared.ref, actual, mixes=mixes)
-        return widen(actual, declared) if mixes else actual
+        if span is None:
+            declared.ref = widen(declared.ref, actual, mixes=False)
+            return actual
+        declared.ref = self._cx.widen(declared.ref, actual, span, mixes=mixes)
+        return self._cx.widen(actual, declared, span) if mixes else actual

@@ -7,6 +7,7 @@ every depth. A generic type without type arguments gets fresh variables, which a
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 
 from meshc.diagnostics.other_language_names import help_for_type
 from meshc.diagnostics.suggest import suggest, suggestion_for
@@ -143,14 +144,17 @@ def selects_built_in(cx: Context, expr: tree.TypeName) -> bool:
 
 def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: dict[str, Type]) -> TCon | None:
     """Return the type `Pid<expr>` if `expr` names a service and not a type, or None."""
-    if not isinstance(expr, tree.TypeName) or expr.args:
+    if not isinstance(expr, tree.TypeName):
         return None
     name = expr.path[-1]
     if len(expr.path) > 1:
         module = cx.scope.module_of(expr.path[-2], name)
         places = [] if module is None or find_type(cx, expr.path) else [(module, name)]
-    elif _is_unknown_name(cx, expr, params) or (
-        name in _SERVICE_NAMES and name not in params and find_type(cx, expr.path) is None
+    elif _is_unknown_name(cx, replace(expr, args=()), params) or (
+        name in _SERVICE_NAMES
+        and not expr.args
+        and name not in params
+        and find_type(cx, expr.path) is None
     ):
         # The order is the precedence of `declare_services`, which runs after types are declared.
         places = [(cx.scope.name, name), cx.scope.names.get(name, (cx.scope.name, name))]
@@ -166,10 +170,16 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: dict[str, Type]) -
             ]
         for definition in definitions:
             if definition.name == name and not definition.is_entity:
+                needed = len(definition.type_params)
+                args = tuple(written_type(cx, arg, params) for arg in expr.args)
+                if len(args) != needed:
+                    if args:
+                        help_ = f"declare its type parameters: `service {name}<T>`"
+                        _report_count(cx, expr, needed, len(args), [] if needed else [help_])
+                    args = tuple(cx.fresh() for _ in range(needed))
                 # The message type of a `receive` is not inferred yet.
-                return service_pid(
-                    service_term(module, definition), UNIT if definition.messages is None else None
-                )
+                message = UNIT if definition.messages is None else None
+                return service_pid(service_term(module, definition), message, args)
     return None
 
 
@@ -344,13 +354,16 @@ def _built_in(cx: Context, name: str, args: tuple[Type, ...], expr: tree.TypeNam
     return TCon(name, tuple(cx.fresh() for _ in range(needed)))
 
 
-def _report_count(cx: Context, expr: tree.TypeName, needed: int, actual: int) -> None:
+def _report_count(
+    cx: Context, expr: tree.TypeName, needed: int, actual: int, helps: Iterable[str] = ()
+) -> None:
     cx.error(
         "E0003",
         f"type `{'.'.join(expr.path)}` takes {count(needed, 'type argument')}, found {actual}",
         expr.span,
         label=f"expected {count(needed, 'type argument')}",
         notes=_hiding_note(cx, expr),
+        helps=helps,
     )
 
 

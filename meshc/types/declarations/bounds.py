@@ -12,7 +12,20 @@ from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.declarations.annotations import written_type
+from meshc.types.environment.scopes import Frame
 from meshc.types.terms.term import Type
+
+
+def declare_generics(
+    cx: Context, frame: Frame, definition: tree.FunctionDef | tree.ActorDef | tree.ServiceDef
+) -> None:
+    """Add the type parameters of a definition to its frame, with their bounds."""
+    params = frame.type_params
+    frame.rigid = definition.type_params
+    for hidden in [name for name in params if name.partition(".")[0] in frame.rigid]:
+        del params[hidden]
+    params.update((name, cx.fresh()) for name in frame.rigid)
+    declare_bounds(cx, definition.bounds, params)
 
 
 def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, Type]) -> None:

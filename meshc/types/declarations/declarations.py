@@ -108,7 +108,7 @@ def _declare_types(cx: Context) -> None:
 
 def _declare_fields(cx: Context, struct: StructInfo) -> None:
     definition = struct.definition
-    params = dict(zip(parameter_names(definition), struct.variables, strict=True))
+    params: dict[str, Type] = dict(zip(parameter_names(definition), struct.variables, strict=True))
     before: tree.StructField | None = None
     for field in definition.fields:
         if field.annotation is None:
@@ -139,7 +139,7 @@ def _report_type_as_field(
 def _declare_variants(cx: Context, sum_: SumInfo) -> None:
     definition = sum_.definition
     assert definition is not None
-    params = dict(zip(definition.type_params, sum_.variables, strict=True))
+    params: dict[str, Type] = dict(zip(definition.type_params, sum_.variables, strict=True))
     for variant in definition.variants:
         payload = tuple(written_type(cx, annotation, params) for _, annotation in variant.fields)
         sum_.add(variant.name, payload)

@@ -82,7 +82,8 @@ def _check_imports(cx: Context, values: dict[str, Span]) -> None:
                 )
 
 
-_Generic = tree.StructDef | tree.SumDef | tree.AliasDef | tree.InterfaceDef | tree.FunctionDef
+_GenericType = tree.StructDef | tree.SumDef | tree.AliasDef | tree.InterfaceDef
+_Generic = _GenericType | tree.FunctionDef | tree.ActorDef | tree.ServiceDef
 
 
 def _check_parameters(cx: Context, item: _Generic) -> None:

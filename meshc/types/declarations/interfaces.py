@@ -205,7 +205,7 @@ def takes_self(params: tuple[tree.Param, ...]) -> bool:
 
 
 def undefined_letters(
-    cx: Context, annotations: Iterable[tree.TypeExpr], params: dict[str, Type]
+    cx: Context, annotations: Iterable[tree.Node], params: dict[str, Type]
 ) -> dict[str, TVar]:
     """Return the implicit type variables of a method: undefined names of one uppercase letter.
 

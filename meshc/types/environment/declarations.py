@@ -25,6 +25,7 @@ from meshc.types.environment.refs import (
     VariantRef,
 )
 from meshc.types.environment.traits import ImplInfo, TraitInfo
+from meshc.types.terms.service_pids import shared_instances
 from meshc.types.terms.term import (
     BOOL,
     INT,
@@ -32,6 +33,7 @@ from meshc.types.terms.term import (
     Scheme,
     TCon,
     TFun,
+    TTuple,
     TVar,
     Type,
     free_variables,
@@ -438,6 +440,8 @@ class Interface:
         types = [function.type for function in (*functions, *self.methods.values())]
         types += [info.type for info in self.actors.values()] + [client.type for client in clients]
         types += [info.type for info in self.supervisors.values()]
+        pids = [c.type.type if isinstance(c.type, Scheme) else c.type for c in clients]
+        types += shared_instances(TTuple(tuple(pids)))
         return all(
             set(free_variables([type_.type])) <= set(type_.variables)
             if isinstance(type_, Scheme)

@@ -49,6 +49,7 @@ from meshc.types.terms.term import (
     fits_anything,
     pid_of,
     prune,
+    without_instance,
 )
 
 # ---------------------------------------------------------------- the current process
@@ -129,7 +130,7 @@ def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
     """Require a pid and return its message type, or None if it is untyped or an error."""
     pruned = prune(type_)
     if isinstance(pruned, TCon) and pruned.built_in in {"Pid", *ANYTHING}:
-        pruned = expand_pid(pruned)
+        pruned = without_instance(expand_pid(pruned))
         return pruned.args[0] if pruned.args else None
     if isinstance(pruned, TVar):
         message = cx.fresh()

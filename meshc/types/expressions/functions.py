@@ -14,7 +14,7 @@ from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.value_restriction import mark_actor_state
 from meshc.types.declarations.annotations import written_type
-from meshc.types.declarations.bounds import declare_bounds
+from meshc.types.declarations.bounds import declare_generics
 from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
@@ -112,11 +112,9 @@ def function_frame(
 ) -> Frame:
     """Create the frame for a function from the header of its first clause."""
     params: dict[str, Type] = dict(outer.type_params) if outer is not None else {}
-    params.update((name, cx.fresh()) for name in first.type_params)
     frame = Frame("function", cx.fresh(), type_params=params, level=cx.level)
-    frame.rigid = first.type_params
-    if first.bounds:
-        declare_bounds(cx, first.bounds, params)
+    if first.type_params or first.bounds:
+        declare_generics(cx, frame, first)
     if first.result is not None:
         frame.declared = first.result
         frame.result = written_type(cx, first.result, params)
@@ -186,6 +184,7 @@ class FunctionState:
             )
             types = tuple(cx.fresh() for _ in subject.definition.params)
             self.frame.inputs = types
+            declare_generics(cx, self.frame, subject.definition)
             params = subject.definition.params
             parameter_types(cx, self.frame, params, types, params)
             self.type = TFun(types, pid_of(message))
@@ -221,6 +220,7 @@ class FunctionState:
                 self._default_result(cx, self.subject.clauses[0])
             self.subject.because = reasons(self.type)
         else:
+            check_type_parameters(cx, self.frame, self.subject.definition)
             # The message type is inferred, even if a message is passed to a declared Json.
             self.type = TFun(self.type.params, with_json(self.type.result, JSON))
         self.subject.type = cx.generalise(self.type)

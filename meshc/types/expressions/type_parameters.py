@@ -15,7 +15,9 @@ from meshc.types.terms.term import ERROR, TVar, prune
 from meshc.types.terms.unify import reason
 
 
-def check_type_parameters(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
+def check_type_parameters(
+    cx: Context, frame: Frame, first: tree.FunctionDef | tree.ActorDef | tree.ServiceDef
+) -> None:
     """Report E0001 for each of the frame's own type parameters that the body has narrowed."""
     if not frame.rigid:
         return

@@ -5,7 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from meshc.types.terms.term import ANYTHING, UNIT, TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.term import (
+    ANYTHING,
+    UNIT,
+    TCon,
+    TFun,
+    TTuple,
+    TVar,
+    Type,
+    prune,
+    without_instance,
+)
 
 CONVERTIBLE = frozenset(
     {
@@ -92,7 +102,7 @@ class Marshalling:
         if type_.built_in == "Pid":
             # Python can send messages to the pid. If the message type is generic, they are not
             # converted.
-            messages = [t for t in type_.args if not isinstance(prune(t), TVar)]
+            messages = [t for t in without_instance(type_).args if not isinstance(prune(t), TVar)]
             return self.first(messages, to_python=False) if to_python else None
         return self.first(type_.args, to_python=to_python)
 

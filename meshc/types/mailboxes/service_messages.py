@@ -7,11 +7,24 @@ but not its message type. The messages are therefore checked after inference.
 from __future__ import annotations
 
 from meshc.syntax import tree
+from meshc.types.constraints.impl_lookup import match_arguments
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.mailboxes.uses import SENDING, message_type
 from meshc.types.terms.print import show
-from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type, free_variables, substitute
+from meshc.types.terms.service_pids import instance_pairs
+from meshc.types.terms.term import (
+    Scheme,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    expand_pid,
+    free_variables,
+    prune,
+    substitute,
+    without_instance,
+)
 from meshc.types.terms.unify import unify
 
 
@@ -34,14 +47,20 @@ def check_service_messages(cx: Context) -> None:
 
 def _check(cx: Context, address: tree.Expr, message: tree.Expr) -> None:
     pid, sent = cx.types.get(address), cx.types.get(message)
-    if not isinstance(pid, TCon) or pid.args or sent is None:
+    pid = expand_pid(pid) if isinstance(pid, TCon) else None
+    if pid is None or without_instance(pid).args or sent is None:
         return
     for service in sorted(pid.services, key=show):
         assert service.module is not None
         start = cx.world.modules[service.module].services[service.name].clients["start"].type
         function = start.type if isinstance(start, Scheme) else start
-        accepted = message_type(function.result) if isinstance(function, TFun) else None
-        if accepted is not None and unify(_copy(accepted), _copy(sent), []) is not None:
+        started = prune(function.result) if isinstance(function, TFun) else None
+        if not isinstance(started, TCon) or (accepted := message_type(started)) is None:
+            continue
+        # The type arguments of a generic service can determine its message type.
+        for known, own in instance_pairs(pid, started):
+            accepted = substitute(accepted, match_arguments([(own, known)]))
+        if unify(_copy(accepted), _copy(sent), []) is not None:
             cx.error(
                 "E0014",
                 f"message type mismatch: expected {show(accepted)}, found {show(sent)}",

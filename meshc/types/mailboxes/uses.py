@@ -14,7 +14,16 @@ from meshc.types.matching.system_messages import (
 from meshc.types.resolution.typed_monitors import delivered_type, typed_monitor
 from meshc.types.terms.schemes import is_only_printed
 from meshc.types.terms.service_pids import same_shape
-from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, expand_pid, prune
+from meshc.types.terms.term import (
+    GENERIC,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    expand_pid,
+    prune,
+    without_instance,
+)
 from meshc.types.terms.term import children as subterms
 from meshc.types.typed import TypedModule
 
@@ -71,13 +80,15 @@ def message_type(pid: Type | None) -> Type | None:
     """Return the message type of a pid type, or None for an untyped pid or any other type."""
     pid = pid and prune(pid)
     if isinstance(pid, TCon) and pid.built_in == "Pid":
-        return next(iter(expand_pid(pid).args), None)
+        return next(iter(without_instance(expand_pid(pid)).args), None)
     return None
 
 
 def agree(first: Type, second: Type) -> bool:
     """Return whether two inferred message types have the same values."""
     first, second = prune(first), prune(second)
+    if isinstance(first, TCon) and isinstance(second, TCon) and first.services != second.services:
+        first, second = without_instance(first), without_instance(second)
     if first is second:
         return True
     if isinstance(first, TVar) or isinstance(second, TVar):

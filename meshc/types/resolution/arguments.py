@@ -12,7 +12,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.tree.expressions import is_infinity
 from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import count, pid_annotation, type_label
+from meshc.types.constraints.errors import count, instance_notes, pid_annotation, type_label
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.preload_columns import column_type
@@ -55,8 +55,10 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     fits_anything,
+    instance_of,
     map_of,
     prune,
+    without_instance,
 )
 
 # Library functions that send their last argument to another process.
@@ -72,6 +74,11 @@ _SENDING = frozenset(
 
 # Library functions that run their last argument in another process and send back its result.
 _WORKING = frozenset({"Job.async", "Job.map", "Job.map_chunks"})
+
+_SIGNALLING = frozenset(
+    {"Service.stop", "Node.of", "Timer.send_after", "Timer.start", "Timer.send_every"}
+    | {f"Process.{f}" for f in ("monitor", "link", "unlink", "exit", "alive", "limit", "info")}
+)
 
 # Library functions whose timeout accepts `:infinity`, with the index of that parameter.
 _TIMEOUTS = {"Workflow.await": 1, "Workflow.receive": 1}
@@ -166,6 +173,11 @@ def check_arguments(
             infer_all(cx, env, arguments)
             return callee_type.result
         ref = cx.refs.get(callee)
+        if cx.has_services and arguments and only_signals(ref):
+            # The pid cannot come back untyped, so it need not have the shared instance.
+            pid = prune(infer_argument(cx, env, arguments[0], None))
+            if isinstance(pid, TCon) and instance_of(pid):
+                arguments[0].type = without_instance(pid)
         if callee_type.params:
             check_typed_monitor(cx, env.frame, callee, callee_type.params[-1])
         if not (
@@ -372,6 +384,8 @@ def check_argument(
         helps = monitor_help(cx.refs.get(callee), actual, text) if at == 0 else []
         if is_timeout:
             helps = [TIMEOUT_HELP]
+        elif at and isinstance(cx.refs.get(callee), ClientRef) and not has_service_pid(actual):
+            helps = instance_notes(cx.types.get(callee, ERROR))
         cx.mismatch(
             failure,
             parameter,
@@ -384,6 +398,11 @@ def check_argument(
             or _heading(cx, callee, parameter),
             annotation=_annotate_parameters(cx, callee, at, argument.node, actual),
         )
+
+
+def only_signals(ref: Ref | None) -> bool:
+    """Return whether a function takes a pid first, and never passes it on to Mesh code."""
+    return isinstance(ref, LibraryRef) and ref.function.name.partition("/")[0] in _SIGNALLING
 
 
 def _is_timeout(cx: Context, callee: tree.Expr, at: int) -> bool:

@@ -19,7 +19,9 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     free_variables,
+    instance_of,
     prune,
+    without_instance,
 )
 
 # Truncate the output, because inferred types can be exponentially larger than the program.
@@ -51,6 +53,7 @@ def show_annotation(type_: Type) -> str:
         return f"({', '.join(map(show_annotation, type_.items))})"
     if isinstance(type_, TVar) or type_ is ERROR:
         return "…"
+    type_ = without_instance(type_)
     args = ", ".join(map(show_annotation, type_.args))
     return f"{type_.name}<{args}>" if args else type_.name
 
@@ -219,8 +222,12 @@ class _Printer:
             if type_ is ERROR:
                 return ["?"]
             if type_.services and not self._is_signature:
-                return [f"Pid<{' | '.join(sorted(map(self._name, type_.services)))}>"]
-            name = self._name(type_)
+                names, args = (
+                    " | ".join(sorted(map(self._name, type_.services))),
+                    instance_of(type_),
+                )
+                return [f"Pid<{names}<", *_commas(args), ">>"] if args else [f"Pid<{names}>"]
+            name, type_ = self._name(type_), without_instance(type_)
             return [name, "<", *_commas(type_.args), ">"] if type_.args else [name]
         if isinstance(type_, TTuple):
             return ["(", *_commas(type_.items), ")"]

@@ -2,10 +2,14 @@
 
 The pid of one service is a subtype of a pid of several services. A pid that records no service,
 such as a written `Pid`, is unchecked, and stays unchecked when it is mixed with other pids.
+
+The pid of a generic service also records its instance. If the service declares no type parameters,
+all pids that lose this record have one *shared instance*, which is inferred for the whole program.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from meshc.types.terms.term import (
@@ -15,24 +19,43 @@ from meshc.types.terms.term import (
     Type,
     children,
     expand_pid,
+    instance_of,
     is_open_address,
     prune,
     rebuilt,
+    without_instance,
 )
 
 
-def has_service_pid(type_: Type) -> bool:
-    """Return whether `type_` contains the pid of a known service."""
+def service_pids(type_: Type) -> Iterator[TCon]:
+    """Yield the pids of known services in `type_`."""
     seen: set[int] = set()
     stack = [type_]
     while stack:
         part = prune(stack.pop())
-        if isinstance(part, TCon) and expand_pid(part).services:
-            return True
+        if isinstance(part, TCon) and (pid := expand_pid(part)).services:
+            yield pid
         if id(part) not in seen:
             seen.add(id(part))
             stack.extend(children(part))
-    return False
+
+
+def has_service_pid(type_: Type) -> bool:
+    """Return whether `type_` contains the pid of a known service."""
+    return any(service_pids(type_))
+
+
+def shared_instances(type_: Type) -> list[Type]:
+    """Return the shared instances of the services whose pids occur in `type_`."""
+    return [s.pid.args[1] for pid in service_pids(type_) for s in pid.services if s.pid]
+
+
+def instance_pairs(left: TCon, right: TCon) -> list[tuple[Type, Type]]:
+    """Return the instances that must be equal if two pid types describe the same value."""
+    if left.services == right.services and instance_of(left) and instance_of(right):
+        return [(left.args[1], right.args[1])]
+    pids = filter(instance_of, (left, right))
+    return [(s.pid.args[1], pid.args[1]) for pid in pids for s in pid.services if s.pid]
 
 
 def same_shape(left: Type, right: Type) -> bool:
@@ -61,13 +84,15 @@ def widen(type_: Type, other: Type, *, mixes: bool = True) -> Type:
             if isinstance(part, TCon) and isinstance(other, TCon):
                 part, other = expand_pid(part), expand_pid(other)
             new = part
-            if part is not other and same_shape(part, other):
+            # A service both consumes and produces its type arguments, so they stay as they are.
+            is_generic = isinstance(part, TCon) and instance_of(part)
+            if part is not other and same_shape(part, other) and not is_generic:
                 new = rebuilt(part, tuple(map(visit, children(part), children(other))))
             if isinstance(new, TCon) and new.services and isinstance(other, TCon):
                 if other.built_in == "Pid" and not other.services and not is_open_address(other):
-                    new = replace(new, services=frozenset())
+                    new = replace(without_instance(new), services=frozenset())
                 elif mixes and not other.services <= new.services:
-                    new = replace(new, services=new.services | other.services)
+                    new = replace(without_instance(new), services=new.services | other.services)
             done[key] = new
         # An unchanged variable keeps the span that bound it, which diagnostics show.
         return original_type if done[key] is part else done[key]

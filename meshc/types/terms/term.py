@@ -63,10 +63,12 @@ class TCon:
 
     `services` is set on a `Pid` that is known to belong to one of these services. It exists only
     for the type checker, so it is not part of the type's equality or of its signature for other
-    nodes.
+    nodes. The pid of a generic service has a second argument, its *instance*, which is the tuple of
+    the service's type arguments (`meshc.types.terms.service_pids`).
 
     `pid` is set on a service that is used as a type argument, as in `Name<Counter>`. It is the type
-    of the service's pid. No value has such a type.
+    of the service's pid. No value has such a type. On a member of `services`, it is a pid with the
+    service's shared instance.
 
     `is_declared` is set on a Json that a program or a library signature spells out. `mixed_at` is
     set on a String that may also be a Json. See `meshc.types.terms.subtypes` for both.
@@ -238,22 +240,44 @@ def pid_of(message: Type) -> TCon:
     return TCon("Pid", (message,))
 
 
-def service_pid(service: TCon, message: Type | None) -> TCon:
+def service_pid(service: TCon, message: Type | None, instance: tuple[Type, ...] = ()) -> TCon:
     """Return the type of a service's pid. If `message` is None, it accepts every message."""
-    args = () if message is None else (message,)
+    args: tuple[Type, ...] = () if message is None else (message,)
+    if instance:
+        args = (message or NEVER, TTuple(instance))
     return TCon("Pid", args, services=frozenset({service}))
 
 
+def instance_of(con: TCon) -> tuple[Type, ...]:
+    """Return the type arguments of the generic service whose pid has the type `con`, or ()."""
+    return children(prune(con.args[1])) if con.services and len(con.args) == 2 else ()
+
+
+def without_instance(con: TCon) -> TCon:
+    """Return `con` without the type arguments of a generic service. Other nodes see this type."""
+    if not instance_of(con):
+        return con
+    return TCon("Pid", () if con.args[0] is NEVER else con.args[:1], services=con.services)
+
+
 def service_type(pid: TCon) -> TCon:
-    """Return the service of a `service_pid` as a type argument."""
+    """Return the service of a `service_pid` as a type argument. Only declared arguments remain."""
     (service,) = pid.services
-    return TCon(service.name, (), service.module, pid=pid, stored_name=service.stored_name)
+    args, pid = instance_of(pid) if service.pid is None else (), without_instance(pid)
+    return TCon(service.name, args, service.module, pid=pid, stored_name=service.stored_name)
 
 
 def expand_pid(con: TCon) -> TCon:
     """Return the service's pid type if `con` is `Pid<T>` for a `service_type`, or else `con`."""
     argument = prune(con.args[0]) if con.built_in == "Pid" and con.args else None
-    return argument.pid if isinstance(argument, TCon) and argument.pid is not None else con
+    if not isinstance(argument, TCon) or argument.pid is None:
+        return con
+    (service,), messages = argument.pid.services, argument.pid.args
+    return (
+        service_pid(service, next(iter(messages), None), argument.args)
+        if argument.args
+        else argument.pid
+    )
 
 
 def is_open_address(con: TCon) -> bool:
@@ -337,6 +361,7 @@ def rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
             type_.module,
             type_.qualified,
             type_.services,
+            type_.pid,
             stored_name=type_.stored_name,
         )
     if type_.__class__ is TTuple:

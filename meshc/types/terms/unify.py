@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from meshc.syntax.tree import Span
+from meshc.types.terms.service_pids import instance_pairs
 from meshc.types.terms.term import (
     NEVER,
     UNIT,
@@ -33,6 +34,7 @@ from meshc.types.terms.term import (
     is_open_address,
     prune,
     service_type,
+    without_instance,
 )
 
 Triggered = list[tuple[list[Any], Type]]
@@ -120,8 +122,11 @@ def _unify_heads(
             left, right = expand_pid(left), expand_pid(right)
             if _names_service(left, right, stack) or _names_service(right, left, stack):
                 return None
-        if left.services and right.services and left.services != right.services and not mixes:
-            return Failure("mismatch", left, right)
+            if left.services and right.services and left.services != right.services and not mixes:
+                return Failure("mismatch", left, right)
+            if len(left.args) == 2 or len(right.args) == 2:
+                stack += instance_pairs(left, right)
+                left, right = without_instance(left), without_instance(right)
         if left.name == right.name and same_module(left, right):
             if len(left.args) == len(right.args):
                 stack.extend(zip(reversed(left.args), reversed(right.args), strict=True))
@@ -156,9 +161,13 @@ def _names_service(open_: TCon, pid: TCon, stack: list[tuple[Type, Type]]) -> bo
 
     `open_` is the `Pid<T>`. Otherwise `T` would be `()`, which all such services share.
     """
-    if not is_open_address(open_) or len(pid.services) != 1 or [*map(prune, pid.args)] != [UNIT]:
+    if (
+        not is_open_address(open_)
+        or len(pid.services) != 1
+        or [*map(prune, pid.args[:1])] != [UNIT]
+    ):
         return False
-    stack.append((open_.args[0], service_type(pid)))
+    stack += [(open_, pid), (open_.args[0], service_type(pid))]
     return True
 
 

@@ -39,6 +39,7 @@ _SCENES = {
     "interface": (6, ProcessGenerator.interface_scene),
     "actor": (4, ProcessGenerator.actor_scene),
     "service": (1, ProcessGenerator.service_scene),
+    "generic service": (3, ProcessGenerator.generic_service_scene),
 }
 
 

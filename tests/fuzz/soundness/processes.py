@@ -128,3 +128,59 @@ class ProcessGenerator(GenericsGenerator):
         self.lines.append("Timer.sleep(50)")
         answer = self.let(state.type, f"{name}.ask({pid}, {self.leaf(param.type, self.scope)})")
         self.lines.append(self.show([Variable(answer, state.type)]))
+
+    def _generic_service(self, *, is_declared: bool, receives: bool) -> str:
+        """Declare a service that keeps a list of values of any one type, and return its name."""
+        name = self.fresh("K")
+        generics, item, state = ("<T>", " :: T", " -> List<T>") if is_declared else ("", "", "")
+        lines = [
+            f"service {name}{generics} do",
+            f"fn init(){state} = []",
+            f"cast Add(item{item}) do |items| List.append(items, item) end",
+            "call All() do |items| (items, items) end",
+            *["receive do |items|\nitem -> List.append(items, item)\nend"] * receives,
+            "end",
+        ]
+        self.declarations.append("\n".join(lines))
+        return name
+
+    def _pass_pid(self, pid: str, annotations: list[str]) -> str:
+        """Pass a pid through a construct that must keep its instance, and return the result."""
+        value, annotation = pid, ""
+        match self.rng.randrange(6):
+            case 0:
+                value = f"{self.define(['p0'], 'p0')}({pid})"
+            case 1:
+                value = f"[{pid}, {pid}][1]"
+            case 2:
+                value = f"{self.define(['p0'], '(fn -> p0 end)')}({pid})()"
+            case 3 | 4 if annotations:
+                annotation = f" :: {self.rng.choice(annotations)}"
+        passed = self.fresh("v")
+        self.lines.append(f"let {passed}{annotation} = {value}")
+        return passed
+
+    def generic_service_scene(self) -> None:
+        """Start a generic service several times, and use each instance at its own type."""
+        is_declared, receives = self.chance(0.5), self.chance(0.4)
+        name = self._generic_service(is_declared=is_declared, receives=receives)
+        for at in range(self.rng.randint(2, 3)):
+            item, pid = self.simple_type(), self.fresh("v")
+            start = f"{name}.start()"
+            start = f"{self.define([], start)}()" if self.chance(0.3) else start
+            self.lines.append(f"let {pid} = {start}")
+            # Only one instance of a service without type parameters can lose its type arguments.
+            annotations = ["Pid", f"Pid<{name}>"] * (at == 0 or self.fault(0.2))
+            if is_declared:
+                annotations = [f"Pid<{name}>", f"Pid<{name}<{item}>>"]
+            for _ in range(self.rng.randint(1, 3)):
+                type_ = self.similar_type(item) if self.fault(0.3) else item
+                value = self.let(type_, self.leaf(type_, self.scope))
+                add = f"{name}.add"
+                add = self.define(["p0", "p1"], f"{add}(p0, p1)") if self.chance(0.3) else add
+                if receives and self.chance(0.4):
+                    self.lines.append(f"send({pid}, {value})")
+                else:
+                    self.lines.append(f"{add}({self._pass_pid(pid, annotations)}, {value})")
+            items = self.let(of("List", item), f"{name}.all({self._pass_pid(pid, annotations)})")
+            self.lines.append(self.use(Variable(items, of("List", item))))

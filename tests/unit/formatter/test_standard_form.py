@@ -122,6 +122,8 @@ def test_constructs_that_are_easily_corrupted(text: str, expected: str) -> None:
             "fn f<T>(x::T) where T:Of< A,Item=Int >,T.Item :Eq = x",
             "fn f<T>(x :: T) where T: Of<A, Item = Int>, T.Item: Eq = x⏎",
         ),
+        ("service S < K,V > where K:Eq do end", "service S<K, V> where K: Eq do⏎end⏎"),
+        ("actor a <T> (x::T) where T:Eq do end", "actor a<T>(x :: T) where T: Eq do⏎end⏎"),
         ("-x - -1", "-x - -1⏎"),
         ("xs [0] . a", "xs[0].a⏎"),
         ('%{"a"=>1,"b"=>2}', '%{"a" => 1, "b" => 2}⏎'),

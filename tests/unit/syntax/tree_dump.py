@@ -76,7 +76,7 @@ def _bounds(bounds: tuple[tree.Bound, ...]) -> str:
     return " where " + ", ".join(map(_bound, bounds))
 
 
-def _bound(bound: t.Bound) -> str:
+def _bound(bound: tree.Bound) -> str:
     parts = [*map(dump, bound.args), *(f"{key} = {dump(x)}" for key, x in bound.associated)]
     arguments = f"<{', '.join(parts)}>" if parts else ""
     return f"{'.'.join(bound.subject)}: {'.'.join(bound.trait)}{arguments}"

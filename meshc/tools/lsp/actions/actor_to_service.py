@@ -69,7 +69,7 @@ class _Conversion:
         if not isinstance(receive, tree.Receive) or receive.timeout or self.actor.terminate:
             raise _NotPossible
         names = [p.pattern.name for p in self.actor.params if isinstance(p.pattern, tree.PName)]
-        if len(names) != len(self.actor.params):
+        if len(names) != len(self.actor.params) or self.actor.type_params:
             raise _NotPossible
         params = ", ".join(map(self.source_text, self.actor.params))
         parts = [f"fn init({params}) do\n{_tuple(names)}\nend"]
