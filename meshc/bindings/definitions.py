@@ -32,6 +32,7 @@ from meshc.effects import Unit
 from meshc.lower.foreign.conversions import MARSHALLING
 from meshc.lower.foreign.descriptors import field_descriptors
 from meshc.lower.pyast.names import slot_name
+from meshc.types.dictionaries.passing import parameters as dictionary_parameters
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.expressions.request_options import entity_options
 from meshc.types.terms.print import show
@@ -67,7 +68,7 @@ class Definitions:
         type_ = function.scheme.type
         assert isinstance(type_, TFun)
         name = function.name
-        if any(dictionary.method for dictionary in function.dictionaries):
+        if any(dictionary.is_static for dictionary in dictionary_parameters(function.scheme)):
             self.left_out[name] = "it dispatches on a type parameter that Python cannot supply"
             return None
         if not self._is_convertible(name, type_):
@@ -235,7 +236,9 @@ class Definitions:
         module, node = self.module, actor.definition
         type_ = actor.scheme.type
         assert isinstance(type_, TFun)
-        needs_dispatch = any(dictionary.method for dictionary in actor.dictionaries)
+        needs_dispatch = any(
+            dictionary.is_static for dictionary in dictionary_parameters(actor.scheme)
+        )
         if needs_dispatch or not self._is_convertible(node.name, type_):
             return None
         routine = self._routine(

@@ -59,5 +59,6 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         effects.uses_system_messages,
         effects.uses_typed_monitors,
         frozenset(effects.dispatched),
-        frozenset(effects.selected.items()),
+        effects.passes_optional,
+        frozenset(effects.unused_modules),
     )

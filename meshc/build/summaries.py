@@ -26,6 +26,7 @@ from meshc.build.fingerprints import Uncacheable, built_in_objects, built_in_pos
 from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, recursion_limit
+from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.term import GENERIC, TVar, prune
 from meshc.types.typed import TypedModule
 from meshrt.library.functions import LIBRARY, LibraryFunction
@@ -54,7 +55,7 @@ def without_tables(typed: TypedModule) -> TypedModule:
         field.name: Omitted()
         for field in fields(typed)
         if isinstance(value := getattr(typed, field.name), dict | set)
-        and isinstance(next(iter(value), None), tree.Node)
+        and isinstance(next(iter(value), None), tree.Node | Dictionary)
     }
     return replace(typed, **tables)
 

@@ -26,8 +26,10 @@ from dataclasses import dataclass, field
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.effects.facts import ProgramFacts, Unit, facts_of
 from meshc.effects.python_placement import place_python
+from meshc.modules.naming import ENTRY
 from meshc.syntax import tree
 from meshc.types.constraints.traits import BUILT_IN
+from meshc.types.environment.global_env import reachable_from
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -58,9 +60,10 @@ class Effects:
         uses_system_messages: Whether a process of the program can be sent a system message.
         uses_typed_monitors: Whether such a message can represent a message of the program's own.
         modules: The typed modules of the program, by name.
-        dispatched: The (trait, method) pairs that are dispatched dynamically by class.
-        selected: The impls that dispatch tables hold where several share a class
-            (`Interface.selected`).
+        dispatched: The (trait, method) pairs that generic code calls.
+        passes_optional: Whether a dictionary of the `OPTIONAL_TRAITS` can differ from its default.
+            If not, lowering omits these parameters.
+        unused_modules: The modules that the entry module does not import, even indirectly.
         traits: The module that declares each trait.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
@@ -88,7 +91,8 @@ class Effects:
     uses_typed_monitors: bool = False
     modules: dict[str, TypedModule] = field(default_factory=dict)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
-    selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
+    passes_optional: bool = False
+    unused_modules: set[str] = field(default_factory=set)
     traits: dict[str, str] = field(default_factory=dict)
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
     after_terminate: set[ActorRef] = field(default_factory=set)
@@ -146,15 +150,16 @@ def analyse(
         dispatched=program.dispatched,
         remote_targets=program.remote_targets,
         after_terminate=program.after_terminate,
-        selected={
-            slot: impl for module in modules for slot, impl in module.interface.selected.items()
-        },
+        passes_optional=any(i.needs_dictionaries for module in modules for i in module.impls),
         traits=_declaring_modules(modules),
         defers_imports=bool(placement.startup),
         worker_calls=placement.worker_calls,
         python_startup=placement.startup,
         warnings=placement.warnings,
     )
+    if ENTRY in effects.modules and not is_hosted:
+        interfaces = {module.name: module.interface for module in modules}
+        effects.unused_modules = interfaces.keys() - reachable_from(interfaces[ENTRY], interfaces)
     for ref in program.library_values:
         if effects.library_suspends(ref.function):
             effects.value_arities.add(_library_arity(ref))
@@ -188,10 +193,9 @@ def _is_client(program: ProgramFacts) -> bool:
 
 
 def _declaring_modules(modules: list[TypedModule]) -> dict[str, str]:
-    """Map each trait to its module. Of the redeclarations of a built-in trait, the largest wins."""
-    traits = [trait for module in modules for trait in module.interface.traits.values()]
-    traits.sort(key=lambda trait: len(trait.methods))
-    return {trait.key: trait.module for trait in traits if trait.module is not None}
+    """Map the key of each interface to its module."""
+    traits = (trait for module in modules for trait in module.interface.traits.values())
+    return {trait.extension or trait.key: trait.module for trait in traits if trait.module}
 
 
 def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit]:

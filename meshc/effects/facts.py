@@ -15,17 +15,15 @@ from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names
+from meshc.types.environment.builtin_traits import OPTIONAL_TRAITS
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
-    Dictionary,
     DynamicMethodRef,
     FunctionRef,
     GlobalRef,
     LibraryRef,
     LocalRef,
-    PartialRef,
-    Passed,
     SupervisorRef,
     TraitRef,
     VariantRef,
@@ -101,7 +99,7 @@ class ProgramFacts:
         uses_jobs: Whether the program uses `Job`.
         uses_store: Whether the program defines an entity or a workflow.
         library_names: The names of the library functions that the program mentions.
-        dispatched: The (trait, method) pairs that are dispatched dynamically by class.
+        dispatched: The (trait, method) pairs that generic code calls.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
         lets: The units of the top-level `let`s.
@@ -133,7 +131,7 @@ class ProgramFacts:
             setattr(self, spec.name, value)
 
     def dispatch(self, ref: TraitRef) -> Unit:
-        """Record that a method is dispatched dynamically, and return its unit."""
+        """Record that generic code calls a method, and return its unit."""
         self.dispatched.add((ref.trait, ref.method))
         return "trait", ref.trait, ref.method
 
@@ -166,6 +164,14 @@ def view_unit(module: str, entity: str) -> Unit:
 def let_unit(module: str, name: str) -> Unit:
     """Return the unit of the initializer of the top-level `let` that binds `name`."""
     return module, f"let {name}", 0
+
+
+def holds_values(trait: str) -> bool:
+    """Return whether the dictionaries of a trait hold function values.
+
+    Those of a program's own interfaces hold plain functions, which have one colour for each method.
+    """
+    return "." not in trait
 
 
 def facts_of(module: TypedModule) -> ProgramFacts:
@@ -204,8 +210,7 @@ class Collector:
             service.entity for service in module.services
         )
         for impl in module.impls:
-            for passed in impl.passed.values():
-                self.add_values(passed, Facts())
+            self.pass_dictionaries(impl.definition, Facts())
         for actor in module.actors:
             name = actor.definition.name
             facts = self.root((module.name, name), f"`{name}`")
@@ -336,13 +341,19 @@ class Collector:
                     interpolation = self.module.interpolated.get(part)
                     if interpolation is not None:
                         meant = interpolation.function
+                        assert isinstance(meant, FunctionRef)
+                        self.pass_dictionaries(part, facts)
                         facts.calls.add((meant.module, meant.name, meant.arity))
                     elif not isinstance(part, str):
                         facts.may_call_impls |= self.may_call_impl(part)
             elif kind is tree.Binary or kind is tree.Unary or kind is tree.Try:
                 ref = self.module.target(at)
+                self.pass_dictionaries(at, facts)
                 if isinstance(ref, FunctionRef):
                     facts.calls.add((ref.module, ref.name, ref.arity))
+                elif isinstance(ref, TraitRef):
+                    facts.is_slow = True
+                    facts.value_calls.add(1)
                 elif kind is not tree.Try:
                     facts.may_call_impls |= any(map(self.may_call_impl, children(at)))
             stack.extend(children(at))
@@ -431,15 +442,15 @@ class Collector:
             self.needs_processes(facts)
             return
         callee, count = call.callee, len(arguments)
+        self.pass_dictionaries(callee, facts)
         if isinstance(ref, FunctionRef):
-            self.pass_dictionaries(callee, facts)
             facts.calls.add((ref.module, ref.name, ref.arity))
         elif isinstance(ref, ActorRef):
             facts.calls.add((ref.module, ref.name))
             facts.is_local = True
-        elif isinstance(ref, TraitRef):
+        elif isinstance(ref, TraitRef) and not holds_values(ref.trait):
             facts.calls.add(self.program.dispatch(ref))
-        elif isinstance(ref, Dictionary):
+        elif isinstance(ref, TraitRef):
             facts.is_slow = True
             facts.value_calls.add(count)
         elif isinstance(ref, DynamicMethodRef):
@@ -465,7 +476,6 @@ class Collector:
             if ref.function.process:
                 self.needs_processes(facts)
         elif isinstance(ref, LocalRef):
-            self.pass_dictionaries(callee, facts)
             if ref.name in local:
                 facts.calls.add(local[ref.name])
             facts.is_slow = True
@@ -485,17 +495,12 @@ class Collector:
             self.add_value(self.program.dispatch(ref), ref.arity, facts)
 
     def pass_dictionaries(self, node: tree.Node, facts: Facts) -> None:
-        """Record the functions that `node` passes as dictionary arguments as values."""
-        self.add_values(self.module.dictionaries.get(node, ()), facts)
-
-    def add_values(self, passed: Iterable[Passed | None], facts: Facts) -> None:
-        for ref in passed:
-            if isinstance(ref, PartialRef):
-                self.add_values([ref.function, *ref.passed], facts)
-            elif isinstance(ref, TraitRef):
-                self.add_value(self.program.dispatch(ref), ref.arity, facts)
-            elif isinstance(ref, FunctionRef):
-                self.add_value((ref.module, ref.name, ref.arity), ref.arity, facts)
+        """Record the methods in the dictionaries that `node` uses, which a callee may run."""
+        for instance, method in self.module.passed_methods(node) if self.module.resolved else ():
+            if isinstance(ref := method.function, FunctionRef):
+                facts.values.add(unit := (ref.module, ref.name, ref.arity))
+                if holds_values(instance.trait) and instance.trait not in OPTIONAL_TRAITS:
+                    self.program.values[unit] = ref.arity
 
     def add_value(self, unit: Unit, arity: int, facts: Facts) -> None:
         self.program.values[unit] = arity
@@ -520,7 +525,7 @@ class Collector:
         elif isinstance(ref, ActorRef):
             program.values[(ref.module, ref.name)] = ref.arity
             facts.is_local = True
-        elif isinstance(ref, TraitRef):
+        elif isinstance(ref, TraitRef) and not holds_values(ref.trait):
             self.add_value(program.dispatch(ref), ref.arity, facts)
         elif isinstance(ref, DynamicMethodRef):
             self.add_dispatch_targets(ref, facts)

@@ -34,7 +34,8 @@ from meshc.ranges.analysis import Ranges
 from meshc.ranges.intervals import Interval
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Passed, Ref
+from meshc.types.environment.builtin_traits import OPTIONAL_TRAITS
+from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Ref
 from meshc.types.terms.term import TCon, TVar, Type
 from meshc.types.typed import Coercion, Function, TypedModule
 from meshrt.library.functions import LibraryFunction
@@ -143,6 +144,10 @@ class ModuleContext:
     """The generated functions and lambdas that can run in another OS process."""
     worker_functions: Statements = field(default_factory=list)
     """The module-level functions through which a worker process runs `@python` declarations."""
+    instances: dict[str, str] = field(default_factory=dict)
+    """The Python name of each dictionary, or of the function that creates it, by its own name."""
+    instance_definitions: Statements = field(default_factory=list)
+    """The statements that define these names."""
     entries: dict[Span, int] = field(default_factory=dict)
     """With coverage enabled, the synthetic line number that marks entry into each block
     (`meshc.syntax.coverage_branches`).
@@ -197,6 +202,13 @@ class ModuleContext:
             for function in self.typed.functions
             if function.is_private
         }
+
+    def emitted(self, dictionaries: Sequence[Dictionary]) -> Sequence[Dictionary]:
+        """Return the parameters or arguments, without those that always have their defaults."""
+        if not any(dictionary.trait in OPTIONAL_TRAITS for dictionary in dictionaries):
+            return dictionaries
+        is_needed = self.effects.passes_optional
+        return [d for d in dictionaries if is_needed or d.trait not in OPTIONAL_TRAITS]
 
     def has_impl(self, trait: str) -> bool:
         """Return whether the program implements a built-in trait for any type."""
@@ -307,6 +319,7 @@ class Lowerer:
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
         self.try_failure_handler: FailureHandler | None = None
+        self.dictionary_params: list[str] = []
         self.dictionary_scope = DictionaryScope({}, {}, {}, {}, {}, {}, {}, {})
 
     # -- expressions
@@ -506,9 +519,9 @@ class Lowerer:
             self.module.native_constructors.add(value.func)
         return value
 
-    def dictionary_arguments(self, node: tree.Node) -> Sequence[Passed | None]:
+    def dictionary_arguments(self, node: tree.Node) -> Sequence[Dictionary]:
         """Return the dictionary arguments that `node` passes to the function it refers to."""
-        return self.module.typed.dictionaries.get(node, ())
+        return self.module.emitted(self.module.typed.dictionaries.get(node, ()))
 
     def type_name(self, node: tree.Node | ast.expr) -> str | None:
         """Return the name of a node's type if the type is built in, otherwise None."""

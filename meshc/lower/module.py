@@ -20,14 +20,12 @@ from meshc.lower.definitions.services import service
 from meshc.lower.definitions.supervisors import supervisor
 from meshc.lower.definitions.types import struct, sum_type
 from meshc.lower.definitions.workflows import durable_definitions
-from meshc.lower.dictionaries.dispatch_tables import claim_tables, impls
-from meshc.lower.dictionaries.dynamic_dispatch import methods_table
+from meshc.lower.dictionaries.class_lookup import class_dictionaries, impls, methods_table
 from meshc.lower.dictionaries.references import (
+    NAMED_DICTIONARIES,
     library_name,
-    sole_implementation,
     struct_class,
     suspends,
-    table,
     target,
 )
 from meshc.lower.expressions.functions import actor, function
@@ -51,10 +49,8 @@ from meshc.types.environment.refs import (
     DynamicMethodRef,
     FunctionRef,
     LibraryRef,
-    PartialRef,
     StaticRef,
     StructRef,
-    TraitRef,
     VariantRef,
     target_of,
 )
@@ -142,10 +138,15 @@ def lower(
     for supervisor_ in typed.supervisors:
         body.append(supervisor(module, supervisor_))
     python.place = {"lineno": 1, "col_offset": 0}
-    body += impls(module)
-    body += top_level_lets(module)
+    registrations, lets = impls(module), top_level_lets(module)
+    body += [*module.instance_definitions, *registrations, *lets]
     if effects.uses_processes:
-        body += _registration(module) + _cluster_declarations(module) + _role_declarations(module)
+        body += (
+            _dictionary_names(module)
+            + _registration(module)
+            + _cluster_declarations(module)
+            + _role_declarations(module)
+        )
     if typed.name == "Main":
         body += _python_imports(module) + _start(module)
     body = _without_unused(module, body)
@@ -153,7 +154,7 @@ def lower(
         run(module, [*_constants(module), *body])
     release_stale_variables(module, body)
     body[:0] = module.worker_functions
-    constants = _constants(module)
+    constants = [*class_dictionaries(module), *_constants(module)]
     if module.assertions is not None:
         constants.insert(0, module.assertions.definition())
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
@@ -285,22 +286,16 @@ def _claim_imports(module: ModuleContext) -> None:
     """Allocate names for all imports up front, so that no local can shadow an import."""
     f = Lowerer(module, Locals(module.names, None), None, False)
     typed = module.typed
-    passed = [ref for refs in typed.dictionaries.values() for ref in refs if ref is not None]
     for ref in (
         *map(target_of, typed.refs.values()),
         *typed.conversions.values(),
-        *typed.interpolated.values(),
-        *passed,
+        *(method.function for method in typed.interpolated.values()),
     ):
         if isinstance(ref, LibraryRef):
             if ref.function.name not in _LOWERED:
                 library_name(f, ref.function)
         elif isinstance(ref, DynamicMethodRef):
             methods_table(f, ref)
-        elif isinstance(ref, TraitRef):
-            _claim_method(f, ref)
-        elif isinstance(ref, PartialRef):
-            _claim_passed(f, ref)
         elif isinstance(ref, FunctionRef | ActorRef | ClientRef | VariantRef):
             target(f, ref)
         elif isinstance(ref, StaticRef) and ref.constant is None:
@@ -311,34 +306,21 @@ def _claim_imports(module: ModuleContext) -> None:
                 key = ("default", ref.name, name)
                 if ref.module is not None and key in module.exports(ref.module).names:
                     module.definition(ref.module, key)
-    claim_tables(f, module.typed)
     for remote in module.typed.remote_starts.values():
         target(f, remote.target)
         module.names.import_name("meshrt.std.node", remote.operation, "node_" + remote.operation)
 
 
-def _claim_method(f: Lowerer, ref: TraitRef) -> None:
-    """Import the dispatch table of a method, or its only implementation."""
-    only = sole_implementation(f.module, ref)
-    if only is None:
-        table(f, ref)
-    else:
-        target(f, only)
-
-
-def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
-    """Import the functions that a partial application refers to.
-
-    Dictionary parameters are skipped, because they are locals of the enclosing function.
-    """
-    target(f, ref.function)
-    for passed in ref.passed:
-        if isinstance(passed, PartialRef):
-            _claim_passed(f, passed)
-        elif isinstance(passed, TraitRef):
-            _claim_method(f, passed)
-        elif isinstance(passed, FunctionRef | LibraryRef):
-            target(f, passed)
+def _dictionary_names(module: ModuleContext) -> list[ast.stmt]:
+    """Return code that registers the dictionaries that other nodes may name."""
+    py, instances = module.python, module.instances
+    if not instances:
+        return []
+    table = ast.Dict(
+        [*map(py.constant, instances)], [*map(py.name, instances.values())], **py.place
+    )
+    register = module.runtime(NAMED_DICTIONARIES, "register_dictionaries")
+    return [py.expression(py.call(register, [table]))]
 
 
 def _registration(module: ModuleContext) -> list[ast.stmt]:
@@ -431,7 +413,8 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
     body: Statements = []
     imported_already = {source for source, _ in module.names.imports}
     for other in effects.modules.values():
-        if (other.impls or effects.uses_processes) and other.name != typed.name:
+        is_used = other.name not in effects.unused_modules
+        if ((other.impls and is_used) or effects.uses_processes) and other.name != typed.name:
             # Import the module even if it is not referenced, so that its impls and remotely
             # callable functions are registered.
             name = python_name(other.name)

@@ -24,7 +24,6 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import Mention, mentions
 from meshc.types.environment.declarations import ActorInfo, ServiceInfo
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.refs import Dictionary
 from meshc.types.invalidation import Declared, changed_names, declared_types, type_names, words
 from meshc.types.terms.print import bound_kinds, show_result, show_scheme, show_signature
 from meshc.types.terms.service_pids import shared_instances
@@ -41,6 +40,7 @@ _TABLES = (
         "remote_starts",
         "clustered_routes",
         "dictionaries",
+        "dispatch",
     ),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
     *("coercions", "foreign"),
@@ -60,7 +60,6 @@ class _InferredTypes:
     """The inferred types of one declaration, and the spans that determined them."""
 
     types: list[Scheme | Type]
-    dictionaries: list[Dictionary]
     because: list[_Place | None]
     reasons: list[tuple[TVar, _Place]]
 
@@ -219,7 +218,6 @@ class InferenceCache:
                 continue
             subject.type = cached.types[0]
             if isinstance(subject, Overload):
-                subject.dictionaries = cached.dictionaries
                 subject.because = tuple(
                     to_span(place) if place is not None else None for place in cached.because
                 )
@@ -290,7 +288,6 @@ def _type_fingerprint(subject: Subject) -> object:
         kinds = bound_kinds(type_), [part.is_declared for part in related]
         type_texts = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
         texts.append(f"{type_texts}{kinds}")
-    dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0
     names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
     # The keyword arguments that a client function accepts depend on these properties.
     requests: list[object] = []
@@ -298,7 +295,7 @@ def _type_fingerprint(subject: Subject) -> object:
         definition = subject.definition
         requests = [definition.is_entity, *(handler.kind for handler in definition.handlers)]
     kind = subject.kind if isinstance(subject, Overload) else ""
-    return f"{names}{texts}{dictionaries}{requests}{kind}"
+    return f"{names}{texts}{requests}{kind}"
 
 
 def _cache_entry(
@@ -338,8 +335,7 @@ def _cache_entry(
             if where is None and span is not None:
                 return None
             because.append(where)
-        dictionaries = subject.dictionaries if isinstance(subject, Overload) else []
-        cached_subjects.append(_InferredTypes(types, dictionaries, because, reasons))
+        cached_subjects.append(_InferredTypes(types, because, reasons))
     return _Group(roots, needs, texts, cached_subjects)
 
 
@@ -365,5 +361,4 @@ def _variables_with_spans(types: Sequence[Scheme | Type]) -> list[TVar]:
 
 def _uncached_counts(cx: Context) -> tuple[int, ...]:
     """Return the sizes of the results that the cache does not restore."""
-    evidence = len(cx.missing_evidence), len(cx.pending_evidence)
-    return cx.errors, len(cx.diagnostics), len(cx.selections), *evidence
+    return cx.errors, len(cx.diagnostics)

@@ -111,6 +111,8 @@ def _uniform_substitution(typed: TypedModule, candidates: set[TVar]) -> dict[TVa
         for mapping in typed.instances.values():
             for variable in candidates & mapping.keys():
                 type_ = substitute(mapping[variable], substitution)
+                if type_ is variable:
+                    continue
                 if free_variables([type_]) or use_types.setdefault(variable, type_) != type_:
                     use_types[variable] = None
         new = {variable: type_ for variable, type_ in use_types.items() if _is_built_in(type_)}

@@ -7,6 +7,7 @@ means "any type".
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal
 
@@ -18,13 +19,14 @@ from meshc.types.environment.refs import (
     ClientRef,
     Dictionary,
     FunctionRef,
+    Instance,
     LibraryRef,
     MethodRef,
     PartialRef,
-    Passed,
     Ref,
     StructRef,
     SupervisorRef,
+    TraitRef,
     VariantRef,
     target_of,
 )
@@ -36,17 +38,13 @@ Coercion = tuple["str | int | Coercion | None", ...]
 
 @dataclass(slots=True, eq=False)
 class Function:
-    """A top-level or local function, with its clauses in order.
-
-    `dictionaries` are its hidden parameters, which follow the declared ones.
-    """
+    """A top-level or local function, with its clauses in order."""
 
     name: str
     arity: int
     public: bool
     clauses: tuple[syntax.FunctionDef, ...]
     scheme: Scheme
-    dictionaries: tuple[Dictionary, ...] = ()
 
     @property
     def is_private(self) -> bool:
@@ -101,21 +99,14 @@ class SignalDeclaration:
 
 
 @dataclass(slots=True, eq=False)
-class GenericLet:
-    """A `let` binding of a generic function, with the same attributes as in `Function`."""
-
-    scheme: Scheme
-    dictionaries: tuple[Dictionary, ...] = ()
-
-
-@dataclass(slots=True, eq=False)
 class Impl:
     """A checked impl.
 
     Attributes:
         target: The implementing type.
         methods: The function for each trait method, including inherited defaults.
-        passed: The dictionary arguments for each method when it is dispatched dynamically.
+        needs_dictionaries: Whether it is an impl of one of the `OPTIONAL_TRAITS` that the runtime
+            may be unable to call.
         title, class_name, is_registered: See `meshc.types.environment.traits.ImplInfo`.
     """
 
@@ -123,7 +114,7 @@ class Impl:
     target: TCon
     methods: dict[str, FunctionRef]
     definition: syntax.ImplDef
-    passed: dict[str, list[Passed | None]]
+    needs_dictionaries: bool
     title: str
     class_name: str
     is_registered: bool
@@ -133,7 +124,6 @@ class Impl:
 class Actor:
     definition: syntax.ActorDef
     scheme: Scheme
-    dictionaries: tuple[Dictionary, ...] = ()
 
 
 @dataclass(slots=True, eq=False)
@@ -202,12 +192,15 @@ class TypedModule:
             A PName without an entry is a binding. A Field without an entry is a struct field
             access.
         nested: The local functions, keyed by their first clause.
-        generic_lets: The `let` bindings of functions that have dictionary parameters.
+        generic_lets: The types of the `let` bindings of functions that have dictionary parameters.
         remote_starts: The target of each `Node.spawn`, `Node.spawn_link`, `Node.call` and
             `Node.call_within` call.
         clustered_routes: The handler of each `HTTP.clustered` call.
         dictionaries: The dictionary arguments at each use of a function. The key is a name, or a
             node that calls the function implicitly.
+        dispatch: The dictionary that holds the method which a name refers to. An impl has the one
+            that serves callers without types.
+        resolved: The contents of each dictionary for a known type, except where defaults serve.
         interpolated: The impl method that formats each interpolated expression, if it has one.
         conversions: The conversion function for each `?` that converts its error.
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
@@ -248,12 +241,14 @@ class TypedModule:
     types: dict[syntax.Node, Type] = field(default_factory=dict)
     refs: dict[syntax.Node, Ref] = field(default_factory=dict)
     nested: dict[syntax.FunctionDef, Function] = field(default_factory=dict)
-    generic_lets: dict[syntax.PName, GenericLet] = field(default_factory=dict)
+    generic_lets: dict[syntax.PName, Scheme] = field(default_factory=dict)
     remote_starts: dict[syntax.Call, RemoteStart] = field(default_factory=dict)
     clustered_routes: dict[syntax.Call, ClusteredRoute] = field(default_factory=dict)
-    dictionaries: dict[syntax.Node, list[Passed | None]] = field(default_factory=dict)
+    dictionaries: dict[syntax.Node, list[Dictionary]] = field(default_factory=dict)
+    dispatch: dict[syntax.Node, Dictionary] = field(default_factory=dict)
+    resolved: dict[Dictionary, Instance] = field(default_factory=dict)
     interpolated: dict[syntax.Expr, PartialRef] = field(default_factory=dict)
-    conversions: dict[syntax.Try, FunctionRef | LibraryRef] = field(default_factory=dict)
+    conversions: dict[syntax.Try, FunctionRef | LibraryRef | TraitRef] = field(default_factory=dict)
     endings: dict[syntax.Block | syntax.Return, Literal["Ok", "Some", "Never"]] = field(
         default_factory=dict
     )
@@ -280,6 +275,20 @@ class TypedModule:
         if isinstance(node, syntax.Try):
             return self.conversions.get(node)
         return target_of(self.refs.get(node))
+
+    def passed_methods(self, node: syntax.Node) -> Iterator[tuple[Instance, PartialRef]]:
+        """Yield the methods in the dictionaries that a node uses, and in those that they need."""
+        stack = [*self.dictionaries.get(node, ()), *filter(None, [self.dispatch.get(node)])]
+        if node in self.interpolated:
+            stack += self.interpolated[node].passed
+        seen: set[Instance] = set()
+        while stack and self.resolved:
+            instance = self.resolved.get(stack.pop())
+            if instance is not None and instance not in seen:
+                seen.add(instance)
+                for method in instance.methods.values():
+                    yield instance, method
+                    stack += method.passed
 
     def name_target(self, node: syntax.Node) -> Ref | None:
         """Return the target of a name, or None for any other expression.

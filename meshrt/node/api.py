@@ -37,7 +37,7 @@ from meshrt.process.behaviours import subscriptions
 from meshrt.process.behaviours.supervisor import supervisor_state
 from meshrt.process.core import spawning
 from meshrt.process.core.entity_runtime import ENTITIES
-from meshrt.process.core.message_types import entry_arguments
+from meshrt.process.core.named_dictionaries import has_only_message_types, local_arguments
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
 from meshrt.process.core.run_state import RunLocal
@@ -223,7 +223,9 @@ def spawn(
     """
     node = _hosting_node("spawn a process on a node")
     if where == self_name() and where:
-        process = spawning.spawn_entry(entry, *entry_arguments(entry, function[1], args) or ())
+        local = local_arguments(entry, function[1], args)
+        assert not isinstance(local, str)
+        process = spawning.spawn_entry(entry, *local)
         if linked:
             me.link(process)
         return process
@@ -291,8 +293,12 @@ def call(
 
 
 def _accepted_by(session: Session | None, arity: int, args: tuple[Any, ...]) -> tuple[Any, ...]:
-    """Return the arguments of a remote start, without the types that a node of 0.3.0 rejects."""
-    return args if session is None or session.connection.peer.is_extended else args[:arity]
+    """Return the arguments of a remote start, without the types that a node of 0.3.0 rejects.
+
+    Other dictionaries stay, because that node must refuse instead of running without them.
+    """
+    is_old = session is not None and not session.connection.peer.is_extended
+    return args[:arity] if is_old and has_only_message_types(args, arity) else args
 
 
 def _reach(

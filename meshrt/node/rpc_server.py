@@ -20,7 +20,7 @@ from meshrt.node.wire.messages import Call, CallReply, Request, TracedCall, Trac
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
-from meshrt.process.core.message_types import entry_arguments
+from meshrt.process.core.named_dictionaries import local_arguments
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
 from meshrt.process.core.spawning import FUNCTIONS, spawn, spawn_entry
@@ -66,11 +66,13 @@ def start_process(host: Host, effect: StartProcess) -> None:
     request = effect.spawn
     cluster = host.cluster
     entry_point = find_function(FUNCTIONS, request.name, request.arity, request.signature)
-    is_missing = isinstance(entry_point, str)
-    arguments = None if is_missing else entry_arguments(entry_point, request.arity, request.args)
-    if isinstance(entry_point, str) or arguments is None:
-        text = entry_point if isinstance(entry_point, str) else "wrong number of arguments"
-        cluster.process_started(effect.connection, request, None, text)
+    arguments = (
+        entry_point
+        if isinstance(entry_point, str)
+        else local_arguments(entry_point, request.arity, request.args)
+    )
+    if isinstance(entry_point, str) or isinstance(arguments, str):
+        cluster.process_started(effect.connection, request, None, str(arguments))
         return
     process = spawn_entry(entry_point, *arguments)
     if request.linked:
@@ -82,11 +84,13 @@ def start_process(host: Host, effect: StartProcess) -> None:
 def start_call(host: Host, connection: Connection | None, call: Call) -> None:
     """Run a function for a peer, or for a local caller if `connection` is None."""
     entry_point = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
-    is_missing = isinstance(entry_point, str)
-    arguments = None if is_missing else entry_arguments(entry_point, call.arity, call.args)
-    if isinstance(entry_point, str) or arguments is None:
-        text = entry_point if isinstance(entry_point, str) else "wrong number of arguments"
-        reject_call(host, connection, call, text)
+    arguments = (
+        entry_point
+        if isinstance(entry_point, str)
+        else local_arguments(entry_point, call.arity, call.args)
+    )
+    if isinstance(entry_point, str) or isinstance(arguments, str):
+        reject_call(host, connection, call, str(arguments))
         return
     if _IS_TRACING and isinstance(call, TracedCall):
         entry_point = traced_function(call, entry_point)

@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
+    from meshrt.values.dictionaries import ClassDictionary, Dictionary
+
 __mesh_preemptible__ = True
 
 
@@ -35,43 +37,45 @@ class MethodTable(dict[type, "Callable[..., Any]"]):
     A function in a struct field of that name takes precedence over an impl, and an impl over the
     standard library.
 
-    `methods` returns a pair for each trait that has the method: the trait's dispatch table, and a
-    function that calls through it. Those tables are complete only after all modules are imported.
-    `otherwise` is the fallback for all other classes.
+    `otherwise` is the function for all other classes. `traits` has a pair for each interface with
+    the method: its default dictionary, and the wrapper for its functions if they may suspend.
     """
 
     def __init__(
         self,
         name: str,
         functions: dict[type, Callable[..., Any]],
-        methods: Callable[[], tuple[tuple[dict[type, Any], Callable[..., Any]], ...]] | None = None,
         otherwise: Callable[..., Any] | None = None,
+        *traits: tuple[ClassDictionary, Callable[..., Any] | None],
     ) -> None:
-        super().__init__(functions if methods is None else {})
+        super().__init__(functions)
         self._name = name
-        self._functions = functions
-        self._methods = methods
         self._otherwise = otherwise
+        self._traits = traits
+
+    def select(self, dictionary: Dictionary | None, cls: type) -> Callable[..., Any]:
+        """Return the method in the caller's dictionary, or else the one for the receiver's class.
+
+        The dictionary is empty for a type without an impl, and None if the caller knows no types.
+        """
+        if dictionary:
+            return dictionary[self._name]
+        is_field = self._name in getattr(cls, "mesh_fields", ())
+        for by_class, wrapper in self._traits if dictionary is None and not is_field else ():
+            if impl := by_class.find(cls):
+                return impl[self._name] if wrapper is None else wrapper(impl[self._name])
+        return self[cls]
 
     def __missing__(self, cls: type) -> Callable[..., Any]:
-        method = self[cls] = self._find(cls)
-        return method
-
-    def _find(self, cls: type) -> Callable[..., Any]:
         fields = getattr(cls, "mesh_fields", ())
+        method = self._otherwise
         if self._name in fields:
             slot = cls.__dict__["__slots__"][fields.index(self._name)]
-            return lambda receiver, *arguments: getattr(receiver, slot)(*arguments)
-        for table, method in self._methods() if self._methods is not None else ():
-            try:
-                table[cls]
-            except KeyError:
-                continue
-            return method
-        function = self._functions.get(cls, self._otherwise)
-        if function is None:
+            return self.setdefault(cls, lambda value, *rest: getattr(value, slot)(*rest))
+        if method is None:
             raise Panic(f"no method {self._name} on a value of type {cls.__name__}")
-        return function
+        self[cls] = method
+        return method
 
 
 def generic_add(a: Any, b: Any) -> Any:

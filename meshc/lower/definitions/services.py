@@ -31,7 +31,9 @@ from collections.abc import Sequence
 
 from meshc.effects.facts import view_unit
 from meshc.lower.core import RETURN, Lowerer, ModuleContext, Statements
-from meshc.lower.expressions.functions import clauses_as, process_function
+from meshc.lower.dictionaries.parameters import add_dictionaries, declare_dictionaries
+from meshc.lower.dictionaries.references import accepting, dictionary_keys
+from meshc.lower.expressions.functions import clauses_as, load_dictionaries, process_function
 from meshc.lower.expressions.receive import take
 from meshc.lower.matching.sequential import destructure
 from meshc.lower.pyast.names import Locals
@@ -39,7 +41,9 @@ from meshc.lower.pyast.rewriting import as_generator
 from meshc.modules.naming import default_stored_name
 from meshc.syntax import tree
 from meshc.types.declarations.services import client_name
-from meshc.types.environment.declarations import ViewInfo
+from meshc.types.dictionaries.passing import instance_parameters, parameters, parameters_of
+from meshc.types.environment.declarations import ClientInfo, ViewInfo
+from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.print import show_handler, show_stored
 from meshc.types.typed import Handler, Service
 
@@ -57,7 +61,14 @@ def service(module: ModuleContext, definition: Service) -> Statements:
     if definition.init:
         title = f"{name}.init/{definition.start.arity}"
         clauses = [d.clause for d in definition.init]
-        init = clauses_as(module, names[("init", name)], clauses, definition.start.unit, title)
+        init = clauses_as(
+            module,
+            names[("init", name)],
+            clauses,
+            definition.start.unit,
+            title,
+            parameters(_clients(module, name)["start"].type),
+        )
         out.append(init)
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
     arguments: list[ast.expr] = [py.constant(f"{module.typed.name}.{name}")]
@@ -82,6 +93,16 @@ def service(module: ModuleContext, definition: Service) -> Statements:
     out.append(_start(module, definition))
     py.back(before)
     return out
+
+
+def _clients(module: ModuleContext, service_: str) -> dict[str, ClientInfo]:
+    return module.typed.interface.services[service_].clients
+
+
+def _stored(module: ModuleContext, service_: str) -> Sequence[Dictionary]:
+    """Return the dictionaries that each instance of a service holds."""
+    start = _clients(module, service_).get("start")
+    return instance_parameters(start) if start and not start.handler else ()
 
 
 def _entity(module: ModuleContext, definition: Service) -> Statements:
@@ -158,7 +179,9 @@ def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt
     params = (tree.Param(state.span, state, None), *node.params)
     clause = tree.Clause(node.span, params, None, node.body)
     name = module.own_exports.names[("handler", service_, handler.client.name)]
-    result = process_function(module, name, [clause], node)
+    passed = parameters_of(_clients(module, service_)[handler.client.name])
+    stored = _stored(module, service_)
+    result = process_function(module, name, [clause], node, stored=stored, passed=passed)
     module.python.back(before)
     return result
 
@@ -170,7 +193,7 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
     f = Lowerer(module, Locals(module.names, None), node, True)
     state = f.names.claim(node.state.name if isinstance(node.state, tree.PName) else "state")
     message = f.names.claim("message")
-    body: Statements = []
+    body = load_dictionaries(f, _stored(module, service_))
     if node.state is not None:
         destructure(f, node.state, py.name(state), body)
     take(f, node, message, RETURN, body, [py.return_(py.name(state))])
@@ -188,7 +211,9 @@ def _terminate(module: ModuleContext, service_: str, node: tree.Terminate) -> St
     state = node.state or tree.PWildcard(node.span)
     clause = tree.Clause(node.span, (tree.Param(state.span, state, None),), None, node.body)
     name = names[("terminate", service_)]
-    function = process_function(module, name, [clause], node, void=True)
+    function = process_function(
+        module, name, [clause], node, void=True, stored=_stored(module, service_)
+    )
     register = module.names.import_name("meshrt.process.behaviours.stopping", "set_terminate")
     call = py.expression(py.call(register, [py.name(names[("service", service_)]), py.name(name)]))
     py.back(before)
@@ -206,8 +231,10 @@ def _client(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt:
     if node in effects.suspending:
         options.append(("suspends", py.constant(True)))
     make = py.attribute(py.name(names[("service", service_)]), node.kind)
-    function = py.name(names[("handler", service_, client)])
     info = module.typed.interface.services[service_]
+    f = Lowerer(module, Locals(module.names, None), None, False)
+    keys = dictionary_keys(f, info.clients[client].type, parameters_of(info.clients[client]))
+    function = accepting(f, py.name(names[("handler", service_, client)]), keys)
     replies = node.kind == "call"
     types = show_handler(info.clients[client].type, replies=replies, is_keyless=info.is_keyless)
     stored_name = client_name(handler.stored_name)
@@ -223,33 +250,40 @@ def _start(module: ModuleContext, definition: Service) -> ast.stmt:
     py, names = module.python, module.own_exports.names
     name = definition.definition.name
     locals_ = Locals(module.names, None)
+    f = Lowerer(module, locals_, None, False)
     params: list[str] = []
     if definition.init:
         for i, param in enumerate(definition.init[0].clause.params):
             named = isinstance(param.pattern, tree.PName)
             params.append(locals_.claim(param.pattern.name if named else f"arg{i + 1}"))  # type: ignore[union-attr]
 
+    taken = declare_dictionaries(f, parameters(_clients(module, name)["start"].type))
+    passed = [*params, *(python_name for python_name, _ in taken)]
+    stored = [py.name(python_name) for python_name, d in taken if d in _stored(module, name)]
+    options = [("dictionaries", py.tuple_(stored))] if stored else []
+
     def function(leading: list[str], value: ast.expr) -> ast.stmt:
         arguments = py.arguments(leading + params)
+        add_dictionaries(f, arguments, taken)
         return py.function(names[("client", name, "start")], arguments, [py.return_(value)])
 
     service_ = py.name(names[("service", name)])
+    start = py.attribute(service_, "start")
     if not definition.init:
-        return function([], py.method(service_, "start", [py.constant(0)]))
+        return function([], py.call(start, [py.constant(0)], options))
     init = py.name(names[("init", name)])
     if definition.init_in_child:
         begin = module.runtime("meshrt.process.behaviours.service_init", "begin")
-        begin_arguments = [service_, py.name("me"), init, *map(py.name, params)]
-        return function(["me"], py.yield_from(py.call(begin, begin_arguments)))
+        begin_arguments = [service_, py.name("me"), init, *map(py.name, passed)]
+        return function(["me"], py.yield_from(py.call(begin, begin_arguments, options)))
     assert definition.start is not None
     suspends = definition.start.unit in module.effects.suspending
     leading = ["me"] if suspends else []
-    state = py.call(init, list(map(py.name, leading + params)))
+    state = py.call(init, list(map(py.name, leading + passed)))
     if suspends:
         state = py.yield_from(state)
     if definition.definition.terminate is None:
-        return function(leading, py.method(service_, "start", [state]))
+        return function(leading, py.call(start, [state], options))
     # The rank is taken before `init`, so that the trees that `init` starts outlive the service.
     since = py.call(module.runtime("meshrt.process.behaviours.service", "next_rank"), [])
-    start = py.attribute(service_, "start")
-    return function(leading, py.call(start, [], [("since", since), ("state", state)]))
+    return function(leading, py.call(start, [], [("since", since), ("state", state), *options]))

@@ -10,9 +10,11 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.dictionaries.parameters import add_dictionaries, declare_dictionaries
 from meshc.lower.expressions.functions import name_params
 from meshc.lower.pyast.names import Locals
 from meshc.syntax import tree
+from meshc.types.dictionaries.passing import parameters
 
 # Defaults for omitted settings.
 _STRATEGY = "one_for_one"
@@ -29,6 +31,7 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     f = Lowerer(module, Locals(module.names, None), (module.typed.name, node.name), True)
     before = py.at(node.span)
     params = name_params(f, [tree.Clause(node.span, node.params, None, tree.Block(node.span, ()))])
+    taken = declare_dictionaries(f, parameters(module.typed.interface.supervisors[node.name].type))
     body: Statements = []
     children = [_child(f, child, body) for child in node.children]
     strategy = node.strategy.name if node.strategy is not None else _STRATEGY
@@ -46,6 +49,7 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     body.append(py.expression(py.yield_from(started)))
     name = module.own_exports.names[("supervisor", node.name)]
     result = py.function(name, py.arguments(["me", *params]), body)
+    add_dictionaries(f, result.args, taken)
     mark = f.runtime("meshrt.process.behaviours.supervisor", "supervising")
     result.decorator_list.append(py.name(mark))
     py.back(before)

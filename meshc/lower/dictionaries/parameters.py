@@ -1,18 +1,19 @@
 """Dictionary parameters, which follow the declared parameters of a generic function.
 
-Method parameters come first (`meshc.types.dictionaries.passing`), then the types of messages,
-decoders, encoders, zero values, printed types and the descriptors for conversions to Python.
+`meshc.types.dictionaries.passing.parameters` defines their order. Each has a default for callers
+without types, and other callers omit the trailing arguments that equal it:
 
-The default encoder is `json_value`, which dispatches on the value's class. The default zero
-is None, which causes `Map.get` to panic on a missing key. Callers pass only the arguments that
-differ from the defaults. A caller without type information cannot supply a decoder, and the default
-decoder panics when used.
+* An interface has its `ClassDictionary`. A built-in trait has None, for the runtime's own version.
+* The default encoder is `json_value`, which dispatches on the value's class.
+* The default zero is None, which causes `Map.get` to panic on a missing key.
+* The default decoder panics.
 """
 
 from __future__ import annotations
 
 import ast
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from meshc.lower.core import DictionaryScope, Lowerer
 from meshc.lower.foreign.descriptors import descriptor
@@ -20,11 +21,25 @@ from meshc.lower.foreign.messages import message_descriptor
 from meshc.lower.foreign.names import parse_expression
 from meshc.lower.json.decoders import decoder
 from meshc.lower.json.encoders import encoder
-from meshc.types.constraints.traits import ZEROS
-from meshc.types.dictionaries.type_evidence import decides
-from meshc.types.environment.refs import Dictionary, TypeEvidence
+from meshc.types.constraints.impl_lookup import trait_name
+from meshc.types.constraints.traits import SUMMED, ZEROS
+from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS
+from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.print import show_identity
-from meshc.types.terms.term import CONCRETE, DESCRIPTOR, SENT, TCon, TVar, Type, free_variables
+from meshc.types.terms.term import (
+    CONCRETE,
+    DESCRIPTOR,
+    SENT,
+    SHARED_ENCODINGS,
+    ZERO,
+    TCon,
+    TVar,
+    Type,
+    children,
+    free_variables,
+)
+
+DICTIONARIES = "meshrt.values.dictionaries"
 
 DictionaryParams = list[tuple[str, Dictionary]]
 """Dictionary parameters, each with its Python name."""
@@ -32,49 +47,79 @@ DictionaryParams = list[tuple[str, Dictionary]]
 
 def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> DictionaryParams:
     """Allocate names for a function's dictionary parameters and bring them into scope in `f`."""
+    dictionaries = f.module.emitted(dictionaries)
     methods, decoders = dict(f.dictionary_scope.methods), dict(f.dictionary_scope.decoders)
     encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
     printed = dict(f.dictionary_scope.printed)
     descriptors, sent = dict(f.dictionary_scope.descriptors), dict(f.dictionary_scope.sent)
     taken: DictionaryParams = []
     for dictionary in dictionaries:
-        if dictionary.method:
-            name = methods[dictionary] = f.names.claim(dictionary.method)
+        variable = dictionary.type
+        assert isinstance(variable, TVar)
+        if dictionary.trait not in EVIDENCE:
+            name = methods[dictionary] = f.names.claim(_base_name(dictionary))
         elif dictionary.trait == "FromJson":
-            name = decoders[dictionary.variable] = f.names.claim("decode")
+            name = decoders[variable] = f.names.claim("decode")
         elif dictionary.trait == "ToJson":
-            name = encoders[dictionary.variable] = f.names.claim("encode")
+            name = encoders[variable] = f.names.claim("encode")
         elif dictionary.trait == CONCRETE:
-            name = printed[dictionary.variable] = f.names.claim("type_name")
+            name = printed[variable] = f.names.claim("type_name")
         elif dictionary.trait == DESCRIPTOR:
-            name = descriptors[dictionary.variable] = f.names.claim("descriptor")
+            name = descriptors[variable] = f.names.claim("descriptor")
         elif dictionary.trait == SENT:
-            name = sent[dictionary.variable] = f.names.claim("message_type")
+            name = sent[variable] = f.names.claim("message_type")
         else:
-            name = zeros[dictionary.variable] = f.names.claim("zero")
+            name = zeros[variable] = f.names.claim("zero")
         taken.append((name, dictionary))
     f.dictionary_scope = DictionaryScope(
         methods, decoders, encoders, zeros, printed, descriptors, sent, f.dictionary_scope.received
     )
+    f.dictionary_params = [name for name, _ in taken]
     return taken
+
+
+def _base_name(dictionary: Dictionary) -> str:
+    method = dictionary.method
+    word = trait_name(dictionary.trait).strip("<>").lower()
+    return (
+        f"{method if isinstance(method, str) else method.name}_impl" if method else f"{word}_impl"
+    )
 
 
 def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: DictionaryParams) -> None:
     """Append the dictionary parameters to the signature of a lowered function."""
     for name, dictionary in taken:
         arguments.args.append(ast.arg(name, None, None, **f.py.place))
-        if dictionary.trait == "FromJson":
-            unknown = f.runtime("meshrt.json.decode", "json_to_unknown")
-            arguments.defaults.append(f.py.name(unknown))
-        elif dictionary.trait == "ToJson":
-            json_value = f.runtime("meshrt.json.encode", "json_value")
-            arguments.defaults.append(f.py.name(json_value))
-        elif not dictionary.method:
-            arguments.defaults.append(f.py.constant(None))
+        arguments.defaults.append(default_value(f, dictionary.trait))
 
 
-def evidence_value(f: Lowerer, passed: TypeEvidence) -> ast.expr:
+def default_value(f: Lowerer, trait: str) -> ast.expr:
+    """Return the dictionary that serves a caller who does not know the type."""
+    if trait == "FromJson":
+        return f.py.name(f.runtime("meshrt.json.decode", "json_to_unknown"))
+    if trait == "ToJson":
+        return f.py.name(f.runtime("meshrt.json.encode", "json_value"))
+    if not trait or trait in EVIDENCE or trait in OPTIONAL_TRAITS:
+        return f.py.constant(None)
+    if "." not in trait:
+        return f.py.name(f.runtime(DICTIONARIES, "UNKNOWN"))
+    return f.py.name(f.module.definition(f.module.effects.traits[trait], ("table", trait)))
+
+
+def parameter_for(f: Lowerer, needed: Dictionary) -> Dictionary | None:
+    """Return the parameter in scope that provides a trait for a type variable, or None."""
+    scope = f.dictionary_scope.methods
+    if needed in scope:
+        return needed
+    # A part of the signature can be unknown, if no dictionary depends on it.
+    similar = replace(needed, signature=None)
+    return next((other for other in scope if replace(other, signature=None) == similar), None)
+
+
+def evidence_value(f: Lowerer, passed: Dictionary) -> ast.expr:
     """Return the decoder, encoder, zero, printed type or descriptor that `passed` requests."""
+    if passed.trait == "FromJson" and is_default(f, passed):
+        return default_value(f, passed.trait)
     if passed.trait == "FromJson":
         return decoder(f.module, passed.type, f.dictionary_scope.decoders)
     if passed.trait == "ToJson":
@@ -103,12 +148,51 @@ def _printed_type(f: Lowerer, type_: Type) -> ast.expr:
     return f.py.call(fill, [f.py.constant(text), *parts])
 
 
-def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
-    """Return whether the parameter's default is correct for this type."""
-    if passed.trait == SENT:
-        return message_descriptor(f, passed.type) == "None"
-    in_scope = f.dictionary_scope.encoders if passed.trait == "ToJson" else f.dictionary_scope.zeros
-    return not decides(passed.type, passed.trait, in_scope.__contains__)
+def is_default(f: Lowerer, passed: Dictionary) -> bool:
+    """Return whether the parameter's default is correct for this type, or the best there is."""
+    scope, trait, type_ = f.dictionary_scope, passed.trait, passed.type
+    if trait not in EVIDENCE:
+        if isinstance(type_, TVar):
+            return parameter_for(f, passed) is None
+        return passed not in f.module.typed.resolved
+    if trait == SENT:
+        return message_descriptor(f, type_) == "None"
+    if trait == "FromJson":
+        return not scope.decoders.keys() >= set(free_variables([type_]))
+    if trait == ZERO:
+        return (
+            type_ not in scope.zeros
+            if isinstance(type_, TVar)
+            else getattr(type_, "built_in", "") not in SUMMED
+        )
+    # Json and DateTime share their classes with String and Int.
+    return trait == "ToJson" and not any(
+        part in scope.encoders
+        if isinstance(part, TVar)
+        else getattr(part, "built_in", "") in SHARED_ENCODINGS
+        for part in _parts(type_)
+    )
+
+
+def has_evidence(f: Lowerer, needed: Dictionary) -> bool:
+    """Return whether a parameter in scope provides this evidence for a type variable."""
+    scope = f.dictionary_scope
+    tables = (
+        scope.sent,
+        scope.decoders,
+        scope.encoders,
+        scope.zeros,
+        scope.printed,
+        scope.descriptors,
+    )
+    return needed.type in tables[EVIDENCE.index(needed.trait)]
+
+
+def _parts(type_: Type) -> Iterator[Type]:
+    stack = [type_]
+    while stack:
+        yield (part := stack.pop())
+        stack += children(part)
 
 
 def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:

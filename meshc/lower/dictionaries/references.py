@@ -3,16 +3,29 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Sequence
 
+from meshc.effects.facts import holds_values
 from meshc.lower.core import Lowerer, ModuleContext
-from meshc.lower.dictionaries.parameters import evidence_value, is_default
+from meshc.lower.dictionaries.parameters import (
+    DICTIONARIES,
+    add_dictionaries,
+    declare_dictionaries,
+    default_value,
+    evidence_value,
+    has_evidence,
+    is_default,
+    parameter_for,
+)
 from meshc.lower.dictionaries.zero_values import by_result_value
 from meshc.lower.foreign.messages import scope_for_callee, sender_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
-from meshc.lower.pyast.names import mangle
+from meshc.lower.pyast.names import Locals, mangle
 from meshc.syntax import tree
+from meshc.types.constraints.impl_lookup import trait_name
+from meshc.types.constraints.json import JSON_TRAITS
+from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.declarations import LIBRARY_SUMS, ServiceInfo
 from meshc.types.environment.refs import (
     ActorRef,
@@ -20,21 +33,23 @@ from meshc.types.environment.refs import (
     Dictionary,
     FunctionRef,
     GlobalRef,
+    Instance,
     LibraryRef,
     LocalRef,
     PartialRef,
-    Passed,
     Ref,
     StaticRef,
     StructRef,
     SupervisorRef,
     TraitRef,
-    TypeEvidence,
     VariantRef,
 )
-from meshc.types.terms.term import TFun
+from meshc.types.terms.print import show_identity
+from meshc.types.terms.term import SENT, Scheme, TCon, TFun, TVar, Type, free_variables
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import LIBRARY_TYPES
+
+NAMED_DICTIONARIES = "meshrt.process.core.named_dictionaries"
 
 _BUILT_IN_CONSTANTS = {
     "None": "NONE",
@@ -68,7 +83,10 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     if special is not None:
         return special
     if isinstance(ref, TraitRef):
-        return method_value(f, ref)
+        value = method_of(f, node, ref)
+        return suspending(f, value) if suspends(f, ref) else value
+    if isinstance(ref, LibraryRef) and (overloaded := overloaded_function(f, node, ref)):
+        return overloaded
     value = target(f, ref)
     if isinstance(ref, LibraryRef) and not suspends(f, ref):
         value = sender_value(f, ref.function.name, f.type_of(node), value)
@@ -95,27 +113,208 @@ def service_of(f: Lowerer, ref: ClientRef) -> ServiceInfo:
     return f.module.effects.modules[ref.module].interface.services[ref.service]
 
 
-def dictionaries_of(f: Lowerer, node: tree.Expr) -> list[ast.expr]:
-    """Return the dictionary arguments for the function that `node` refers to."""
+def dictionaries_of(f: Lowerer, node: tree.Expr, *, with_defaults: bool = False) -> list[ast.expr]:
+    """Return the dictionary arguments for the function that `node` refers to.
+
+    Trailing arguments that equal their defaults are omitted, unless `with_defaults` is true.
+    """
     passed, scope = f.dictionary_arguments(node), f.dictionary_scope
     if passed:
         f.dictionary_scope = scope_for_callee(scope, f.type_of(node))
-    values = _passed_values(f, passed)
+    values = _passed_values(
+        f, passed, is_library=isinstance(f.module.typed.target(node), LibraryRef)
+    )
+    if with_defaults:
+        values += (default_value(f, argument.trait) for argument in passed[len(values) :])
     f.dictionary_scope = scope
     return values
 
 
-def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr]:
+def _passed_values(
+    f: Lowerer, passed: Sequence[Dictionary], *, is_library: bool = False
+) -> list[ast.expr]:
     """Lower dictionary arguments, omitting trailing arguments that equal their defaults."""
-    arguments = [argument for argument in passed if argument is not None]
-    while arguments and isinstance(arguments[-1], TypeEvidence) and is_default(f, arguments[-1]):
+    arguments = [*f.module.emitted(passed)]
+    while arguments and is_default(f, arguments[-1]):
         arguments.pop()
     return [
-        evidence_value(f, argument)
-        if isinstance(argument, TypeEvidence)
-        else function_value(f, argument)
-        for argument in arguments
+        (evidence_value if is_library else dictionary_value)(f, argument) for argument in arguments
     ]
+
+
+def dictionary_value(f: Lowerer, dictionary: Dictionary) -> ast.expr:
+    """Return the expression for a dictionary: a parameter, a constant or the call of a factory."""
+    # A function needs a name only if it can be sent to another node.
+    is_named = dictionary.trait in JSON_TRAITS and f.module.effects.uses_processes
+    if dictionary.trait in EVIDENCE and (not is_named or isinstance(dictionary.type, TVar)):
+        return evidence_value(f, dictionary)
+    if is_default(f, dictionary):
+        return default_value(f, dictionary.trait)
+    if isinstance(dictionary.type, TVar):
+        return f.py.name(f.dictionary_scope.methods[parameter_for(f, dictionary) or dictionary])
+    inputs = _inputs(f, dictionary)
+    name = f.py.name(_define_instance(f.module, dictionary, inputs))
+    return f.py.call(name, [dictionary_value(f, part) for part in inputs]) if inputs else name
+
+
+def _inputs(f: Lowerer, dictionary: Dictionary) -> list[Dictionary]:
+    """Return the parameters in scope that the dictionary for a known type depends on."""
+    inputs: dict[Dictionary, None] = {}
+    for needed in _parts(f, dictionary) if free_variables(dictionary.types()) else ():
+        if needed.trait in EVIDENCE:
+            parts = (Dictionary(needed.trait, part) for part in free_variables([needed.type]))
+            inputs |= dict.fromkeys(part for part in parts if has_evidence(f, part))
+        elif isinstance(needed.type, TVar) and not is_default(f, needed):
+            inputs[needed] = None
+    return list(inputs)
+
+
+def _define_instance(
+    module: ModuleContext, dictionary: Dictionary, inputs: list[Dictionary]
+) -> str:
+    """Return the global that holds a dictionary, or a function that creates it from `inputs`."""
+    name = dictionary_name(dictionary, inputs)
+    if name in module.instances:
+        return module.instances[name]
+    head = dictionary.type.name if isinstance(dictionary.type, TCon) else "Tuple"
+    words = [trait_name(dictionary.trait).strip("<>").title() or "Method", "for", head]
+    global_name = module.instances[name] = module.names.claim(
+        mangle("_".join(words).replace(".", "_"))
+    )
+    f = Lowerer(module, Locals(module.names, None), None, False)
+    py = f.py
+    taken = declare_dictionaries(f, inputs)
+    params = [py.name(param) for param, _ in taken]
+    if dictionary.trait in EVIDENCE:
+        arguments = [py.constant(name), evidence_value(f, dictionary), *params]
+        value = py.call(f.runtime(DICTIONARIES, "named"), arguments)
+    else:
+        arguments = [py.constant(name), _methods(f, module.typed.resolved[dictionary]), *params]
+        options = [] if _has_default(f, dictionary) else [("has_default", py.constant(False))]
+        value = py.call(f.runtime(DICTIONARIES, "Dictionary"), arguments, options)
+    signature = py.arguments([])
+    add_dictionaries(f, signature, taken)
+    module.instance_definitions.append(
+        py.function(global_name, signature, [py.return_(value)])
+        if taken
+        else py.assign(global_name, value)
+    )
+    return global_name
+
+
+def _methods(f: Lowerer, instance: Instance) -> ast.expr:
+    methods = ast.Dict([], [], **f.py.place)
+    for name, method in instance.methods.items():
+        # A lambda reads its dictionaries when it is called, so they can refer to each other.
+        value = target(f, method)
+        is_wrapped = holds_values(instance.trait) and suspends(f, method)
+        methods.keys.append(f.py.constant(name))
+        methods.values.append(suspending(f, value) if is_wrapped else value)
+    return methods
+
+
+def _has_default(f: Lowerer, dictionary: Dictionary) -> bool:
+    """Return whether lookup by class runs the same code, provided that it does for the inputs."""
+    resolved, outer = f.module.typed.resolved, Lowerer(f.module, f.names, None, False)
+    return all(
+        resolved[part].has_default
+        if part in resolved
+        else part.trait == SENT or is_default(outer, part)
+        for part in _parts(f, dictionary)
+    )
+
+
+def _parts(f: Lowerer, dictionary: Dictionary) -> list[Dictionary]:
+    """Return a dictionary and all that it needs, directly or indirectly."""
+    resolved, parts = f.module.typed.resolved, [dictionary]
+    for part in parts:
+        for method in resolved[part].methods.values() if part in resolved else ():
+            parts += [needed for needed in f.module.emitted(method.passed) if needed not in parts]
+    return parts
+
+
+def dictionary_keys(
+    f: Lowerer, type_: Scheme | Type, needed: Sequence[Dictionary]
+) -> list[ast.expr]:
+    """Return the strings by which nodes identify the dictionary parameters of a definition."""
+    if not isinstance(type_, Scheme):
+        return []
+    letters = _letters([type_.type, *type_.variables])
+    return [f.py.constant(_text(dictionary, letters)) for dictionary in f.module.emitted(needed)]
+
+
+def accepting(f: Lowerer, function: ast.expr, keys: list[ast.expr]) -> ast.expr:
+    """Mark a function that other nodes call with the `dictionary_keys` of its parameters."""
+    return (
+        f.py.call(f.runtime(NAMED_DICTIONARIES, "takes"), [function, *keys]) if keys else function
+    )
+
+
+def _letters(types: Iterable[Type]) -> dict[TVar, str]:
+    return {variable: f"T{at + 1}" for at, variable in enumerate(free_variables(types))}
+
+
+def _text(dictionary: Dictionary, letters: dict[TVar, str]) -> str:
+    letters = _letters([*letters, *dictionary.types()])
+    type_, *others = (show_identity(type_, letters) for type_ in dictionary.types())
+    method = dictionary.method
+    if not isinstance(method, str):
+        method = "|".join([*(ref.trait for ref in method.traits), method.name])
+    arguments = f"<{', '.join(others)}>" if others else ""
+    return f"{dictionary.trait}{method and '.'}{method}{arguments} for {type_}"
+
+
+def dictionary_name(dictionary: Dictionary, inputs: Sequence[Dictionary] = ()) -> str:
+    """Return the text that identifies a dictionary, such as `Main.Show for List<A> given …`."""
+    letters = _letters(type_ for part in (dictionary, *inputs) for type_ in part.types())
+    return " given ".join(_text(part, letters) for part in (dictionary, *inputs))
+
+
+def method_of(f: Lowerer, node: tree.Node, ref: TraitRef) -> ast.expr:
+    """Return the function in the dictionary for a method of a type parameter."""
+    dictionary = dictionary_value(f, f.module.typed.dispatch[node])
+    return f.py.subscript(dictionary, f.py.constant(ref.method))
+
+
+def overloaded_function(f: Lowerer, node: tree.Node, ref: LibraryRef) -> ast.expr | None:
+    """Return the function for the method of a built-in trait, if a dictionary may replace it."""
+    dictionary = f.module.typed.dispatch.get(node)
+    if dictionary is None or not f.module.emitted([dictionary]) or is_default(f, dictionary):
+        return None
+    name = f.py.constant(ref.function.name.rpartition(".")[2])
+    arguments = [dictionary_value(f, dictionary), name, target(f, ref)]
+    return f.py.call(f.runtime(DICTIONARIES, "method_or"), arguments)
+
+
+def overloaded_operation(
+    f: Lowerer,
+    trait: str,
+    type_: Type | None,
+    values: list[ast.expr],
+    built_in: Callable[[list[ast.expr]], ast.expr],
+    custom: Callable[[ast.expr, list[ast.expr]], ast.expr],
+) -> ast.expr | None:
+    """Lower an operation on `values` of a type parameter, if a dictionary may implement it.
+
+    `built_in` builds the runtime's operation, and `custom` the one that calls the dictionary.
+    """
+    name = isinstance(type_, TVar) and f.dictionary_scope.methods.get(Dictionary(trait, type_))
+    if not name:
+        return None
+    py = f.py
+    is_simple = all(isinstance(value, ast.Name | ast.Constant) for value in values)
+    params = [] if is_simple else [f.names.claim("operand") for _ in values]
+    operands = [*map(py.name, params)] or values
+    is_built_in = py.compare(py.name(name), "is", py.constant(None))
+    result = py.choose(is_built_in, built_in([*operands]), custom(py.name(name), [*operands]))
+    return result if is_simple else py.call(py.lambda_(py.arguments(params), result), values)
+
+
+def call_method(f: Lowerer, name: str) -> Callable[[ast.expr, list[ast.expr]], ast.expr]:
+    """Return the `custom` argument of `overloaded_operation` that calls one method."""
+    return lambda dictionary, values: f.py.call(
+        f.py.subscript(dictionary, f.py.constant(name)), values
+    )
 
 
 def _with_dictionaries(
@@ -128,23 +327,6 @@ def _with_dictionaries(
     names = [f.names.claim(f"arg{i}") for i in range(1, count + 1)]
     values = [*(f.py.name(name) for name in names), *dictionaries]
     return f.py.lambda_(f.py.arguments(names), f.py.call(function, values))
-
-
-def method_value(f: Lowerer, ref: TraitRef) -> ast.expr:
-    """Return a function value for a trait method that dispatches on each call."""
-    only = sole_implementation(f.module, ref)
-    if only is not None:
-        value = target(f, only)
-        return suspending(f, value) if suspends(f, ref) else value
-    py = f.py
-    names = [f.names.claim("value"), *(f.names.claim(f"arg{i}") for i in range(1, ref.arity))]
-    args = [py.name(name) for name in names]
-    implementation = py.subscript(table(f, ref), py.attribute(args[0], "__class__"))
-    if not suspends(f, ref):
-        return py.lambda_(py.arguments(names), py.call(implementation, args))
-    me = f.names.claim("process")
-    call = py.call(implementation, [py.name(me), *args])
-    return suspending(f, py.lambda_(py.arguments([me, *names]), call))
 
 
 def _partially_applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr]) -> ast.expr:
@@ -166,7 +348,7 @@ def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:
     """Return whether calling `ref` returns a generator."""
     effects = f.module.effects
     if isinstance(ref, PartialRef):
-        ref = ref.function
+        return suspends(f, ref.function)
     if isinstance(ref, FunctionRef):
         return effects.function_suspends(ref)
     if isinstance(ref, ActorRef):
@@ -182,39 +364,11 @@ def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:
     return False
 
 
-def sole_implementation(context: ModuleContext, ref: TraitRef) -> FunctionRef | None:
-    """Devirtualize a method: return the function that all impls share, such as a default method.
-
-    Return None if the target depends on the class, or if importing its module could create an
-    import cycle.
-    """
-    effects = context.effects
-    implementing = [
-        impl
-        for module in effects.modules.values()
-        for impl in module.impls
-        if impl.trait == ref.trait and ref.method in impl.methods
-    ]
-    targets = {impl.methods[ref.method] for impl in implementing}
-    alike = not any(ref.method in impl.passed for impl in implementing)
-    only = targets.pop() if len(targets) == 1 and alike else None
-    if only is None or only.module not in (context.typed.name, effects.traits[ref.trait]):
-        return None
-    return only
-
-
-def table(f: Lowerer, ref: TraitRef) -> ast.expr:
-    """Return the dispatch table of a trait method."""
-    module = f.module
-    owner = module.effects.traits[ref.trait]
-    return f.py.name(module.definition(owner, ("table", ref.trait, ref.method)))
-
-
 def call_function(
     f: Lowerer,
     ref: FunctionRef | LibraryRef,
     values: list[ast.expr],
-    passed: Sequence[Passed | None],
+    passed: Sequence[Dictionary],
 ) -> ast.expr:
     """Return an implicit call to a function, such as the implementation of an operator."""
     colour = suspends(f, ref)
@@ -237,26 +391,18 @@ def apply(
     return f.py.yield_from(result) if colour else result
 
 
-def function_value(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
-    """Return a global function or a dictionary parameter as a function value."""
-    if isinstance(ref, TraitRef):
-        return method_value(f, ref)
-    value = target(f, ref)
-    return suspending(f, value) if suspends(f, ref) else value
-
-
 def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
     """Return the Python object for a global definition, without a `Suspending` wrapper."""
     module = f.module
     if isinstance(ref, PartialRef):
         passed = _passed_values(f, ref.passed)
-        return _partially_applied(f, ref.function, passed) if passed else target(f, ref.function)
+        if passed and isinstance(ref.function, FunctionRef):
+            return _partially_applied(f, ref.function, passed)
+        return target(f, ref.function)
     if isinstance(ref, FunctionRef):
         return f.py.name(module.definition(ref.module, ("fn", ref.name, ref.arity)))
     if isinstance(ref, ActorRef):
         return f.py.name(module.definition(ref.module, ("actor", ref.name)))
-    if isinstance(ref, Dictionary):
-        return f.py.name(f.dictionary_scope.methods[ref])
     if isinstance(ref, ClientRef):
         return f.py.name(module.definition(ref.module, ("client", ref.service, ref.name)))
     if isinstance(ref, SupervisorRef):

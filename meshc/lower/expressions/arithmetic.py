@@ -9,10 +9,11 @@ tests only the limits that the interval can exceed, and calls `wrap` on overflow
 from __future__ import annotations
 
 import ast
+from functools import partial
 
 from meshc.lower.checks.overflow import strip_overflow_check
 from meshc.lower.core import Lowerer, Statements, value_rule
-from meshc.lower.dictionaries.references import call_function
+from meshc.lower.dictionaries.references import call_function, call_method, overloaded_operation
 from meshc.lower.pyast.facts import Quotient
 from meshc.lower.pyast.queries import is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import contains
@@ -29,6 +30,7 @@ from meshc.ranges.intervals import (
     meet,
 )
 from meshc.syntax import tree
+from meshc.types.constraints.traits import ARITHMETIC as TRAITS
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.terms.term import INT, TFun, TVar
 
@@ -51,6 +53,16 @@ def is_generic(f: Lowerer, node: tree.Node) -> bool:
 def generic(f: Lowerer, name: str, operands: list[ast.expr]) -> ast.expr:
     """Return an operation that dispatches on the run-time type of its operands."""
     return f.py.call(f.runtime("meshrt.values.generic_operators", "generic_" + name), operands)
+
+
+def _generic_operator(
+    f: Lowerer, node: tree.Binary | tree.Unary, name: str, operands: list[ast.expr]
+) -> ast.expr:
+    """Return arithmetic on a type parameter, through its dictionary if it has one."""
+    trait = TRAITS[node.op] if isinstance(node, tree.Binary) else "Neg"
+    type_ = f.type_of(node.left if isinstance(node, tree.Binary) else node.operand)
+    built_in, custom = partial(generic, f, name), call_method(f, trait.lower())
+    return overloaded_operation(f, trait, type_, operands, built_in, custom) or built_in(operands)
 
 
 def arithmetic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
@@ -117,7 +129,7 @@ def _link(
     if f.type_name(link) == "Decimal":
         return f.py.binary(left, link.op, right), FULL
     if not _is_int(f, link):
-        return generic(f, _GENERIC[link.op], [left, right]), FULL
+        return _generic_operator(f, link, _GENERIC[link.op], [left, right]), FULL
     if link.op not in _RING:
         return (
             _division(f, link, left, right, interval, other),
@@ -252,7 +264,7 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
         return call_function(f, ref, [operand], f.dictionary_arguments(node))
     if f.type_name(node) in ("Float", "Decimal"):
         return f.py.negative(operand)
-    return generic(f, "negate", [operand])
+    return _generic_operator(f, node, "negate", [operand])
 
 
 def inline_numeric_call(

@@ -6,6 +6,7 @@ import ast
 import math
 from collections.abc import Sequence
 
+from meshc.effects.facts import holds_values
 from meshc.lower.checks.bounds import item_at
 from meshc.lower.core import (
     END_PROCESS,
@@ -17,24 +18,27 @@ from meshc.lower.core import (
     into_rule,
     value_rule,
 )
-from meshc.lower.dictionaries.dynamic_dispatch import methods_table
+from meshc.lower.dictionaries.class_lookup import methods_table
 from meshc.lower.dictionaries.parameters import zero
 from meshc.lower.dictionaries.references import (
+    NAMED_DICTIONARIES,
     apply,
     dictionaries_of,
+    dictionary_value,
+    library_name,
+    method_of,
+    overloaded_function,
     service_of,
-    sole_implementation,
     suspends,
-    table,
     target,
 )
 from meshc.lower.dictionaries.zero_values import by_result_type, get_or_zero
 from meshc.lower.expressions.arithmetic import inline_numeric_call
 from meshc.lower.expressions.functions import refers_to
 from meshc.lower.expressions.literals import map_of
-from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
+from meshc.lower.expressions.remote_entry_points import entry_keys, entry_of, wire_name
 from meshc.lower.expressions.specialized_calls import simpler_call
-from meshc.lower.foreign.messages import MESSAGE_TYPES, attach_type, prepare_receiver
+from meshc.lower.foreign.messages import attach_type, prepare_receiver
 from meshc.lower.inlining.list_combinators import inline_call
 from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import distinct
@@ -52,7 +56,6 @@ from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
-    Dictionary,
     DynamicMethodRef,
     FunctionRef,
     GlobalRef,
@@ -169,27 +172,13 @@ def _is_jump(f: Lowerer, callee: tree.Expr) -> bool:
 
 
 def _jump(f: Lowerer, node: tree.Call | tree.Pipe, operands: Operands, out: Statements) -> None:
-    assert f.tail is not None
-    values = _arguments(f, operands, node.keywords, out)
-    method = f.module.typed.target(node.callee)
-    if isinstance(method, TraitRef) and sole_implementation(f.module, method) is None:
-        # Some impl overrides this default method, so jump only if the receiver inherits it.
-        f.save(values, out)
-        assert isinstance(f.tail.ref, FunctionRef)
-        implementation = f.py.subscript(table(f, method), f.py.attribute(values[0], "__class__"))
-        same = f.py.compare(implementation, "is", target(f, f.tail.ref))
-        moved: Statements = []
-        _move(f, values, moved)
-        out.append(f.py.if_(same, moved))
-        out.append(f.py.return_(_dispatch(f, method, values, out)))
-        return
-    _move(f, values, out)
-
-
-def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
     """Assign the new arguments to the parameters and jump to the start of the function."""
     assert f.tail is not None
-    out.extend(assign_in_parallel(f, f.tail.params, values, observed=f.tail.observed))
+    values = _arguments(f, operands, node.keywords, out)
+    # A recursive call can have other type arguments.
+    values += dictionaries_of(f, node.callee, with_defaults=True)
+    params = [*f.tail.params, *f.dictionary_params][: len(values)]
+    out.extend(assign_in_parallel(f, params, values, observed=f.tail.observed))
     out.append(f.py.continue_())
 
 
@@ -250,7 +239,7 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
         return _entity_request(f, callee, ref, args, keywords, out)
     if callee in f.module.typed.timed_calls:
         if isinstance(ref, ClientRef):
-            return _call_with_timeout(f, ref, args, keywords[0].value, out)
+            return _call_with_timeout(f, callee, ref, args, keywords[0].value, out)
         # The only option of `Workflow.signal` is the last parameter of its implementation.
         args, keywords = [*args, keywords[0].value], ()
     if isinstance(ref, LibraryRef) and ref.function.name.startswith(_SERVERS):
@@ -267,12 +256,12 @@ def _invoke(f: Lowerer, node: tree.Call | tree.Pipe, args: Operands, out: Statem
     if isinstance(ref, StaticRef):
         return static_call(f, ref, f.type_of(callee), values)
     if isinstance(ref, TraitRef):
-        return _dispatch(f, ref, values, out)
-    if isinstance(ref, Dictionary):
-        return _call_value(f, target(f, ref), values, out)
+        return call_dictionary(f, callee, ref, values, out)
     if isinstance(ref, DynamicMethodRef):
-        return _call_by_class(f, ref, values, f.type_of(node), out)
+        return _call_by_name(f, callee, ref, values, f.type_of(node), out)
     if isinstance(ref, LibraryRef):
+        if overloaded := overloaded_function(f, callee, ref):
+            return f.py.call(overloaded, values)
         prepare_receiver(f, ref.function.name, f.type_of(callee), values, out)
         if ref.function.name in ENCODING:
             return encoding_call(f, callee, values, out)
@@ -338,10 +327,11 @@ def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -
 
 
 def _call_with_timeout(
-    f: Lowerer, ref: ClientRef, args: Operands, limit: tree.Expr, out: Statements
+    f: Lowerer, callee: tree.Expr, ref: ClientRef, args: Operands, limit: tree.Expr, out: Statements
 ) -> ast.expr:
     """Lower a service call that has an explicit timeout."""
     *values, ms = f.values([*args, limit], out)
+    values += dictionaries_of(f, callee)
     if is_infinity(limit):
         ms = f.py.constant(None)
     function = f.py.name(f.runtime("meshrt.process.behaviours.service", "call_within"))
@@ -385,19 +375,23 @@ def _entity_request(
     return apply(f, function, values, True, takes_me=True)
 
 
-def _dispatch(f: Lowerer, ref: TraitRef, values: list[ast.expr], out: Statements) -> ast.expr:
-    """Lower a method call that dispatches on the run-time class of the receiver."""
+def call_dictionary(
+    f: Lowerer, node: tree.Node, ref: TraitRef, values: list[ast.expr], out: Statements
+) -> ast.expr:
+    """Lower a call of a method of a type parameter."""
+    if holds_values(ref.trait):
+        return _call_value(f, method_of(f, node, ref), values, out)
     colour = suspends(f, ref)
-    only = sole_implementation(f.module, ref)
-    if only is not None:
-        return apply(f, target(f, only), values, colour, takes_me=colour)
-    values[0] = f.spill(values[0], out)
-    function = f.py.subscript(table(f, ref), f.py.attribute(values[0], "__class__"))
-    return apply(f, function, values, colour, takes_me=colour)
+    return apply(f, method_of(f, node, ref), values, colour, takes_me=colour)
 
 
-def _call_by_class(
-    f: Lowerer, ref: DynamicMethodRef, values: list[ast.expr], type_: Type | None, out: Statements
+def _call_by_name(
+    f: Lowerer,
+    callee: tree.Expr,
+    ref: DynamicMethodRef,
+    values: list[ast.expr],
+    type_: Type | None,
+    out: Statements,
 ) -> ast.expr:
     """Lower a call of a method with several candidates, whose result has type `type_`."""
     py = f.py
@@ -406,16 +400,29 @@ def _call_by_class(
         if total is not None:
             return total
     values[0] = f.spill(values[0], out)
-    may_get_entry = any(function.name == "Map.get" for _, function in ref.functions)
-    missing = zero(f, type_) if may_get_entry else None
+    names = {function.name for _, function in ref.functions}
+    missing = zero(f, type_) if "Map.get" in names else None
+    total = by_result_type(f, "List.sum", values, type_) if "List.sum" in names else None
     if missing is not None:
         f.save(values, out)
-    method = py.subscript(methods_table(f, ref), py.attribute(values[0], "__class__"))
-    call = _call_value(f, method, values, out) if ref.traits else py.call(method, values)
-    if missing is None:
-        return call
-    is_map = py.class_is(values[0], f.runtime("meshrt.values.collections.map", "Map"))
-    return py.choose(is_map, get_or_zero(f, values, missing), call)
+    table, cls = methods_table(f, ref), py.attribute(values[0], "__class__")
+    if ref.traits:
+        dictionary = dictionary_value(f, f.module.typed.dispatch[callee])
+        method = f.spill(py.method(table, "select", [dictionary, cls]), out, "method")
+        call = _call_value(f, method, values, out)
+    else:
+        method = py.subscript(table, cls)
+        call = py.call(method, values)
+    for _, function in ref.functions:
+        # These functions need the zero of their result type.
+        special = total if function.name in ("List.sum", "Iter.sum") else None
+        if function.name == "Map.get" and missing is not None:
+            special = get_or_zero(f, values, missing)
+        if special is not None:
+            call = py.choose(
+                py.compare(method, "is", py.name(library_name(f, function))), special, call
+            )
+    return call
 
 
 def _call_value(
@@ -493,6 +500,7 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     if isinstance(ref, SupervisorRef):
         start = f.py.name(f.runtime("meshrt.process.behaviours.supervisor", "start_supervisor"))
         values = [target(f, ref), f.py.constant(link), *f.values(node.args, out)]
+        values += dictionaries_of(f, node.target)
         return apply(f, start, values, True, takes_me=True)
     if isinstance(ref, ActorRef) or (isinstance(ref, FunctionRef) and suspends(f, ref)):
         values = f.values(node.args, out)
@@ -534,9 +542,9 @@ def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Stateme
         "meshrt.std.node", remote.operation, "node_" + remote.operation
     )
     arguments: ast.expr = py.tuple_(args)
-    # The type checker allows no evidence other than the types of messages.
-    if types := dictionaries_of(f, node.args[first]):
-        arguments = py.call(f.runtime(MESSAGE_TYPES, "with_types"), [arguments, *types])
+    if passed := dictionaries_of(f, node.args[first]):
+        keys = py.tuple_(entry_keys(f, remote.target))
+        arguments = py.call(f.runtime(NAMED_DICTIONARIES, "with_names"), [arguments, keys, *passed])
     called = [wire_name(remote.target), remote.target.arity, remote.signature]
     if remote.result:
         values = [*where, *map(py.constant, [*called, remote.result]), arguments]

@@ -15,7 +15,7 @@ from meshc.lower.core import (
     into_rule,
     value_rule,
 )
-from meshc.lower.dictionaries.references import call_function, target
+from meshc.lower.dictionaries.references import call_function, method_of, target
 from meshc.lower.expressions.case_of_known import lower_known_case
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.sequential import destructure
@@ -36,6 +36,7 @@ from meshc.lower.stdlib_inliner import (
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.walk import children, descendants
+from meshc.types.environment.refs import TraitRef
 from meshc.types.terms.term import NEVER, UNIT, TVar
 
 # ---------------------------------------------------------------- if
@@ -358,7 +359,10 @@ def _return_early(
     conversion = f.module.typed.conversions.get(node)
     if conversion is not None:
         assert error is not None
-        converted = call_function(f, conversion, [error], f.dictionary_arguments(node))
+        if isinstance(conversion, TraitRef):
+            converted = py.call(method_of(f, node, conversion), [error])
+        else:
+            converted = call_function(f, conversion, [error], f.dictionary_arguments(node))
         early = py.call(f.runtime("meshrt.values", "Err"), [converted])
     if f.try_failure_handler is not None:
         before = py.at(tree.Span(node.span.end - 1, node.span.end))

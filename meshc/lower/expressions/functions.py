@@ -32,6 +32,7 @@ from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_simple_expression
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.foreign.messages import MESSAGE_TYPES, allow_forwarding
+from meshc.lower.foreign.names import parse_expression
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.loops.tail_calls import as_loop
 from meshc.lower.loops.tail_modulo_cons import is_cons_step, prepend_collected, returns_in_operand
@@ -43,14 +44,16 @@ from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import as_generator
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
+from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.refs import (
     ActorRef,
+    Dictionary,
     FunctionRef,
     LocalRef,
     TraitRef,
     local_keys,
 )
-from meshc.types.terms.term import TFun
+from meshc.types.terms.term import UNIT, TFun, resolve
 from meshc.types.typed import Actor, Function
 
 
@@ -76,7 +79,7 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     if unit == ("Main", "main", 0) and definition.clauses[0].result is None:
         # The result of `main` is unused, but an `Err` must still be reported.
         f.void = any(_ends_in_branches(clause) for clause in clauses)
-    dictionary_params = declare_dictionaries(f, definition.dictionaries)
+    dictionary_params = declare_dictionaries(f, parameters(definition.scheme))
     if definition.kind == "workflow":
         f.workflow = ref
     result = _define(f, name, clauses, None if f.workflow else ref, title)
@@ -99,11 +102,19 @@ def _ends_in_branches(clause: tree.Clause) -> bool:
 
 
 def clauses_as(
-    module: ModuleContext, name: str, clauses: Sequence[tree.Clause], unit: Unit, title: str
+    module: ModuleContext,
+    name: str,
+    clauses: Sequence[tree.Clause],
+    unit: Unit,
+    title: str,
+    dictionaries: Sequence[Dictionary] = (),
 ) -> ast.FunctionDef:
     """Lower auxiliary clauses, such as a service's `init`, to a global function."""
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
-    return _define(f, name, clauses, None, title)
+    taken = declare_dictionaries(f, dictionaries)
+    result = _define(f, name, clauses, None, title)
+    add_dictionaries(f, result.args, taken)
+    return result
 
 
 def process_function(
@@ -114,16 +125,32 @@ def process_function(
     *,
     void: bool = False,
     title: str = "",
+    stored: Sequence[Dictionary] = (),
+    passed: Sequence[Dictionary] = (),
 ) -> ast.FunctionDef:
     """Lower clauses to a function that always takes the current process as its first parameter.
 
     With `void`, the result is unused and a failed `?` crashes the process, as in an actor.
+    `stored` are the dictionaries that the process's service holds, and `passed` are parameters.
     """
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
     f.has_me = True
     if void:
         f.void, f.try_failure_handler = True, END_PROCESS
-    return _define(f, name, clauses, None, title or name)
+    prologue, taken = load_dictionaries(f, stored), declare_dictionaries(f, passed)
+    result = _define(f, name, clauses, None, title or name)
+    result.body[:0] = prologue
+    add_dictionaries(f, result.args, taken)
+    return result
+
+
+def load_dictionaries(f: Lowerer, stored: Sequence[Dictionary]) -> Statements:
+    """Bring the dictionaries of the running service into scope, and return the code for that."""
+    py, names = f.py, [name for name, _ in declare_dictionaries(f, stored)]
+    return [
+        py.assign(name, py.subscript(parse_expression(f, "me.role.dictionaries"), py.constant(at)))
+        for at, name in enumerate(names)
+    ]
 
 
 def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
@@ -139,17 +166,17 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     f.rebinds = module.in_cycle(ref)
     before = f.py.at(node.span)
     clause = tree.Clause(node.body.span, node.params, None, node.body)
-    taken = declare_dictionaries(f, definition.dictionaries)
+    taken = declare_dictionaries(f, parameters(definition.scheme))
     result = _define(f, name, [clause], ref, node.name, node.terminate)
     if node.terminate is None and ref in module.effects.after_terminate:
         # The `terminate` clause of the calling actor applies only to that actor.
         forget = f.py.assign_attribute(f.py.name("me"), "on_terminate", f.py.constant(None))
         result.body.insert(0, forget)
-    parameters = tuple(
+    names = tuple(
         (param.pattern.name if isinstance(param.pattern, tree.PName) else arg.arg, arg.arg)
         for param, arg in zip(node.params, result.args.args[1:], strict=True)
     )
-    module.actors.append((*module.lines(node.span), node.name, parameters))
+    module.actors.append((*module.lines(node.span), node.name, names))
     add_dictionaries(f, result.args, taken)
     f.py.back(before)
     return result
@@ -222,7 +249,7 @@ def _nested_function(
     clauses = [d.clause for d in definition.clauses]
     title = f"{definition.name}/{definition.arity}"
     assert isinstance(local.value, ast.Name)
-    dictionary_params = declare_dictionaries(child, definition.dictionaries)
+    dictionary_params = declare_dictionaries(child, parameters(definition.scheme))
     function = _define(child, local.value.id, clauses, first, title)
     add_dictionaries(child, function.args, dictionary_params)
     _record_portable(f.module, first, function)
@@ -284,16 +311,16 @@ def closure(
 def _take_bound(child: Lowerer, bound: tree.PName | None) -> DictionaryParams:
     if bound is None:
         return []
-    return declare_dictionaries(child, child.module.typed.generic_lets[bound].dictionaries)
+    return declare_dictionaries(child, parameters(child.module.typed.generic_lets[bound]))
 
 
 def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.expr:
     """Lower a generic `let name = function` to a lambda that takes dictionary parameters."""
-    let = f.module.typed.generic_lets[bound]
-    type_ = let.scheme.type
+    scheme = f.module.typed.generic_lets[bound]
+    type_ = scheme.type
     assert isinstance(type_, TFun)
     child = _child(f, f.unit, f.suspends)
-    dictionary_params = declare_dictionaries(child, let.dictionaries)
+    dictionary_params = declare_dictionaries(child, parameters(scheme))
     names = [child.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
     function = child.value(node, [])
     arguments = f.py.arguments(names)
@@ -463,26 +490,26 @@ def refers_to(
     f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef
 ) -> bool:
     """Return whether a callee refers to the function `ref`."""
-    callee_ref = f.module.typed.name_target(callee)
+    typed = f.module.typed
+    callee_ref = typed.name_target(callee)
     if isinstance(callee_ref, TraitRef):
-        return isinstance(ref, FunctionRef) and _inherits(f, callee_ref, ref)
+        # A default method runs only for the types that inherit it.
+        trait = typed.interface.traits.get(getattr(ref, "name", "").rpartition(".")[0])
+        default = trait.defaults.get(callee_ref.method) if trait else None
+        if trait is None or default is None or trait.key != callee_ref.trait or default.ref != ref:
+            return False
+        dictionary = typed.dispatch[callee]
+        own = tuple(map(resolve, (default.of or UNIT, *default.trait_args))) == (
+            dictionary.type,
+            *dictionary.args,
+        )
+        return own and not trait.methods[callee_ref.method].variables
     if isinstance(ref, tree.FunctionDef):
         if not isinstance(callee_ref, LocalRef):
             return False
         local = f.env.get(callee_ref.name)
         return local is not None and local.nested is ref
     return callee_ref == ref
-
-
-def _inherits(f: Lowerer, method: TraitRef, default: FunctionRef) -> bool:
-    """Return whether a dynamic dispatch may resolve to the default method `default`."""
-    return any(
-        impl.trait == method.trait
-        and impl.methods.get(method.method) == default
-        and all(definition.name != method.method for definition in impl.definition.methods)
-        for module in f.module.effects.modules.values()
-        for impl in module.impls
-    )
 
 
 def _terminate(f: Lowerer, block: tree.Block) -> ast.stmt:

@@ -6,7 +6,13 @@ import ast
 
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements, value_rule
-from meshc.lower.dictionaries.references import call_function, reference, struct_class
+from meshc.lower.dictionaries.references import (
+    call_function,
+    call_method,
+    overloaded_operation,
+    reference,
+    struct_class,
+)
 from meshc.lower.dictionaries.zero_values import map_get
 from meshc.lower.foreign.descriptors import class_of
 from meshc.lower.pyast.facts import CONSTRUCTOR
@@ -14,7 +20,7 @@ from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.refs import StructRef
-from meshc.types.terms.term import INT, STRING, TCon
+from meshc.types.terms.term import INT, STRING, TEXT, TCon
 from meshrt.values import INT_MAX
 
 
@@ -61,8 +67,17 @@ def interpolation(f: Lowerer, node: tree.Interpolation, out: Statements) -> ast.
             parts.append(call_function(f, texts[part].function, [next(values)], texts[part].passed))
         else:
             kind = "Python" if _is_foreign(f, part) else f.type_name(part)
-            parts.append(text(f, next(values), kind))
+            value = next(values)
+            parts.append(_overloaded_text(f, part, value) or text(f, value, kind))
     return f.py.f_string(parts)
+
+
+def _overloaded_text(f: Lowerer, node: tree.Expr, value: ast.expr) -> ast.expr | None:
+    """Return the string form of a value of a type parameter, if a dictionary may provide it."""
+    custom = call_method(f, "to_string")
+    return overloaded_operation(
+        f, TEXT, f.type_of(node), [value], lambda values: text(f, values[0], None), custom
+    )
 
 
 def _is_foreign(f: Lowerer, node: tree.Expr) -> bool:

@@ -6,12 +6,13 @@ import ast
 from collections.abc import Container
 
 from meshc.lower.core import Lowerer
-from meshc.lower.dictionaries.references import suspends, target
+from meshc.lower.dictionaries.parameters import add_dictionaries, declare_dictionaries
+from meshc.lower.dictionaries.references import accepting, dictionary_keys, suspends, target
 from meshc.lower.pyast.names import Locals
 from meshc.modules import naming
-from meshc.types.dictionaries.type_evidence import evidence_parameters
+from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
-from meshc.types.terms.term import SENT, Scheme, Type
+from meshc.types.terms.term import Scheme, Type
 from meshc.types.typed import TypedModule
 
 
@@ -32,8 +33,7 @@ def entry_points(
         if function.kind == "workflow":
             continue
         ref = FunctionRef(typed.name, function.name, function.arity)
-        needs_dictionaries = any(dictionary.method for dictionary in function.dictionaries)
-        if (function.public or ref in started) and not needs_dictionaries:
+        if function.public or ref in started:
             signatures[ref] = function.scheme
     return signatures
 
@@ -46,16 +46,25 @@ def wire_name(ref: ActorRef | SupervisorRef | FunctionRef) -> str:
 def entry_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> ast.expr:
     """Return the Python callable that runs `ref` as a process. Its first parameter is `me`."""
     function = target(f, ref)
-    if isinstance(ref, ActorRef) or suspends(f, ref):
-        return function
-    names = Locals(f.module.names, None)
-    params = [names.claim(f"arg{i + 1}") for i in range(ref.arity)]
-    py = f.py
-    evidence = []
+    if not (isinstance(ref, ActorRef) or suspends(f, ref)):
+        py, inner = f.py, Lowerer(f.module, Locals(f.module.names, None), None, False)
+        params = [inner.names.claim(f"arg{i + 1}") for i in range(ref.arity)]
+        taken = declare_dictionaries(inner, parameters(_type_of(f, ref)))
+        arguments = py.arguments(["me", *params])
+        add_dictionaries(inner, arguments, taken)
+        values = [*params, *(name for name, _ in taken)]
+        function = py.lambda_(arguments, py.call(function, [*map(py.name, values)]))
+    return accepting(f, function, entry_keys(f, ref))
+
+
+def entry_keys(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> list[ast.expr]:
+    """Return the keys of the dictionary parameters of an entry point."""
+    type_ = _type_of(f, ref)
+    return dictionary_keys(f, type_, parameters(type_))
+
+
+def _type_of(f: Lowerer, ref: ActorRef | SupervisorRef | FunctionRef) -> Scheme | Type:
+    interface = f.module.effects.modules[ref.module].interface
     if isinstance(ref, FunctionRef):
-        functions = f.module.effects.modules[ref.module].interface.functions
-        evidence = evidence_parameters(functions[ref.name].overloads[ref.arity].type)
-    types = [names.claim("message_type") for parameter in evidence if parameter.trait == SENT]
-    arguments = py.arguments(["me", *params, *types])
-    arguments.defaults = [py.constant(None) for _ in types]
-    return py.lambda_(arguments, py.call(function, [*map(py.name, params + types)]))
+        return interface.functions[ref.name].overloads[ref.arity].type
+    return (interface.actors if isinstance(ref, ActorRef) else interface.supervisors)[ref.name].type

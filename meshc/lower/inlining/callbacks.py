@@ -11,8 +11,9 @@ import ast
 from collections.abc import Callable
 from typing import NamedTuple
 
+from meshc.effects.facts import holds_values
 from meshc.lower.core import Assign, Lowerer, Statements
-from meshc.lower.dictionaries.references import sole_implementation, suspends, table, target
+from meshc.lower.dictionaries.references import method_of, overloaded_function, suspends, target
 from meshc.lower.matching.unpacking import declare_targets, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import is_name
@@ -67,18 +68,19 @@ def inlinable_callback(
         return None
     ref = f.ref(function)
     patterns: list[tree.Pattern] = [tree.PWildcard(function.span)] * count
-    if isinstance(ref, LibraryRef) and not f.dictionary_arguments(function):
+    if isinstance(ref, LibraryRef) and not (
+        f.dictionary_arguments(function) or overloaded_function(f, function, ref)
+    ):
         names = [f.py.name(str(at)) for at in range(count)]
         if inline_stdlib_call(f, ref.function, names) is not None:
             return InlinedCallback(
                 patterns,
                 lambda values: inline_stdlib_call(f, ref.function, values),  # type: ignore[arg-type, return-value]
             )
-    if isinstance(ref, TraitRef) and not suspends(f, ref) and not f.dictionary_arguments(function):
-        only = sole_implementation(f.module, ref)
-        if only is not None:
-            return InlinedCallback(patterns, lambda values: f.py.call(target(f, only), values))
-        return InlinedCallback(patterns, lambda values: _by_class(f, ref, values))
+    if isinstance(ref, TraitRef) and not (suspends(f, ref) or holds_values(ref.trait)):
+        return InlinedCallback(
+            patterns, lambda values: f.py.call(method_of(f, function, ref), values)
+        )
     if (
         isinstance(ref, FunctionRef)
         and not suspends(f, ref)
@@ -95,12 +97,6 @@ def inlinable_callback(
         if isinstance(value, ast.Name):
             return InlinedCallback(patterns, lambda values: f.py.call(value, values))
     return None
-
-
-def _by_class(f: Lowerer, method: TraitRef, values: list[ast.expr]) -> ast.expr:
-    """Return a call that dispatches on the class of its first argument, a variable."""
-    cls = f.py.attribute(values[0], "__class__")
-    return f.py.call(f.py.subscript(table(f, method), cls), values)
 
 
 def _short_clause(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:

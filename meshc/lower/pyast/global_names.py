@@ -27,7 +27,7 @@ Key = tuple[str, ...] | tuple[str, str, int]
     ("from_json", name)            the decoder of a type that derives Json
     ("from_row", name)             the decoder of a type that derives Row
     ("default", struct, field)     the function that returns the default value of a field
-    ("table", trait, method)       a dispatch table
+    ("table", trait)               the default dictionary of an interface
     ("service", name), ("init", service), ("messages", service), ("terminate", service)
     ("upgrade", service, index), ("view", service)
     ("handler", service, client), ("client", service, name)
@@ -187,12 +187,9 @@ def _plan_methods(module: TypedModule, names: Globals, out: dict[Key, str]) -> N
         out[("fn", method.name, method.arity)] = names.claim(mangle("_".join(words)))
     traits = module.interface.traits.values() if module.interface is not None else ()
     for trait in traits:
-        for name, declared in trait.methods.items():
-            if declared.has_self:
-                base_name = mangle(f"{name}_of")
-                if base_name in names.used:
-                    base_name = mangle(f"{trait.name}_{name}_of")
-                out[("table", trait.key, name)] = names.claim(base_name)
+        out[("table", trait.extension or trait.key)] = names.claim(
+            mangle(f"{trait.name.replace('.', '_')}_by_class")
+        )
 
 
 def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None:

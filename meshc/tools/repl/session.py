@@ -368,6 +368,8 @@ class Session:
         analysis.effects.uses_system_messages = analysis.effects.uses_typed_monitors = True
         # It can also pass this code a value from another node.
         analysis.effects.decodes_terms = True
+        # It can also define an impl that this code must get as a dictionary.
+        analysis.effects.passes_optional = True
         # An input that starts a client must read the `let`s of the earlier inputs.
         analysis.effects.has_lazy_globals = False
         return analysis

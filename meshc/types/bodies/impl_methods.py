@@ -3,7 +3,7 @@
 An impl method uses its own annotations, and falls back to the interface's types where it has none
 (`meshc.types.bodies.impl_signatures`).
 A default method is generic over all types that implement the trait: `self` is a type variable with
-that trait bound, and calls to the trait's methods on it are dispatched at run time.
+that trait bound, and calls to the trait's methods on it go through its dictionary.
 """
 
 from __future__ import annotations

@@ -156,7 +156,7 @@ class ExpectedSignature:
             taken.add(variable)
             allowed = requirements(default) if isinstance(default, TVar) else {}
             for key, bound in requirements(variable).items():
-                # A method that is dispatched by class encodes JSON by class too.
+                # Each call checks this bound against the impl (`SignatureBound`).
                 if key not in allowed and key != "ToJson":
                     cx.error(
                         "E0070",

@@ -19,11 +19,10 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import type_label
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.solver import Context, Generic
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.bounds import declare_generics
-from meshc.types.dictionaries.type_evidence import keep_monomorphic
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, service_term
 from meshc.types.environment.refs import ClientRef, LibraryRef
 from meshc.types.environment.scopes import Env, Frame
@@ -52,7 +51,6 @@ from meshc.types.terms.term import (
     INT,
     JSON,
     UNIT,
-    Scheme,
     TCon,
     TFun,
     TTuple,
@@ -125,6 +123,10 @@ class ServiceChecking:
         pid = service_pid(service_term(cx.scope.name, definition), message, declared)
         self.service.clients["start"].type = TFun(self._init_params, pid)
         return (pid,)
+
+    def subjects(self) -> list[Generic]:
+        """Return the definitions whose types are being inferred."""
+        return [*self.service.clients.values()]
 
     def infer_body(self, cx: Context) -> None:
         """Check all bodies, starting with `init` because it determines the state type."""
@@ -260,17 +262,6 @@ class ServiceChecking:
         for name, type_ in types.items():
             params = type_.params if name == "start" else (pid, *type_.params[1:])
             clients[name].type = TFun(params, pid if name == "start" else type_.result)
-
-    def keep_monomorphic(self, cx: Context) -> None:
-        """Prevent generalization of type variables that need type evidence.
-
-        A request carries only values, so a handler cannot receive evidence. Such a handler is
-        monomorphic, and its call sites determine its type. Call this before generalizing any
-        function in the group, because they may share type variables.
-        """
-        for client in self.service.clients.values():
-            assert not isinstance(client.type, Scheme)
-            keep_monomorphic(client.type, cx.level)
 
     def generalise(self, cx: Context) -> None:
         """Generalize the types of the client functions."""

@@ -11,8 +11,7 @@ from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.rule_table import infer
-from meshc.types.constraints.solver import Context
-from meshc.types.dictionaries.type_evidence import keep_monomorphic
+from meshc.types.constraints.solver import Context, Generic
 from meshc.types.environment.declarations import SupervisorInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
@@ -33,28 +32,28 @@ class SupervisorChecking:
     """Inference state of one supervisor in a binding group."""
 
     def __init__(self, cx: Context, supervisor: SupervisorInfo) -> None:
-        self._supervisor = supervisor
+        self.subject = supervisor
         self._frame = Frame("module", UNIT, allows_self=True, level=cx.level)
         params = supervisor.definition.params
         self._type = supervisor.type = TFun(tuple(cx.fresh() for _ in params), pid_of(UNIT))
         parameter_types(cx, self._frame, params, self._type.params, params)
 
+    def subjects(self) -> list[Generic]:
+        """Return the definitions whose types are being inferred."""
+        return [self.subject]
+
     def infer_body(self, cx: Context) -> None:
         """Check the settings and the children, with the parameters in scope."""
-        definition = self._supervisor.definition
+        definition = self.subject.definition
         env = Env(None, self._frame)
         check_bound_once(cx, [param.pattern for param in definition.params])
         for param, type_ in zip(definition.params, self._type.params, strict=True):
             check_pattern(cx, env, param.pattern, type_)
         _check_supervisor(cx, env, definition)
 
-    def keep_monomorphic(self, cx: Context) -> None:
-        """Prevent generalization of type variables that need type evidence, which is not passed."""
-        keep_monomorphic(self._type, cx.level)
-
     def generalise(self, cx: Context) -> None:
         """Generalize the types of the parameters."""
-        self._supervisor.type = cx.generalise(self._type)
+        self.subject.type = cx.generalise(self._type)
 
 
 def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> None:

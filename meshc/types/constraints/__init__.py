@@ -16,8 +16,8 @@ fields, iteration, tuples   the types of fields, items and tuple components
 type_arguments              widens type arguments that receive the pids of different services
 value_restriction           the type variables that a `let` of a computed value cannot generalize
 preload_columns             the column types of `Repo.preload` rows
-dynamic_dispatch            methods that are dispatched on the run-time class
-default_evidence            the type arguments for which such a method would need type evidence
+dynamic_dispatch            methods that several types or interfaces have
+signature_uses              polymorphic uses within a recursive group
 stdlib_signatures           the types of standard library functions
 bytes_like                  the "String or Bytes" constraint
 """

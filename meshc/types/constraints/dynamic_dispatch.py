@@ -2,8 +2,8 @@
 
 In `fn size(x) = x.length()`, `x` could be a string, a list, or any type with an impl that defines
 `length`. The function is generic over all of them. Its parameter gets a `MethodBound`, which is
-checked at each call site, and the method is selected at run time by the receiver's class
-(`DynamicMethodRef`).
+checked at each call site (`DynamicMethodRef`). If an interface has the method, the caller passes it
+in a dictionary. The standard library selects among its own functions by the receiver's class.
 """
 
 from __future__ import annotations
@@ -14,18 +14,22 @@ from functools import cache
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.default_evidence import note_dynamic_use, note_method_instance
 from meshc.types.constraints.fields import field_type, function_fields, is_field
 from meshc.types.constraints.impl_lookup import has_other_output, impls_for, trait_name
-from meshc.types.constraints.impl_selection import note_no_impl, note_selection
+from meshc.types.constraints.signature_uses import instantiate_definition
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library_function, trait_method
-from meshc.types.constraints.traits import TraitBound, require_bounds_of
+from meshc.types.constraints.traits import (
+    TraitBound,
+    look_up_by_class,
+    report_bypassed,
+    require_bounds_of,
+)
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
-from meshc.types.environment.refs import DynamicMethodRef, TraitRef
-from meshc.types.environment.traits import TraitInfo
+from meshc.types.environment.refs import Dictionary, DynamicMethodRef, TraitRef
+from meshc.types.environment.traits import TraitInfo, head_of
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     BOOL,
@@ -189,14 +193,20 @@ class MethodBound(Obligation):
         return f"method `{self.ref.name}` is called here"
 
     def subject(self) -> Hashable:
-        return self.ref
+        return self.ref, self.by_class
+
+    def dictionary(self, variable: TVar) -> Dictionary | None:
+        signature = TFun((variable, *self.arguments), self.result)
+        return Dictionary("", variable, (), self.ref, signature) if self.ref.traits else None
 
     def inputs(self) -> tuple[Type, ...]:
         return self.arguments
 
     def map_types(self, change: Callable[[Type], Type]) -> MethodBound:
         arguments = tuple(map(change, self.arguments))
-        return MethodBound(self.ref, arguments, change(self.result), None, self.origin)
+        bound = MethodBound(self.ref, arguments, change(self.result), None, self.origin)
+        bound.by_class = self.by_class
+        return bound
 
     def types(self) -> tuple[Type, ...]:
         return (*self.arguments, self.result)
@@ -262,18 +272,19 @@ class MethodBound(Obligation):
                 ],
             )
             return ERROR
-        for candidate in self.ref.traits:
-            if all(impl.trait.key != candidate.trait for impl in impls):
-                note_no_impl(cx, candidate.trait, type_, at)
+        for candidate in self.ref.traits if self.by_class else ():
+            for impl in cx.world.traits.impls_of(candidate.trait):
+                head = head_of(type_)
+                if head and impl.class_name == cx.world.class_name(head) and impl not in impls:
+                    report_bypassed(cx, impl, at, self.labels())
         if impls:
-            note_selection(cx, impls[0], at)
-            note_dynamic_use(cx, impls[0], type_, at)
-            require_bounds_of(cx, impls[0], type_, at, self.origin)
+            require_bounds_of(cx, impls[0], type_, at, self.origin, by_class=self.by_class)
             overload = impls[0].method(name, self.ref.arity)
             if overload is None:
                 return None
-            signature = cx.instance(overload.type)
-            note_method_instance(cx, impls[0], overload, signature, at)
+            signature, mapping = instantiate_definition(cx, overload, at)
+            if self.by_class:
+                look_up_by_class(mapping)
             return self._without_receiver(cx, signature, type_, at)
         owner = "Tuple" if isinstance(type_, TTuple) else ""
         if isinstance(type_, TCon) and type_.module is None:
@@ -291,7 +302,7 @@ class MethodBound(Obligation):
         if offered[0] == "Not":
             return TFun((), BOOL) if type_ == BOOL else None
         bound = TraitBound(offered[0], at, self.origin)
-        bound.is_generic = True
+        bound.by_class = True
         if has_other_output(cx, offered[0]):
             bound.associated["Output"] = result = cx.fresh()
             bound.settle(cx, type_, at)

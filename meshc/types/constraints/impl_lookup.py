@@ -30,8 +30,8 @@ from meshc.types.terms.term import (
 def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
     """Resolve a trait name, or return None.
 
-    The search order is: this module, names imported explicitly, imported modules, all other
-    modules, built-in traits.
+    The search order is: this module, names imported explicitly, imported modules, the modules
+    that those import, built-in traits.
     """
     name = path[-1]
     world = cx.world
@@ -56,7 +56,7 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
         trait = interface.traits.get(name) if interface is not None else None
         if trait is not None:
             return trait
-    return BUILT_IN_TRAITS.get(name) or world.traits.by_key.get(name)
+    return BUILT_IN_TRAITS.get(name)
 
 
 def trait_name(key: str) -> str:

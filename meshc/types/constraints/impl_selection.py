@@ -14,7 +14,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance, trait_name
 from meshc.types.constraints.solver import Context, Deferred, Pin
-from meshc.types.environment.traits import ImplInfo, head_of
+from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, GENERIC, TCon, TVar, Type, free_variables, substitute
 
@@ -92,7 +92,6 @@ def select_impl(
 
     def on_decided(impls: list[ImplInfo]) -> None:
         if len(impls) == 1 and _unify_with(cx, impls[0], type_, args, span):
-            note_selection(cx, impls[0], span)
             resume(impls[0])
             return
         trait = show(TCon(trait_name(key), tuple(args)))
@@ -125,16 +124,3 @@ def _unify_with(cx: Context, impl: ImplInfo, type_: Type, args: Sequence[Type], 
     mapping = instance(cx, impl, type_, span)
     pairs = zip((impl.target, *impl.args), (type_, *args), strict=False)
     return all(cx.unify(substitute(part, mapping), used, span) is None for part, used in pairs)
-
-
-def note_selection(cx: Context, impl: ImplInfo, span: Span) -> None:
-    """Record that generic code may call `impl`, if another impl can have the same class."""
-    if impl.may_share_class:
-        cx.selections.append(((impl.trait.key, impl.class_name), impl, span))
-
-
-def note_no_impl(cx: Context, key: str, type_: Type, span: Span) -> None:
-    """Record that generic code must find no impl of the trait `key` for the class of `type_`."""
-    head = head_of(type_)
-    if head is not None:
-        cx.selections.append(((key, cx.world.class_name(head)), None, span))

@@ -33,7 +33,7 @@ def item_type(cx: Context, type_: Type, span: Span) -> Type | None:
     for trait in ("Iterable", "Iterator"):
         impl = impl_with(cx, trait, type_, ())
         if impl is not None:
-            require(cx, type_, trait, span, is_generic=True)
+            require(cx, type_, trait, span, by_class=True)
             mapping = instance(cx, impl, type_, impl.header)
             return associated_type(cx, impl, mapping, "Item")
     if type_.module is not None:

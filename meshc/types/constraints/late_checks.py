@@ -31,18 +31,11 @@ def check_later(
     """Call `check` with a copy of `type_` after all bodies, and report what it adds (E0070)."""
 
     def run() -> None:
-        variables = deeper(type_, GENERIC - 1)
-        bounds = tuple(
-            (variable, general)
-            for variable in variables
-            for bound in variable.bounds or ()
-            if (general := bound.general(cx.source)) is not None
-        )
-        copy, mapping = instantiate_mapped(Scheme(tuple(variables), type_, bounds), cx.level)
+        copy, mapping = copy_of(cx, type_, GENERIC - 1)
         check(copy)
         cx.settle_open()
-        copies = [prune(part) for part in (mapping or {}).values()]
-        for variable, part in zip(variables, copies, strict=True):
+        copies = [prune(part) for part in mapping.values()]
+        for variable, part in zip(mapping, copies, strict=True):
             if part == ERROR:
                 return
             if (
@@ -53,8 +46,29 @@ def check_later(
                 cx.has_early_use = True
                 _report(cx, impl, span)
                 return
+            cx.has_early_use |= not _evidence(part) <= _evidence(variable)
 
     cx.deferred.append(run)
+
+
+def copy_of(cx: Context, type_: Type, level: int) -> tuple[Type, dict[TVar, Type]]:
+    """Copy the variables in `type_` that are deeper than `level`, with their bounds."""
+    variables = deeper(type_, level)
+    bounds = tuple(
+        (variable, general)
+        for variable in variables
+        for bound in variable.bounds or ()
+        if (general := bound.general(cx.source)) is not None
+    )
+    copy, mapping = instantiate_mapped(Scheme(tuple(variables), type_, bounds), cx.level)
+    return copy, mapping or {}
+
+
+def _evidence(variable: TVar) -> set[tuple[str, bool]]:
+    """Return the weak traits of `variable`, which its callers must know about."""
+    weak = [bound for bound in variable.bounds or () if bound.is_weak]
+    traits = {(getattr(b, "trait", ""), getattr(b, "by_class", False)) for b in weak}
+    return traits | {(trait, False) for trait, _ in traits}
 
 
 def requirements(variable: TVar) -> dict[Hashable, Obligation]:

@@ -13,22 +13,27 @@ from functools import partial
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.default_evidence import note_method_instance
 from meshc.types.constraints.impl_lookup import default_instance
 from meshc.types.constraints.impl_selection import matching_impls, when_decided
 from meshc.types.constraints.late_checks import check_later
+from meshc.types.constraints.signature_uses import instantiate_definition
 from meshc.types.constraints.solver import Context, Obligation
+from meshc.types.constraints.traits import look_up_by_class
 from meshc.types.environment.functions import Overload
+from meshc.types.environment.refs import Dictionary
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.schemes import instantiate_mapped
-from meshc.types.terms.term import TTuple, Type, children, prune, substitute
+from meshc.types.terms.term import TTuple, TVar, Type, children, prune, substitute
 
 
 class SignatureBound(Obligation):
-    """Constraint that the method `name` of a type's impl of `trait<args>` has the type `use`."""
+    """Constraint that the method `name` of a type's impl of `trait<args>` has the type `use`.
 
-    __slots__ = ("args", "name", "trait_key", "use")
+    If the interface leaves a part of that type open, the impl can need dictionaries for it.
+    The call then has a dictionary of its own, and `is_open` is true.
+    """
+
+    __slots__ = ("args", "is_open", "name", "trait_key", "use")
 
     def __init__(
         self,
@@ -44,16 +49,24 @@ class SignatureBound(Obligation):
         self.args = args
         self.name = name
         self.use = use
+        self.is_open = False
+
+    def dictionary(self, variable: TVar) -> Dictionary | None:
+        if not self.is_open:
+            return None
+        return Dictionary(self.trait_key, variable, self.args, self.name, self.use)
 
     def reason(self) -> str:
         return f"method `{self.name}` is called here"
 
     def subject(self) -> Hashable:
-        return SignatureBound, self.trait_key, self.name
+        return SignatureBound, self.trait_key, self.name, self.by_class
 
     def map_types(self, change: Callable[[Type], Type]) -> SignatureBound:
         args = tuple(map(change, self.args))
-        return SignatureBound(self.trait_key, args, self.name, change(self.use), None, self.origin)
+        bound = SignatureBound(self.trait_key, args, self.name, change(self.use), None, self.origin)
+        bound.is_open, bound.by_class = self.is_open, self.by_class
+        return bound
 
     def types(self) -> tuple[Type, ...]:
         return (*self.args, self.use)
@@ -78,7 +91,7 @@ class SignatureBound(Obligation):
                 cx.error("E0030", message, at, label=label, labels=self.labels(), helps=[advice])
             return
         use = TTuple((type_, self.use))
-        if overload in cx.pending_methods:
+        if overload in cx.pending_methods and overload not in cx.signatures:
             check_later(cx, impl, use, at, lambda copy: self._check(cx, impl, overload, copy, at))
         else:
             self._check(cx, impl, overload, use, at)
@@ -92,9 +105,11 @@ class SignatureBound(Obligation):
         if key in cx.checked_signatures or overload.of is None:
             return
         target = children(use)[0]
-        signature = default_instance(cx, impl, self.name, target, span)
+        signature = None if self.by_class else default_instance(cx, impl, self.name, target, span)
         if signature is None:
-            signature, mapping = instantiate_mapped(overload.type, cx.level)
+            signature, mapping = instantiate_definition(cx, overload, span)
+            if self.by_class:
+                look_up_by_class(mapping)
             target = substitute(overload.of, mapping or {})
         method = TTuple((target, signature))
         cx.checked_signatures.add(key)
@@ -102,7 +117,6 @@ class SignatureBound(Obligation):
         if failure is not None and coerce(cx, use, method, span) is None:
             failure = None
         cx.checked_signatures.remove(key)
-        note_method_instance(cx, impl, overload, signature, span)
         # The `TraitBound` has already reported a conflict in a single implied type.
         if failure is not None and all(error.span != span for error in cx.diagnostics[-1:]):
             label = f"method `{self.name}` has type {{expected}}, but is used as {{found}}"

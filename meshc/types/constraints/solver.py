@@ -13,7 +13,9 @@ and so prevents cascading errors.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable
+from collections.abc import Callable, Hashable, Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
 
 from meshc.diagnostics.diagnostic import Diagnostic, Fix, Label
 from meshc.modules.scope import ModuleScope
@@ -32,14 +34,17 @@ from meshc.types.constraints.errors import (
 from meshc.types.constraints.origins import Origins
 from meshc.types.environment.declarations import (
     ActorInfo,
+    ClientInfo,
     GlobalInfo,
+    LibraryInfo,
     ServiceInfo,
+    SupervisorInfo,
     Value,
     VariantInfo,
 )
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
-from meshc.types.environment.refs import Ref
+from meshc.types.environment.refs import Dictionary, Ref
 from meshc.types.environment.traits import ImplInfo, head_of
 from meshc.types.terms import service_pids
 from meshc.types.terms import unify as unification
@@ -66,6 +71,20 @@ JSON_REMEDIES = (
 
 _MAX_QUOTED_LENGTH = 30
 
+Generic = Overload | ActorInfo | SupervisorInfo | ClientInfo | GlobalInfo
+"""A definition that can have dictionary parameters."""
+
+
+@dataclass(slots=True, eq=False)
+class SignatureUse:
+    """An instantiation of `type` by `mapping`, with the bounds `seen` so far and their `copies`."""
+
+    type: Type
+    span: Span
+    mapping: dict[TVar, Type] = field(default_factory=dict)
+    seen: set[Hashable] = field(default_factory=set)
+    copies: dict[Hashable, Bound] = field(default_factory=dict)
+
 
 class Context:
     """Mutable state for type checking one module.
@@ -85,21 +104,22 @@ class Context:
         operands: The argument expressions of each call, keyed by its callee.
         open: Constraints that are waiting for a type to become known.
         deferred: Checks to run after all types in the module are known.
-        selections: The impl, or None, that generic code needs for a (trait key, class name) for
-            which other code may need a different one.
-        pending_evidence: The checks of dynamic uses of impls whose bodies are not inferred yet.
-        missing_evidence: Provisional errors, as (trait key, message, help, span). See
-            `meshc.types.constraints.default_evidence`.
+        uses: The definition or scheme that each generic name instantiates, with the substitution.
+        decoded: The decoders that `Type.from_json` needs.
+        generic_code: The definitions that can have dictionary parameters, with their extents.
+        signatures: The members of the current recursive group whose uses are not monomorphic.
+        signature_uses: Their uses (`meshc.types.constraints.signature_uses`).
         owner: The function being checked: a top-level function, a method or a local function.
-        local_functions: Functions defined in a block or `let`, keyed by the `id` of their type.
+        local_functions: The local functions that are being inferred, by their types in scope.
         group: The binding group that is inferred together with `owner`.
-        group_uses: Uses of group members within the group (`meshc.types.dictionaries.passing`).
+        group_uses: The monomorphic uses of its members within the group.
         relating: The implied associated types whose lookup is in progress.
         default_instances: The default methods that the outermost such lookup has instantiated.
         pending_methods: The methods whose types are not inferred yet.
         checked_signatures: The methods and impls whose check against a type is in progress.
         has_early_use: Whether generic code has used an impl before its bounds were inferred, and
             lacks one of them.
+        conditional_impls: The orphan impls whose bodies require something of their arguments.
         met_goals: The trait requirements that types without arguments are known to meet.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
             keyed by the first clause of the run.
@@ -142,18 +162,19 @@ class Context:
         self.discarded: list[tree.Node] = []
         self.relating: set[tuple[ImplInfo, str]] = set()
         self.default_instances: dict[Hashable, tuple[Type, Type]] = {}
-        self.selections: list[tuple[tuple[str, str], ImplInfo | None, Span]] = []
-        self.pending_evidence: list[tuple[ImplInfo, Callable[[], None]]] = []
-        self.missing_evidence: list[tuple[str | None, str, str, Span]] = []
+        self.uses: dict[tree.Node, tuple[Generic | LibraryInfo | Scheme, dict[TVar, Type]]] = {}
+        self.decoded: list[tuple[tree.Node, Dictionary]] = []
+        self.generic_code: list[tuple[Span, Generic]] = []
+        self.signatures: set[Generic] = set()
+        self.signature_uses: list[SignatureUse] = []
         self.owner: Overload | None = None
-        self.local_functions: dict[int, tuple[Scheme | Type, Overload]] = {}
-        self.group: frozenset[Overload | ActorInfo | GlobalInfo] = frozenset()
-        self.group_uses: list[
-            tuple[tree.Node, Overload | ActorInfo | GlobalInfo, Overload | None]
-        ] = []
+        self.local_functions: dict[Scheme, Overload] = {}
+        self.group: frozenset[Generic] = frozenset()
+        self.group_uses: list[tuple[tree.Node, Generic]] = []
         self.pending_methods: set[Overload] = set()
         self.checked_signatures: set[Hashable] = set()
         self.has_early_use = False
+        self.conditional_impls: frozenset[tree.ImplDef] = frozenset()
         self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 
@@ -298,6 +319,18 @@ class Context:
             helps=[instead] if instead else [],
         )
 
+    @contextmanager
+    def trial(self) -> Iterator[None]:
+        """Solve constraints one level deeper, and discard their diagnostics and deferred checks."""
+        saved = self.level, self.errors, self.diagnostics, self._reported, self.deferred, self.open
+        self.level += 1
+        self.diagnostics, self._reported, self.deferred, self.open = [], set(), [], []
+        try:
+            yield
+        finally:
+            self.level, self.errors, self.diagnostics, self._reported = saved[:4]
+            self.deferred, self.open = saved[4:]
+
     # ------------------------------------------------------------ types
 
     def fresh(self) -> TVar:
@@ -438,13 +471,21 @@ class Obligation(Constraint):
 
     `span` locates that expression. If it is None, an error is reported where the type becomes
     known, such as at an argument, and `origin` labels the requirement inside the called function.
+
+    `by_class` means that the runtime needs the implementation, and looks it up by the class of a
+    value instead of getting a dictionary.
     """
 
-    __slots__ = ("origin", "span")
+    __slots__ = ("by_class", "origin", "span")
 
     def __init__(self, span: Span | None, origin: Label | None = None) -> None:
         self.span = span
         self.origin = origin
+        self.by_class = False
+
+    def dictionary(self, variable: TVar) -> Dictionary | None:
+        """Return the parameter that generic code takes for this bound on `variable`, or None."""
+        return None
 
     def reason(self) -> str:
         """Return the label text that explains the requirement."""

@@ -16,15 +16,21 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.source import Source
 from meshc.syntax.tree import Span
-from meshc.types.constraints.default_evidence import note_dynamic_use, note_impl_instance
 from meshc.types.constraints.impl_lookup import fits, impls_for, match_arguments, relate, trait_name
 from meshc.types.constraints.impl_selection import select_impl
 from meshc.types.constraints.json import JSON_TRAITS, json_help, json_parts
 from meshc.types.constraints.json_mixes import report_encoded_mix
 from meshc.types.constraints.late_checks import check_later, is_pending
-from meshc.types.constraints.solver import Context, Obligation
-from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
+from meshc.types.constraints.signature_uses import instantiate_signature
+from meshc.types.constraints.solver import Context, Deferred, Obligation
+from meshc.types.environment.builtin_traits import (
+    BUILT_IN_CONVERSIONS,
+    EVIDENCE,
+    OPTIONAL_TRAITS,
+    RUNTIME_TRAITS,
+)
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
+from meshc.types.environment.refs import Dictionary
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper, instantiate_mapped
@@ -34,6 +40,8 @@ from meshc.types.terms.term import (
     DESCRIPTOR,
     KEY,
     SENT,
+    SHARED_ENCODINGS,
+    STATIC,
     SUM,
     TEXT,
     ZERO,
@@ -72,10 +80,22 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR, SENT})
+_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR, SENT, STATIC})
+_PASSED = frozenset({*EVIDENCE, "Default", "From", "TryFrom", "Into", "TryInto"})
 _CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
 _OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
 """The trait that a built-in or derived implementation requires of the components."""
+
+# `Map.get` also needs a zero, but without one it panics instead of giving a wrong result.
+_NEEDS_TYPE = {
+    SUM: "sum values of type {}",
+    "ToJson": "encode a {} as JSON",
+    "FromJson": "decode a value of type {}",
+    CONCRETE: "create a name or group for {}",
+    DESCRIPTOR: "convert a {} for Python",
+    STATIC: "call a static method of {}",
+}
+"""The actions for which the class of a value can be insufficient, by the bound that they need."""
 
 _MAX_EXPANSIONS = 64
 """The number of instances of one generic type whose fields one search examines. A type such as
@@ -87,18 +107,25 @@ class TraitBound(Obligation):
     """Constraint that a type implements the trait with key `trait`.
 
     `args` and `associated` hold the trait arguments and associated types that are constrained so
-    far. `is_generic` means that generic code relies on the bound. `is_distinct` means that a
-    `where` clause lists the trait several times, so unknown arguments may turn out to differ.
+    far. `is_distinct` means that a `where` clause lists the trait several times, so unknown
+    arguments may turn out to differ.
     """
 
-    __slots__ = ("args", "associated", "is_distinct", "is_generic", "trait")
+    __slots__ = ("args", "associated", "is_distinct", "trait")
 
     def __init__(self, trait: str, span: Span | None, origin: Label | None = None) -> None:
         super().__init__(span, origin)
         self.trait = trait
         self.args: tuple[Type, ...] = ()
         self.associated: dict[str, Type] = {}
-        self.is_generic = self.is_distinct = False
+        self.is_distinct = False
+
+    def dictionary(self, variable: TVar) -> Dictionary | None:
+        trait = self.trait
+        is_passed = (
+            "." in trait or trait in _PASSED or (trait in OPTIONAL_TRAITS and not self.by_class)
+        )
+        return Dictionary(trait, variable, self.args) if is_passed else None
 
     def reason(self) -> str:
         return f"{trait_name(self.trait)} is needed here"
@@ -116,7 +143,7 @@ class TraitBound(Obligation):
 
     def map_types(self, change: Callable[[Type], Type]) -> TraitBound:
         bound = TraitBound(self.trait, None, self.origin)
-        bound.is_generic, bound.is_distinct = True, self.is_distinct
+        bound.by_class, bound.is_distinct = self.by_class, self.is_distinct
         if self.args:
             bound.args = tuple(map(change, self.args))
         if self.associated:
@@ -132,14 +159,16 @@ class TraitBound(Obligation):
             f"{name} = {show(type_)}" for name, type_ in self.associated.items() if ":" not in name
         ]
         arguments = f"<{', '.join(argument_texts)}>" if argument_texts else ""
-        return f"{subject}: {self.trait}{arguments}"
+        return f"{subject}: {trait_name(self.trait)}{arguments}"
 
     def types(self) -> tuple[Type, ...]:
         return (*self.args, *self.associated.values())
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        if not require(cx, type_, self.trait, at, self.origin, is_generic=self.is_generic):
+        if self.trait == "From" and self.args and self._converts_built_in(cx, type_, at):
+            return
+        if not require(cx, type_, self.trait, at, self.origin, by_class=self.by_class):
             return
         impls = impls_for(cx, self.trait, type_) if self.args or self.associated else []
         if impls and (self.args or len(impls) > 1):
@@ -154,11 +183,23 @@ class TraitBound(Obligation):
             # Inference assumed that the operator returns its operand type, so verify that.
             relate(cx, type_, self.trait, (), {"Output": type_}, at)
 
+    def _converts_built_in(self, cx: Context, target: Type, span: Span) -> bool:
+        """Return whether a built-in conversion satisfies the bound, or the source must decide."""
+        entry = BUILT_IN_CONVERSIONS.get(getattr(target, "built_in", ""))
+        source = prune(self.args[0])
+        if entry is None or not isinstance(source, TVar):
+            return entry is not None and getattr(source, "built_in", "") in entry[1]
+        waiting = Deferred(source, (), lambda _: self.settle(cx, target, span), lambda: None)
+        waiting.default = lambda: self._select(cx, target, span)
+        cx.open.append(waiting)
+        cx.add_constraint(source, waiting, span)
+        return True
+
     def _select(self, cx: Context, type_: Type, span: Span) -> None:
         """Apply the impl that the type arguments and trait arguments select."""
 
         def apply(impl: ImplInfo) -> None:
-            require_bounds_of(cx, impl, type_, span, self.origin)
+            require_bounds_of(cx, impl, type_, span, self.origin, by_class=self.by_class)
             relate(cx, type_, self.trait, self.args, self.associated, span)
 
         select_impl(cx, self.trait, type_, self.args, span, self.origin, apply, self.types())
@@ -182,7 +223,7 @@ class TraitBound(Obligation):
     def _merge(self, cx: Context, bound: TraitBound, variable: TVar, span: Span) -> None:
         for type_ in self.types():
             lower_level(type_, variable.level)
-        bound.is_generic |= self.is_generic
+        bound.by_class |= self.by_class
         if not bound.args:
             bound.args = self.args
         for mine, other in zip(self.args, bound.args, strict=False):
@@ -228,14 +269,14 @@ def require(
     span: Span,
     origin: Label | None = None,
     *,
-    is_generic: bool = False,
+    by_class: bool = False,
 ) -> bool:
     """Require `type_` to implement `trait`, or report E0006 at `span` and return False.
 
-    Type variables inside `type_` get the requirement as a bound. `is_generic` means that generic
-    code uses the trait.
+    Type variables inside `type_` get the requirement as a bound. `by_class` means that the
+    runtime looks the implementation up (see `Obligation`).
     """
-    missing = _Search(cx, span, origin).run(_Goal(type_, trait, is_generic))
+    missing = _Search(cx, span, origin).run(_Goal(type_, trait, by_class))
     if missing is None:
         return True
     lacking, key = prune(missing.type), missing.trait
@@ -246,16 +287,15 @@ def require(
     if missing.bypassed is not None:
         report_bypassed(cx, missing.bypassed, span, labels)
         return False
-    if (impl := missing.misapplied) is not None:
+    if missing.needs_type:
+        action = _NEEDS_TYPE.get(key, f"select the impl of {trait_name(key)} for {{}}")
         cx.error(
-            "E0067",
-            f"`impl {impl.title}` would also apply to {show(lacking)}",
+            "E0006",
+            f"an impl that the standard library calls cannot {action.format(show(lacking))}",
             span,
-            label="the standard library selects this impl by the class of a value",
-            labels=[*labels, Label(impl.header, "the impl is defined here", impl.source)],
-            helps=[
-                f"implement {impl.trait.name} for `{impl.head[1]}`, or for a struct that wraps it"
-            ],
+            label="the standard library knows only the class of a value here",
+            labels=labels,
+            helps=["apply the impl directly to each value, or use a type without type parameters"],
         )
         return False
     if key == "Comparison":
@@ -287,14 +327,15 @@ def require(
 
 
 def report_bypassed(cx: Context, impl: ImplInfo, span: Span, labels: list[Label]) -> None:
-    """Report a use in which the runtime would ignore an impl for a built-in or Python type."""
+    """Report a use in which the runtime would ignore an impl, or call it for another type."""
+    effect = "would also apply it to other type arguments" if impl.is_registered else "ignores it"
     cx.error(
         "E0006",
-        f"generic code cannot use `impl {impl.trait.name} for {impl.head[1]}`",
+        f"the standard library cannot use `impl {impl.trait.name} for {impl.target_name}`",
         span,
-        label="an impl for a built-in or Python type applies only where it is called directly",
-        labels=labels,
-        helps=["call the method on a value whose type is known, or wrap the value in a struct"],
+        label=f"it selects an impl by the class of a value, and {effect}",
+        labels=[*labels, Label(impl.header, "the impl is defined here", impl.source)],
+        helps=["apply the impl directly to each value, or wrap the value in a struct"],
     )
 
 
@@ -334,20 +375,20 @@ class _Goal:
     """A requirement that `type` implements `trait`.
 
     Attributes:
-        is_generic: Whether the implementation is selected by the class of a value.
+        by_class: Whether the implementation is selected by the class of a value.
         holder: The name of the type whose derived implementation has this requirement.
         reason: The field or the impl that has this requirement.
-        bypassed: An impl that satisfies the requirement, but that the runtime would not call.
-        misapplied: An impl for other type arguments, which the runtime would call.
+        bypassed: An impl that the runtime would ignore, or call although it does not fit.
+        needs_type: Whether the goal fails because the class of a value is insufficient.
     """
 
     type: Type
     trait: str
-    is_generic: bool = False
+    by_class: bool = False
     holder: str | None = None
     reason: Label | None = None
     bypassed: ImplInfo | None = None
-    misapplied: ImplInfo | None = None
+    needs_type: bool = False
 
 
 class _Search:
@@ -375,7 +416,7 @@ class _Search:
         while self.stack:
             goal = self.stack.pop()
             part = goal.type = prune(goal.type)
-            key = (*_identity(part), goal.trait, goal.is_generic, goal.holder is None)
+            key = (*_identity(part), goal.trait, goal.by_class, goal.holder is None)
             if key in seen or key in cx.met_goals:
                 continue
             seen[key] = goal
@@ -393,8 +434,16 @@ class _Search:
         if isinstance(part, TVar):
             if self.span is not None:
                 bound = TraitBound(trait, self.span, self.origin)
-                bound.is_generic = goal.is_generic
+                bound.by_class = goal.by_class
                 bound.attach(cx, part, self.span)
+        elif goal.by_class and trait in _NEEDS_TYPE:
+            goal.needs_type = _needs_type(trait, part)
+            if trait == "ToJson":
+                self.stack += (
+                    _Goal(child, trait, True, None, goal.reason) for child in children(part)
+                )
+            self.stack.append(_Goal(part, trait, False, None, goal.reason))
+            return not goal.needs_type
         elif trait in (CONCRETE, DESCRIPTOR):
             part = without_instance(part) if isinstance(part, TCon) else part
             self.stack.extend(_Goal(child, trait) for child in children(part))
@@ -407,13 +456,17 @@ class _Search:
                 goal.type = lacking[0]
                 return False
         elif trait in _CALLED_FOR and not any(map(cx.world.traits.impls_of, _CALLED_FOR[trait])):
-            self.stack.extend(_Goal(variable, trait) for variable in free_variables([part]))
+            self.stack.extend(_Goal(variable, trait, True) for variable in free_variables([part]))
         elif isinstance(part, TCon):
-            return trait in (ZERO, SUM) or fits_anything(part) or self._reduce_named(goal, part)
+            return (
+                trait in (ZERO, SUM, STATIC)
+                or fits_anything(part)
+                or self._reduce_named(goal, part)
+            )
         elif isinstance(part, TTuple) and trait in _OF_PARTS:
             keys = ("Display",) if trait == TEXT else _CALLED_FOR.get(trait, (trait,))
             impls = [impl for key in keys for impl in impls_for(cx, key, part)]
-            if impls and (goal.is_generic or trait in _WEAK):
+            if impls and (goal.by_class or trait == KEY):
                 goal.bypassed = impls[0]
                 return False
             self._add_parts(goal, part.items)
@@ -423,20 +476,19 @@ class _Search:
 
     def _reduce_named(self, goal: _Goal, con: TCon) -> bool:
         cx, trait = self.cx, goal.trait
+        is_passed = not goal.by_class and trait != KEY
         for key in _CALLED_FOR.get(trait, (trait,)) if con.args else ():
             for impl in cx.world.traits.impls(key, (con.module, con.name)):
-                if impl.is_registered and not fits(impl.target, con):
-                    goal.misapplied = impl
+                is_wrong = impl.is_registered and not fits(impl.target, con)
+                if is_wrong and not (is_passed and impls_for(cx, key, con)):
+                    goal.bypassed = impl
                     return False
         if trait == "Ord" and con.built_in in cx.reordered_sums and self.span is not None:
             _report_reordered(cx, con.name, self.span)
         if trait == TEXT:
-            is_derived = con.module is None or _has(cx, con, "Display")
-            impls = impls_for(cx, "Display", con) or (
-                [] if is_derived else impls_for(cx, "Debug", con)
-            )
+            impls = text_impls(cx, con)
         elif trait == KEY:
-            goal.is_generic = True
+            goal.by_class = True
             if not self._apply_impls(goal, con, impls_for(cx, "Hash", con)):
                 return False
             impls = impls_for(cx, "Eq", con)
@@ -448,7 +500,7 @@ class _Search:
             return False
         if trait == "Hash" and (equality := impls_for(cx, "Eq", con)):
             # All values of such a type have the same hash.
-            goal.is_generic = True
+            goal.by_class = True
             return self._apply_impls(goal, con, equality)
         if trait in _OF_PARTS and not is_address(con):
             self._add_fields(goal, con)
@@ -490,27 +542,33 @@ class _Search:
         if not impls:
             return True
         impl = impls[0]
-        if goal.is_generic and impl.trait.key in RUNTIME_TRAITS and not impl.is_registered:
+        if goal.by_class and impl.trait.key in RUNTIME_TRAITS and not impl.is_registered:
             goal.bypassed = impl
             return False
-        if goal.is_generic and self.span is not None and len(impls) == 1:
-            note_dynamic_use(self.cx, impl, con, self.span)
-        if goal.is_generic and impl.trait.key == "Ord" and impl.method("compare") is None:
+        if goal.by_class and impl.trait.key not in RUNTIME_TRAITS and has_rival(self.cx, impl):
+            goal.needs_type = True
+            return False
+        if impl.trait.key == "Ord" and goal.by_class and impl.method("compare") is None:
             # The runtime tells equal values from greater ones with `==`.
             self.stack.append(_Goal(con, KEY))
-        if impl.may_share_class and not impl.is_registered and not impl.args:
-            if self.span is not None and goal.trait not in _WEAK:
+        if (impl.is_partial and not impl.is_registered) or len(impls) > 1:
+            if self.span is not None and not impl.args and goal.trait not in _WEAK:
                 apply = partial(
-                    require_bounds_of, self.cx, type_=con, span=self.span, origin=self.origin
+                    require_bounds_of,
+                    self.cx,
+                    type_=con,
+                    span=self.span,
+                    origin=self.origin,
+                    by_class=goal.by_class,
                 )
                 select_impl(self.cx, impl.trait.key, con, (), self.span, self.origin, apply)
             elif len(impls) == 1 and not free_variables([con]):
-                self.add_bounds(impl, con)
-        elif len(impls) == 1:
-            self.add_bounds(impl, con)
+                self.add_bounds(impl, con, goal.by_class)
+        else:
+            self.add_bounds(impl, con, goal.by_class)
         return True
 
-    def add_bounds(self, impl: ImplInfo, con: TCon) -> None:
+    def add_bounds(self, impl: ImplInfo, con: TCon, by_class: bool) -> None:
         """Add the bounds, declared or inferred, that `impl` puts on the arguments of `con`."""
         cx, span = self.cx, self.span
         if not impl.variables and not impl.is_partial:
@@ -522,31 +580,69 @@ class _Search:
         for variable in deeper(impl.target, 0):
             for bound in variable.bounds or ():
                 if variable in arguments and isinstance(bound, TraitBound):
-                    self.stack.append(_Goal(arguments[variable], bound.trait, True, None, reason))
+                    goal = _Goal(arguments[variable], bound.trait, by_class or bound.by_class)
+                    goal.reason = reason
+                    self.stack.append(goal)
                     if not bound.types() and bound.trait not in _WITH_OUTPUT:
                         continue
                 if (general := bound.general(impl.source)) is not None:
                     others.append((variable, general))
         if span is None:
             return
+        self.is_final &= not is_late
+        if is_late and not by_class and cx.signatures.issuperset(impl.overloads()):
+            cx.unify(instantiate_signature(cx, impl.target, span)[0], con, span)
+            return
         if is_late:
-            self.is_final = False
             for weak, traits in _CALLED_FOR.items():
                 if impl.trait.key in traits:
-                    self.stack += (_Goal(variable, weak) for variable in free_variables([con]))
-            check = partial(require_bounds_of, cx, impl, span=span, origin=self.origin)
+                    self.stack += (_Goal(part, weak, by_class) for part in free_variables([con]))
+            check = partial(
+                require_bounds_of, cx, impl, span=span, origin=self.origin, by_class=by_class
+            )
             check_later(cx, impl, con, span, check)
             return
         key = (impl, *_identity(con))
         if (others or impl.is_partial) and key not in cx.checked_signatures:
             scheme = Scheme(tuple(deeper(impl.target, 0)), impl.target, tuple(others))
             target, mapping = instantiate_mapped(scheme, cx.level)
-            note_impl_instance(cx, impl, mapping or {}, span)
+            if by_class:
+                look_up_by_class(mapping)
             cx.checked_signatures.add(key)
             failure = cx.unify(target, con, span)
             cx.checked_signatures.remove(key)
             if failure is not None:
                 cx.mismatch(failure, target, con, span, labels=[reason], helps=[])
+
+
+def _needs_type(trait: str, type_: Type) -> bool:
+    """Return whether the default evidence for a bound in `_NEEDS_TYPE` is wrong for a type."""
+    name = type_.built_in if isinstance(type_, TCon) else None
+    if trait == DESCRIPTOR:
+        return name not in ("Int", "Float", "String", "Bool", "Bytes")
+    if trait == SUM:
+        return name in ("Float", "Decimal")
+    return trait != "ToJson" or name in SHARED_ENCODINGS
+
+
+def has_rival(cx: Context, impl: ImplInfo) -> bool:
+    """Return whether another impl of the same trait is for the same run-time class."""
+    others = cx.world.traits.impls_of(impl.trait.key)
+    return any(other.class_name == impl.class_name and other is not impl for other in others)
+
+
+def look_up_by_class(mapping: dict[TVar, Type] | None) -> None:
+    """Mark all bounds of a new instantiation as needed by the runtime."""
+    for variable in free_variables((mapping or {}).values()):
+        for bound in variable.bounds or ():
+            if isinstance(bound, Obligation):
+                bound.by_class = True
+
+
+def text_impls(cx: Context, type_: Type) -> list[ImplInfo]:
+    """Return the impls that may format a known type: those of Display, or else of Debug."""
+    is_derived = not isinstance(type_, TCon) or type_.module is None or _has(cx, type_, "Display")
+    return impls_for(cx, "Display", type_) or ([] if is_derived else impls_for(cx, "Debug", type_))
 
 
 def _identity(type_: Type) -> tuple[Hashable, ...]:
@@ -557,15 +653,15 @@ def _identity(type_: Type) -> tuple[Hashable, ...]:
 
 
 def require_bounds_of(
-    cx: Context, impl: ImplInfo, type_: Type, span: Span, origin: Label | None
+    cx: Context, impl: ImplInfo, type_: Type, span: Span, origin: Label | None, *, by_class: bool
 ) -> None:
     """Require the arguments of `type_` to satisfy the bounds of its impl."""
     con = prune(type_)
     if isinstance(con, TCon):
         search = _Search(cx, span, origin)
-        search.add_bounds(impl, con)
+        search.add_bounds(impl, con, by_class)
         for goal in search.stack:
-            require(cx, goal.type, goal.trait, span, origin or goal.reason, is_generic=True)
+            require(cx, goal.type, goal.trait, span, origin or goal.reason, by_class=goal.by_class)
 
 
 def _find_missing_json(

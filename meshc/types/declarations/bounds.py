@@ -13,7 +13,8 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.declarations.annotations import written_type
 from meshc.types.environment.scopes import Frame
-from meshc.types.terms.term import Type
+from meshc.types.terms.print import show
+from meshc.types.terms.term import TVar, Type, prune
 
 
 def declare_generics(
@@ -53,6 +54,15 @@ def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, 
             iterable = ItemBound(items[0], written.span)
             iterable.is_written = True
             cx.add_constraint(subject, iterable, written.span)
+        elif bound.trait in ("Into", "TryInto") and bound.args:
+            reverse = bound.trait.replace("Into", "From")
+            if not isinstance(target := prune(bound.args[0]), TVar):
+                message = f"the target of a bound on `{bound.trait}` must be a type parameter"
+                helps = [f"declare an interface with a method that returns {show(target)}"]
+                cx.error("E0006", message, written.span, label="in this bound", helps=helps)
+                continue
+            bound.trait, bound.args = reverse, (subject,)
+            cx.add_constraint(target, bound, written.span)
         else:
             cx.add_constraint(subject, bound, written.span)
 

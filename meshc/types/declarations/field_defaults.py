@@ -16,7 +16,6 @@ from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import strongly_connected_components
 from meshc.types.declarations.default_values import default_value
-from meshc.types.dictionaries.passing import settle_group, settle_types
 from meshc.types.environment.declarations import StructInfo, parameter_names
 from meshc.types.environment.refs import LibraryRef, StructRef, VariantRef
 from meshc.types.environment.scopes import Env, Frame
@@ -51,9 +50,7 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
         label = f"field `{name}` has type {{expected}}, this has type {{found}}"
         cx.mismatch(failure, expected, actual, value.span, label)
     cx.settle_open()
-    uses = settle_group(cx, frozenset())
     cx.level = 0
-    settle_types(cx, uses)
     if cx.errors > errors:
         return
     for part in _variable_parts(cx, [value]):

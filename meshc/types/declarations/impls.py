@@ -14,7 +14,7 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.traits import has_builtin_impl
 from meshc.types.declarations.annotations import (
     alias_target,
@@ -24,7 +24,7 @@ from meshc.types.declarations.annotations import (
 )
 from meshc.types.declarations.bounds import declare_bounds
 from meshc.types.declarations.declarations import clause_groups
-from meshc.types.declarations.interfaces import takes_self, undefined_letters, unique_key
+from meshc.types.declarations.interfaces import takes_self, undefined_letters
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.declarations import (
     BUILT_IN_SUMS,
@@ -38,8 +38,25 @@ from meshc.types.environment.functions import Functions, Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, GENERIC, TCon, TFun, TVar, Type, substitute, tuple_of
+from meshc.types.terms.term import (
+    ERROR,
+    GENERIC,
+    KEY,
+    SENT,
+    TEXT,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    free_variables,
+    prune,
+    substitute,
+    tuple_of,
+)
 from meshrt.library.types import LIBRARY_TYPES
+
+_UNIVERSAL = ("Display", "Debug", "Eq", "Hash", TEXT, KEY, SENT)
+"""The traits that the runtime can provide for any value."""
 
 
 def declare_impls(cx: Context) -> None:
@@ -51,6 +68,7 @@ def declare_impls(cx: Context) -> None:
             if impl is not None:
                 impls.append(impl)
     for impl in impls:
+        impl.is_registered = _is_registered(cx, impl)
         _check_methods(cx, impl)
         _check_associated(cx, impl)
 
@@ -110,13 +128,57 @@ def _identify(cx: Context, impl: ImplInfo, target: TCon) -> None:
     if isinstance(info, SumInfo) and info.python is not None:
         impl.python_class = info.python.text.strip()
     impl.class_name = cx.world.class_name(impl.head)
-    slot = impl.trait.key, impl.class_name
-    impl.is_contested = any(slot in other.selected for other in cx.world.others.values())
+
+
+def _is_registered(cx: Context, impl: ImplInfo) -> bool:
+    """Return whether the runtime can call `impl` for every value of its target's classes."""
+    module, name = impl.head
     # The runtime uses the other library classes too, and Python classes keep their own behaviour.
-    is_program_class = target.module is not None or target.built_in in BUILT_IN_SUMS
-    impl.is_registered = (
-        impl.trait.key in RUNTIME_TRAITS and is_program_class and impl.python_class is None
+    is_program_class = (module is not None or name in BUILT_IN_SUMS) and not impl.python_class
+    if impl.trait.key not in RUNTIME_TRAITS or not is_program_class:
+        return False
+    if module == impl.module or impl.trait.key in ("Iterable", "Iterator"):
+        return len(cx.world.traits.impls(impl.trait.key, impl.head)) == 1
+    # A module that does not see an orphan impl can still print values, or use them as keys.
+    return not impl.is_partial and (
+        impl.trait.key not in _UNIVERSAL
+        or (
+            impl.definition not in cx.conditional_impls
+            and all(bound.trait[-1] in _UNIVERSAL for bound in impl.definition.bounds)
+        )
     )
+
+
+def is_conditional(impl: ImplInfo) -> bool:
+    """Return whether the bodies of a registered orphan impl have made it unfit for some values."""
+    if not impl.is_registered or impl.head[0] == impl.module or impl.trait.key not in _UNIVERSAL:
+        return False
+    variables = [*map(prune, impl.variables)]
+    return impl.is_partial or any(
+        isinstance(bound, Obligation) and getattr(bound, "trait", None) not in _UNIVERSAL
+        for variable in free_variables(variables)
+        for bound in variable.bounds or ()
+    )
+
+
+def check_coherence(cx: Context) -> None:
+    """Report the impls that overlap, although each was unique in its own module (E0026)."""
+    for impl in (impl for other in cx.world.others.values() for impl in other.impls):
+        for other in cx.world.traits.impls(impl.trait.key, impl.head):
+            if other.module < impl.module and _overlap(impl, other):
+                imports = (item for item in cx.scope.tree.items if isinstance(item, tree.Import))
+                cx.error(
+                    "E0026",
+                    f"duplicate impl: {impl.title} is in {other.module} and in {impl.module}",
+                    next(imports, cx.scope.tree).span,
+                    label="this module imports both, directly or indirectly",
+                    labels=[Label(i.header, "implemented here", i.source) for i in (other, impl)],
+                    helps=["move one of them to a module that both import, and remove the other"],
+                )
+
+
+def _overlap(impl: ImplInfo, other: ImplInfo) -> bool:
+    return fits(other.target, impl.target) and all(map(fits, other.args, impl.args))
 
 
 def header_span(cx: Context, item: tree.ImplDef) -> Span:
@@ -196,7 +258,7 @@ def _create_implicit_trait(cx: Context, item: tree.ImplDef) -> TraitInfo:
     """Create an implicit trait for an impl that has no interface. Its impls define its methods."""
     name = item.trait[-1]
     trait = TraitInfo(
-        unique_key(cx, name),
+        f"{cx.scope.name}.{name}",
         name,
         cx.scope.name,
         TVar(GENERIC),
@@ -217,7 +279,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     assert isinstance(target, TCon)
     trait_text = format_impl_trait(impl)
     for other in cx.world.traits.impls(trait.key, impl.head):
-        if fits(other.target, target) and all(map(fits, other.args, impl.args)):
+        if _overlap(impl, other):
             cx.error(
                 "E0026",
                 f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
@@ -225,17 +287,6 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
                 label="implemented again here",
                 labels=[Label(other.header, "first implementation", other.source)],
                 helps=["remove one of them"],
-            )
-            return False
-        if impl.is_registered:
-            cx.error(
-                "E0067",
-                f"{trait_text} can be implemented only once for `{target.name}`",
-                impl.header,
-                label="implemented again here, for other type arguments",
-                labels=[Label(other.header, "first implementation", other.source)],
-                helps=[f"write one impl for `{target.name}`, or wrap each type in a struct"],
-                notes=["the standard library selects this impl by the class of a value"],
             )
             return False
     if trait.key != trait.name or (trait.module is not None and trait.undeclared):

@@ -19,7 +19,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import pattern_names
 from meshc.types.declarations.reachable_code import Modules, Use, uses
 from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.environment.refs import DynamicMethodRef, FunctionRef, GlobalRef, TraitRef
+from meshc.types.environment.refs import FunctionRef, GlobalRef
 from meshc.types.environment.traits import head_of
 from meshc.types.terms.term import TCon, Type, prune
 from meshc.types.terms.term import children as parts
@@ -69,18 +69,12 @@ def _report(cx: Context, use: Use, name: str, definition: tree.Let, user: tree.L
 
 def _possible_impls(cx: Context, use: Use) -> Iterator[FunctionRef]:
     """Yield the impl methods that the runtime may select for a node."""
-    node, ref = use.node, use.ref
+    node = use.node
     if isinstance(node, tree.Interpolation):
         values = [part for part in node.parts if not isinstance(part, str)]
         yield from _impls_inside(cx, values, _SHOWING)
     elif isinstance(node, tree.Binary) and node.op in _COMPARING:
         yield from _impls_inside(cx, [node.left], _COMPARING[node.op])
-    if isinstance(ref, TraitRef | DynamicMethodRef):
-        for method in ref.traits if isinstance(ref, DynamicMethodRef) else (ref,):
-            for impl in cx.world.traits.impls_of(method.trait):
-                overload = impl.method(method.method, method.arity)
-                if overload is not None:
-                    yield overload.ref
 
 
 def _impls_inside(

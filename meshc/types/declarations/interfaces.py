@@ -14,7 +14,7 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
-from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RESERVED_KEYS
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import OMITTED_ARGUMENT, TraitInfo, TraitMethod
@@ -49,7 +49,7 @@ def declare_traits(cx: Context) -> None:
             )
             continue
         trait = TraitInfo(
-            unique_key(cx, item.name),
+            f"{cx.scope.name}.{item.name}",
             item.name,
             cx.scope.name,
             TVar(GENERIC),
@@ -64,15 +64,6 @@ def declare_traits(cx: Context) -> None:
         _declare_methods(cx, trait, item)
         _merge_with_built_in(cx, trait)
         cx.world.traits.add_trait(trait)
-
-
-def unique_key(cx: Context, name: str) -> str:
-    """Return the key for a new trait: its name, qualified with the module if that name is taken."""
-    taken = {*RESERVED_KEYS, *(trait.key for trait in cx.world.current.traits.values())}
-    key = name
-    while key in taken or key in cx.world.traits.by_key:
-        key = f"{cx.scope.name}.{key}"
-    return key
 
 
 def _merge_with_built_in(cx: Context, trait: TraitInfo) -> None:

@@ -27,8 +27,6 @@ from meshc.types.environment.refs import (
     GlobalRef,
     LibraryRef,
     LocalRef,
-    PartialRef,
-    Passed,
     Ref,
     TraitRef,
 )
@@ -318,15 +316,11 @@ class _Search:
         """Yield the functions that a node calls without naming them."""
         if isinstance(use.ref, FunctionRef) and not _names_function(use.node, use.ref):
             yield use.ref
-        passed: list[Passed | None] = [*use.module.dictionaries.get(use.node, ())]
+        methods = [method for _, method in use.module.passed_methods(use.node)]
         if isinstance(use.node, tree.Interpolation):
             parts = (part for part in use.node.parts if not isinstance(part, str))
-            passed += map(use.module.interpolated.get, parts)
-        for argument in passed:
-            if isinstance(argument, PartialRef):
-                passed += (argument.function, *argument.passed)
-            elif isinstance(argument, FunctionRef):
-                yield argument
+            methods += filter(None, map(use.module.interpolated.get, parts))
+        yield from (m.function for m in methods if isinstance(m.function, FunctionRef))
         if self._also_calls is not None:
             yield from self._also_calls(use)
 

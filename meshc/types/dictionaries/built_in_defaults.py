@@ -1,9 +1,9 @@
-"""Implementations of `default()` for the built-in types."""
+"""Implementations of `Default` and `From` for the built-in types."""
 
 from __future__ import annotations
 
 from meshc.types.constraints.stdlib_signatures import library_function
-from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.refs import Dictionary, LibraryRef
 from meshc.types.terms.term import TCon, Type, prune
 from meshrt.library.functions import LibraryFunction
 
@@ -41,3 +41,14 @@ def built_in_default(type_: Type) -> LibraryRef | None:
         library = library_function(f"{type_.name}.new")
         function = library.function if library is not None else None
     return LibraryRef(function) if function is not None else None
+
+
+def built_in_methods(dictionary: Dictionary) -> dict[str, LibraryRef]:
+    """Return the library functions for a dictionary whose type has no impl."""
+    type_ = dictionary.type
+    if dictionary.trait == "Default" and (function := built_in_default(type_)):
+        return {NAME: function}
+    if dictionary.trait == "From" and isinstance(type_, TCon):
+        info = library_function(f"{type_.built_in}.from")
+        return {"from": LibraryRef(info.function)} if info else {}
+    return {}

@@ -12,10 +12,16 @@ from meshc.types.environment.traits import TraitInfo, TraitMethod
 from meshc.types.terms.term import (
     BOOL,
     CONCRETE,
+    DESCRIPTOR,
+    FLOAT,
     GENERIC,
     INT,
     ORDERING,
+    SENT,
     STRING,
+    TEXT,
+    ZERO,
+    TCon,
     TFun,
     TVar,
     Type,
@@ -96,6 +102,12 @@ _TRAITS = (
 )
 BUILT_IN_TRAITS: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
 
+BUILT_IN_CONVERSIONS: dict[str, tuple[TCon, frozenset[str]]] = {
+    "Float": (FLOAT, frozenset({"Int"})),
+    "String": (STRING, frozenset({"Int", "Float", "Bool"})),
+}
+"""The types that implement `From` without an impl, each with the names of its sources."""
+
 RUNTIME_TRAITS = frozenset(
     {
         *("Display", "Debug", "Eq", "Ord", "Hash", "Iterable", "Iterator"),
@@ -103,6 +115,15 @@ RUNTIME_TRAITS = frozenset(
     }
 )
 """The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
+
+OPTIONAL_TRAITS = RUNTIME_TRAITS - {"Iterable", "Iterator"} | {TEXT}
+"""The traits whose dictionary may be None, which means the runtime's own implementation."""
+
+EVIDENCE = (SENT, "FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)
+"""The traits whose dictionary is one value that lowering derives from the structure of a type."""
+
+WITHOUT_DEFAULT = ("FromJson", CONCRETE)
+"""The evidence that every caller must pass, so its type must be known."""
 
 RESERVED_KEYS = frozenset({*BUILT_IN_TRAITS, CONCRETE, "Json", "Row", "Schema"}).union(
     *(type_.traits for type_ in LIBRARY_TYPES.values())

@@ -394,13 +394,11 @@ class Interface:
     """The declarations of one module.
 
     Importers see only the public declarations. Private types are included because a public function
-    can return values of them. Traits and impls are visible to all modules that are checked later.
+    can return values of them. Impls are visible to all modules that import this one, even
+    indirectly.
 
     Attributes:
         methods: Impl methods and trait default methods, keyed by reference name and arity.
-        dispatched: The (trait key, method name) pairs that the module dispatches dynamically.
-        selected: The impls that dispatch tables must hold for this module, as (module, title).
-            The key is (trait key, class name). See `meshc.types.dictionaries.shared_classes`.
         process_callbacks: The functions that may use a mailbox because they run only as callbacks
             (`meshc.types.resolution.process_callbacks`).
         view_names: The name of each entity that has a view, by the name of its relation.
@@ -420,8 +418,6 @@ class Interface:
     traits: dict[str, TraitInfo] = field(default_factory=dict)
     impls: list[ImplInfo] = field(default_factory=list)
     methods: dict[tuple[str, int], Overload] = field(default_factory=dict)
-    dispatched: set[tuple[str, str]] = field(default_factory=set)
-    selected: dict[tuple[str, str], tuple[str, str]] = field(default_factory=dict)
     clustered_routes: list[ClusteredRoute] = field(default_factory=list)
     process_callbacks: set[str] = field(default_factory=set)
     view_names: dict[str, str] = field(default_factory=dict)
@@ -430,9 +426,8 @@ class Interface:
     uses_workflows: bool = False
     lost: frozenset[str] = frozenset()
 
-    @property
-    def is_closed(self) -> bool:
-        """Whether all types are free of unquantified variables, so importers cannot refine them."""
+    def exported_types(self) -> list[Scheme | Type]:
+        """Return the types of all functions, methods and processes."""
         functions = [member for has in self.functions.values() for member in has.overloads.values()]
         clients = [
             member for service in self.services.values() for member in service.clients.values()
@@ -441,12 +436,16 @@ class Interface:
         types += [info.type for info in self.actors.values()] + [client.type for client in clients]
         types += [info.type for info in self.supervisors.values()]
         pids = [c.type.type if isinstance(c.type, Scheme) else c.type for c in clients]
-        types += shared_instances(TTuple(tuple(pids)))
+        return [*types, *shared_instances(TTuple(tuple(pids)))]
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether all types are free of unquantified variables, so importers cannot refine them."""
         return all(
             set(free_variables([type_.type])) <= set(type_.variables)
             if isinstance(type_, Scheme)
             else not free_variables([type_])
-            for type_ in types
+            for type_ in self.exported_types()
         )
 
     def public_types(self) -> Iterator[tuple[str, TypeInfo]]:

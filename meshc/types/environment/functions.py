@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.environment.refs import Dictionary, FunctionRef, LocalFunction
+from meshc.types.environment.refs import FunctionRef
 from meshc.types.terms.term import Scheme, Type
 
 
@@ -18,13 +18,9 @@ class Overload:
     Attributes:
         type: The function's type. It is monomorphic while its binding group is being inferred.
         has_scattered_clauses: Whether its clauses are not adjacent, which is already reported.
-        dictionaries: The dictionary parameters for trait methods.
         of: For a method, the type of `Self` in `type`.
         trait_args: For a method, the arguments of its trait in `type`.
         because: The spans from which each parameter type and the result type were inferred.
-        local: For a function defined in a block or `let`, its definition or binding.
-        outer: For a local function, the enclosing function.
-        level: For a local function, the depth of the scope that defines it.
     """
 
     ref: FunctionRef
@@ -33,13 +29,9 @@ class Overload:
     source: Source
     public: bool
     has_scattered_clauses: bool = False
-    dictionaries: list[Dictionary] = field(default_factory=list)
     of: Type | None = None
     trait_args: tuple[Type, ...] = ()
     because: tuple[Span | None, ...] = ()
-    local: LocalFunction | None = None
-    outer: Overload | None = None
-    level: int = 0
 
     @property
     def kind(self) -> str:

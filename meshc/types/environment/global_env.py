@@ -24,12 +24,24 @@ from meshrt.library.types import LIBRARY_TYPES
 class GlobalEnv:
     """All declarations available while checking a module.
 
-    `modules` maps names to the interfaces of both the module itself and the `others`.
+    Args:
+        current: The module's own interface.
+        program: The interfaces of the modules that were checked earlier.
+        sees_all: Whether the module sees all of them, and not only those that it imports.
+
+    Attributes:
+        others: The modules that it imports, directly or indirectly. No other module can change
+            its meaning.
+        modules: The module itself and the `others`.
     """
 
-    def __init__(self, current: Interface, others: Mapping[str, Interface]) -> None:
+    def __init__(
+        self, current: Interface, program: Mapping[str, Interface], *, sees_all: bool = False
+    ) -> None:
         self.current = current
-        self.others = others
+        self.program = program
+        names = program if sees_all else reachable_from(current, program)[:-1]
+        self.others = others = {name: program[name] for name in names}
         self.modules = {current.name: current, **others}
         self.traits = Traits()
         for trait in BUILT_IN_TRAITS.values():
@@ -41,9 +53,12 @@ class GlobalEnv:
                 self.traits.add_impl(impl)
 
     @cached_property
-    def reachable_modules(self) -> set[str]:
-        """The module itself, and those that it imports directly or indirectly."""
-        return reachable_from(self.current, self.others)
+    def whole(self) -> GlobalEnv:
+        """The environment with the impls of all checked modules, which the runtime may call."""
+        world = GlobalEnv(self.current, self.program, sees_all=True)
+        for impl in self.current.impls:
+            world.traits.add_impl(impl)
+        return world
 
     def service(self, ref: ClientRef) -> ServiceInfo:
         """Return the service that a client function belongs to."""
@@ -82,13 +97,19 @@ class GlobalEnv:
         return info.derives if isinstance(info, StructInfo | SumInfo) else None
 
 
-def reachable_from(module: Interface, others: Mapping[str, Interface]) -> set[str]:
-    """Return the names of `module`, and of the `others` that it imports directly or indirectly."""
-    names = {module.name}
-    pending = [*module.imports]
-    while pending:
-        name = pending.pop()
-        if name not in names and name in others:
-            names.add(name)
-            pending += others[name].imports
+def reachable_from(module: Interface, others: Mapping[str, Interface]) -> list[str]:
+    """Return the names of the `others` that `module` imports directly or indirectly, and its own.
+
+    Each module follows those that it imports.
+    """
+    names: list[str] = []
+    seen = {module.name}
+    stack = [(module.name, iter(module.imports))]
+    while stack:
+        name = next((name for name in stack[-1][1] if name not in seen and name in others), None)
+        if name is None:
+            names.append(stack.pop()[0])
+        else:
+            seen.add(name)
+            stack.append((name, iter(others[name].imports)))
     return names

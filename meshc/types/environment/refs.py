@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
 
-from meshc.syntax import tree as syntax
-from meshc.types.terms.term import TVar, Type
+from meshc.types.terms.term import Type
 from meshrt.library.functions import LibraryFunction
 
 
@@ -117,7 +117,7 @@ class StaticRef:
 
 @dataclass(frozen=True, slots=True)
 class TraitRef:
-    """A trait method on a generic receiver, dispatched at run time on the receiver's class.
+    """A trait method of a type parameter. `TypedModule.dispatch` has the dictionary that holds it.
 
     `trait` is the trait's key.
     """
@@ -127,46 +127,9 @@ class TraitRef:
     arity: int
 
 
-LocalFunction = syntax.FunctionDef | syntax.PName
-"""The node that identifies a local function: its first clause, or the name in its `let`."""
-
-
-@dataclass(slots=True, eq=False)
-class Dictionary:
-    """A hidden parameter that describes the type parameter `variable`
-    (`meshc.types.dictionaries`).
-
-    It holds the implementation of `method` from the trait with key `trait`. If `method` is empty,
-    it holds type evidence instead, such as a JSON encoder (`ToJson`) or a zero value (`ZERO`).
-    Inside the function, uses of the method refer to this object. `args` are the arguments of a
-    generic trait.
-    """
-
-    variable: TVar
-    trait: str
-    method: str = ""
-    args: tuple[Type, ...] = ()
-
-
-@dataclass(slots=True, eq=False)
-class TypeEvidence:
-    """The argument for a dictionary parameter without a method: evidence of `trait` for `type`."""
-
-    trait: str
-    type: Type
-
-
-@dataclass(slots=True, eq=False)
-class PartialRef:
-    """A function used as a dictionary argument, applied to its own dictionaries `passed`."""
-
-    function: FunctionRef
-    passed: list[Passed | None]
-
-
 @dataclass(frozen=True, slots=True)
 class DynamicMethodRef:
-    """A method with several candidates, dispatched at run time on a generic receiver's class.
+    """A method with several candidates, called on a generic receiver.
 
     The candidates are tried in this order: the user-defined `traits`, the standard library
     `functions` (paired with their type names), and the built-in trait method `otherwise`. `arity`
@@ -187,11 +150,62 @@ class MethodRef:
     It is recorded on the callee's `Field` node.
     """
 
-    target: LibraryRef | FunctionRef | TraitRef | Dictionary | DynamicMethodRef
+    target: LibraryRef | FunctionRef | TraitRef | DynamicMethodRef
 
 
-Passed = FunctionRef | LibraryRef | TraitRef | Dictionary | PartialRef | TypeEvidence
-"""An argument for a dictionary parameter."""
+@dataclass(frozen=True, slots=True)
+class Dictionary:
+    """The implementation of the trait with key `trait` and arguments `args` for `type`.
+
+    It describes both a hidden parameter, whose type is a variable, and an argument for one
+    (`meshc.types.dictionaries`).
+
+    Attributes:
+        method: The only method in the dictionary, if that needs to know `signature`, its type at
+            the call. A method with several candidates belongs to no trait.
+        is_static: Whether the code may call a static method of the type.
+    """
+
+    trait: str
+    type: Type
+    args: tuple[Type, ...] = ()
+    method: str | DynamicMethodRef = ""
+    signature: Type | None = None
+    is_static: bool = field(default=False, compare=False)
+
+    def types(self) -> tuple[Type, ...]:
+        """Return all types in the dictionary."""
+        return self.type, *self.args, *filter(None, [self.signature])
+
+    def map_types(self, change: Callable[[Type], Type]) -> Dictionary:
+        """Return the dictionary with `change` applied to its types."""
+        args, signature = tuple(map(change, self.args)), self.signature and change(self.signature)
+        return Dictionary(
+            self.trait, change(self.type), args, self.method, signature, self.is_static
+        )
+
+
+@dataclass(slots=True, eq=False)
+class PartialRef:
+    """A method that is applied to its own dictionaries `passed`."""
+
+    function: FunctionRef | LibraryRef
+    passed: Sequence[Dictionary] = ()
+
+
+@dataclass(slots=True, eq=False)
+class Instance:
+    """The contents of a dictionary for a known type.
+
+    Attributes:
+        trait: The key of the methods' trait, or "" if they are not those of an interface's impl.
+        has_default: Whether the class of a receiver selects the same impl.
+    """
+
+    trait: str
+    methods: dict[str, PartialRef]
+    has_default: bool
+
 
 Ref = (
     LocalRef
@@ -205,7 +219,6 @@ Ref = (
     | LibraryRef
     | StaticRef
     | TraitRef
-    | Dictionary
     | DynamicMethodRef
     | MethodRef
 )

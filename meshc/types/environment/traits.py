@@ -22,9 +22,6 @@ from meshrt.library.types import LIBRARY_TYPES
 Head = tuple[str | None, str]
 """A type constructor, as (Mesh module name, type name). The module is None for built-in types."""
 
-NO_IMPL = ("", "")
-"""The entry of `Interface.selected` for a class that must be missing from the dispatch tables."""
-
 OMITTED_ARGUMENT = "argument "
 """The start of the position of an implied type that is a part of an annotation, as in `List`."""
 
@@ -63,7 +60,7 @@ class TraitInfo:
     """A trait declaration.
 
     Attributes:
-        key: An identifier that is unique among all traits in the program.
+        key: The name of a built-in trait, or else the name qualified by the module.
         module: The defining module, or None for a built-in trait.
         optional: The associated types that an impl may omit.
         undeclared: Whether the trait has impls but no `interface` declaration.
@@ -105,12 +102,9 @@ class ImplInfo:
         title: `Trait<Args> for Type`, which is unique among the impls of the module.
         python_class: The Python class that the target represents, if it is a foreign type.
         class_name: The run-time class of the target (`GlobalEnv.class_name`).
-        is_contested: Whether an earlier module calls another method of the same name on that class.
         is_registered: Whether the runtime calls the impl for every value of the target's classes.
         has_bound_types: Whether a written bound has arguments or associated types.
         methods: The impl's own methods, excluding the trait's defaults.
-        undecided: The methods that cannot be dispatched dynamically
-            (`meshc.types.dictionaries.dispatch_tables`).
     """
 
     trait: TraitInfo
@@ -125,13 +119,11 @@ class ImplInfo:
     title: str = ""
     python_class: str | None = None
     class_name: str = ""
-    is_contested: bool = False
     is_registered: bool = False
     has_bound_types: bool = False
     associated: dict[str, Type] = field(default_factory=dict)
     methods: dict[str, Functions] = field(default_factory=dict)
     statics: set[str] = field(default_factory=set)
-    undecided: set[str] = field(default_factory=set)
 
     @property
     def head(self) -> Head:
@@ -145,18 +137,6 @@ class ImplInfo:
         target = prune(self.target)
         args = target.args if isinstance(target, TCon) else ()
         return len({arg for arg in map(prune, args) if isinstance(arg, TVar)}) < len(args)
-
-    @property
-    def may_share_class(self) -> bool:
-        """Whether the trait can have another impl for the same run-time class."""
-        module, name = self.head
-        return (
-            bool(self.args)
-            or self.is_partial
-            or self.is_contested
-            or self.python_class is not None
-            or (module is None and (name in SHARED_CLASSES or name in SHARED_CLASSES.values()))
-        )
 
     @property
     def target_name(self) -> str:
@@ -247,11 +227,6 @@ class Traits:
     def impls_of(self, key: str) -> list[ImplInfo]:
         """Return all impls of a trait."""
         return self._of_trait.get(key, [])
-
-    def shares_classes(self, key: str) -> bool:
-        """Return whether a trait has several impls for one run-time class."""
-        classes = [impl.class_name for impl in self.impls_of(key) if impl.may_share_class]
-        return len(set(classes)) < len(classes)
 
     def with_method(self, name: str, head: Head) -> list[ImplInfo]:
         """Return the impls for a type constructor that have a method called `name`."""

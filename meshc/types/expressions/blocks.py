@@ -18,9 +18,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.value_restriction import restrict
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.declarations import clause_groups, names_variant
-from meshc.types.dictionaries.passing import bind_local, local_function, parameters
-from meshc.types.dictionaries.type_evidence import keep_monomorphic
-from meshc.types.environment.functions import Overload
+from meshc.types.dictionaries.passing import keep_monomorphic, local_function, parameters
 from meshc.types.environment.refs import MethodRef
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
@@ -46,7 +44,6 @@ from meshc.types.terms.term import (
     Type,
     prune,
 )
-from meshc.types.typed import GenericLet
 
 SUCCESS: dict[str, Literal["Some", "Ok"]] = {"Option": "Some", "Result": "Ok"}
 """The success variant that `?` unwraps, by type name."""
@@ -121,11 +118,8 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
     if isinstance(node.value, tree.Closure) and hint is None:
         params = node.value.clauses[0].params
         hint = TFun(tuple(cx.fresh() for _ in params), cx.fresh())
-    function: Overload | None = None
     if isinstance(pattern, tree.PName) and _may_be_function(node.value, env):
-        # A top-level value gets no dictionary parameters, because other modules may call it.
-        function = local_function(cx, pattern, hint or UNIT, cx.level - 1)
-        cx.owner = function
+        cx.owner = local_function(cx, name, hint or UNIT)
     if isinstance(node.value, tree.Closure) and name:
         cx.defining.append(name)
         value = infer(cx, env, node.value, hint)
@@ -144,24 +138,20 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
         check_bound_once(cx, [pattern])
         matched = ERROR if binds_constant(cx, env, pattern, value) else value
         bindings = pattern_bindings(cx, pattern, matched, origin)
-    if function is not None:
-        function.type = prune(value)
     if isinstance(node.value, tree.Closure) or isinstance(prune(value), TFun):
         cx.settle_local(cx.level - 1)
     cx.level -= 1
-    generic = isinstance(pattern, tree.PName) and _is_function(cx, node.value)
+    generic = isinstance(pattern, tree.PName) and _is_function(cx, node.value, value)
     simplify_bounds(cx, [value], pattern.span)
     restrict(cx, node.value, value)
     for bound, type_ in bindings.items():
         if not generic:
             keep_monomorphic(type_, cx.level)
         scheme = env.names[bound] = cx.generalise(type_)
-        if function is not None:
-            bind_local(cx, function, scheme)
-        dictionaries = parameters(scheme, function)
-        if isinstance(scheme, Scheme) and dictionaries:
+        if isinstance(scheme, Scheme) and parameters(scheme):
             assert isinstance(pattern, tree.PName)
-            cx.typed.generic_lets[pattern] = GenericLet(scheme, dictionaries)
+            cx.typed.generic_lets[pattern] = scheme
+            cx.generic_code.append((node.span, local_function(cx, name, scheme)))
     return value
 
 
@@ -184,9 +174,9 @@ def _may_be_function(node: tree.Expr, env: Env) -> bool:
     return env.frame.kind != "module" and isinstance(node, tree.Closure | tree.Name | tree.Field)
 
 
-def _is_function(cx: Context, node: tree.Expr) -> bool:
-    """Return whether an expression is a closure or a name, and not a computed value."""
-    if isinstance(node, tree.Name | tree.Field):
+def _is_function(cx: Context, node: tree.Expr, type_: Type) -> bool:
+    """Return whether an expression is a closure or a function's name, and not a computed value."""
+    if isinstance(node, tree.Name | tree.Field) and isinstance(prune(type_), TFun):
         ref = cx.refs.get(node)
         return ref is not None and not isinstance(ref, MethodRef)
     return isinstance(node, tree.Closure)
@@ -274,7 +264,7 @@ def _only_returns_recursion(cx: Context, result: Type) -> bool:
     if function is None or not has_related_type(result):
         return False
     tails = {callee for clause in function.clauses for callee in tail_callees(clause.clause.body)}
-    return all(used is function and node in tails for node, used, _ in cx.group_uses)
+    return all(used is function and node in tails for node, used in cx.group_uses)
 
 
 def is_wrapped_unit(result: Type) -> bool:

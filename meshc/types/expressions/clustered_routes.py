@@ -148,7 +148,7 @@ def _is(cx: Context, callee: tree.Expr, names: frozenset[str] | set[str]) -> boo
 def _check_counts(cx: Context) -> None:
     routes_by_handler = {
         route.handler: route
-        for other in cx.world.others.values()
+        for other in cx.world.program.values()
         for route in other.clustered_routes
     }
     own_routes = sorted(cx.typed.clustered_routes.values(), key=lambda route: route.span)

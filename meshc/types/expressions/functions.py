@@ -11,7 +11,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.origins import reasons
 from meshc.types.constraints.rule_table import infer
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.solver import Context, Generic
 from meshc.types.constraints.value_restriction import mark_actor_state
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.bounds import declare_generics
@@ -189,6 +189,10 @@ class FunctionState:
             parameter_types(cx, self.frame, params, types, params)
             self.type = TFun(types, pid_of(message))
         subject.type = self.type
+
+    def subjects(self) -> list[Generic]:
+        """Return the definitions whose types are being inferred."""
+        return [self.subject]
 
     def infer_body(self, cx: Context) -> None:
         env = Env(None, self.frame)

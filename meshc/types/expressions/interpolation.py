@@ -2,7 +2,7 @@
 
 A value is formatted with Display, or with Debug as a fallback. Only functions, and types that opt
 out of both traits, cannot be interpolated. A type parameter gets only the weak bound `TEXT`,
-because its values are formatted according to their run-time class.
+whose dictionary holds the impl of either trait.
 """
 
 from __future__ import annotations
@@ -11,12 +11,11 @@ from functools import partial
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.impl_lookup import impl_with
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
-from meshc.types.constraints.traits import has_implementation, require
-from meshc.types.dictionaries.passing import receiver_evidence
-from meshc.types.environment.refs import PartialRef
+from meshc.types.constraints.traits import has_implementation, require, text_impls
+from meshc.types.dictionaries.elaboration import method_arguments
+from meshc.types.environment.refs import Dictionary, PartialRef
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
 from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, free_variables, prune
@@ -64,18 +63,11 @@ class TextBound(Constraint):
 def _resolve(cx: Context, node: tree.Expr) -> None:
     """Record the impl method that formats an interpolated value, if its type has one."""
     pruned = prune(cx.types[node])
-    if not isinstance(pruned, TCon):
+    impls = text_impls(cx, pruned) if isinstance(pruned, TCon) else []
+    # Generic code can get a value that a partial impl does not cover.
+    if len(impls) != 1 or (impls[0].is_partial and free_variables([pruned])):
         return
-    for trait, method in (("Display", "to_string"), ("Debug", "inspect")):
-        impl = impl_with(cx, trait, pruned, ())
-        if impl is not None and impl.is_partial and free_variables([pruned]):
-            # Generic code can get a value that the impl does not cover.
-            return
-        overload = impl.method(method) if impl is not None else None
-        if overload is not None:
-            cx.typed.interpolated[node] = PartialRef(
-                overload.ref, receiver_evidence(overload, pruned)
-            )
-            return
-        if trait in (cx.world.derives(pruned) or ()) or pruned.module is None:
-            return
+    overload = impls[0].method("to_string" if impls[0].trait.key == "Display" else "inspect")
+    if overload is not None:
+        passed = method_arguments(cx, overload, Dictionary(TEXT, pruned), node.span)
+        cx.typed.interpolated[node] = PartialRef(overload.ref, passed)

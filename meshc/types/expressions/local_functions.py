@@ -13,13 +13,7 @@ from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import Definitions, mentions, strongly_connected_components
-from meshc.types.dictionaries.passing import (
-    bind_local,
-    local_function,
-    parameters,
-    settle_group,
-    settle_types,
-)
+from meshc.types.dictionaries.passing import local_function
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.functions import (
@@ -88,10 +82,11 @@ def _infer_together(
         frame = function_frame(cx, run[at][0], env.frame)
         frame.owns_result = len(members) == 1
         frames.append(frame)
-        types[at] = signature = declare_signature(cx, frame, run[at])
-        signatures.append(signature)
-        owners.append(local_function(cx, run[at][0], signature, level))
-        bind_local(cx, owners[-1], signature)
+        signatures.append(signature := declare_signature(cx, frame, run[at]))
+        owners.append(local_function(cx, run[at][0].name, signature, *run[at]))
+        types[at] = recursive = Scheme((), signature)
+        cx.local_functions[recursive] = owners[-1]
+        cx.generic_code += ((clause.span, owners[-1]) for clause in run[at])
     cx.group = group.union(owners)
     for frame, at, owner in zip(frames, members, owners, strict=True):
         cx.owner = owner
@@ -100,19 +95,15 @@ def _infer_together(
     cx.owner = outer
     cx.settle_local(level)
     cx.level = level
-    uses = settle_group(cx, frozenset(owners))
+    cx.group_uses = [use for use in cx.group_uses if use[1] in group]
     cx.group = group
     simplify_bounds(cx, signatures, run[members[0]][0].name_span)
     for at, frame, signature, owner in zip(members, frames, signatures, owners, strict=True):
         first = run[at][0]
         check_type_parameters(cx, frame, first)
-        types[at] = scheme = cx.generalise(signature)
-        bind_local(cx, owner, scheme)
+        types[at] = owner.type = scheme = cx.generalise(signature)
         closed = scheme if isinstance(scheme, Scheme) else Scheme((), scheme)
-        arity = len(first.clause.params)
-        dictionaries = parameters(scheme, owner)
-        cx.typed.nested[first] = Function(first.name, arity, False, run[at], closed, dictionaries)
-    settle_types(cx, uses)
+        cx.typed.nested[first] = Function(first.name, len(signature.params), False, run[at], closed)
 
 
 def _scope(env: Env, run: list[Clauses], at: int, types: dict[int, Scheme | Type]) -> Env:

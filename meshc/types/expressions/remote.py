@@ -13,10 +13,9 @@ from meshc.modules.naming import wire_name
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
-from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
-from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef, TypeEvidence
+from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import (
     Argument,
@@ -31,15 +30,11 @@ from meshc.types.resolution.sendable import find_unsendable, note_sent
 from meshc.types.terms.print import show, show_result, show_signature
 from meshc.types.terms.term import (
     ERROR,
-    GENERIC,
     INT,
     PID,
-    SENT,
     STRING,
-    ZERO,
     Scheme,
     Type,
-    free_variables,
     prune,
     result_of,
 )
@@ -165,8 +160,6 @@ def _target(
         infer_all(cx, env, arguments)
         report_argument_count(cx, target, needed, arguments)
         return None
-    if chosen.dictionaries:
-        _report_dependent(cx, target, "it needs trait methods for a type that only this node knows")
     return chosen.ref
 
 
@@ -208,7 +201,6 @@ def _finish(
             label="an inline module and a file both define this name",
             helps=["rename the inline module, or one of the definitions"],
         )
-    _check_types(cx, node.args[skipped - 1])
     for arg in node.args[skipped:]:
         unsendable = find_unsendable(cx.world, cx.types.get(arg, ERROR))
         if unsendable is not None:
@@ -232,34 +224,6 @@ def _type_of(cx: Context, ref: ActorRef | SupervisorRef | FunctionRef) -> Scheme
     if isinstance(ref, ActorRef):
         return interface.actors[ref.name].type
     return interface.functions[ref.name].overloads[ref.arity].type
-
-
-def _check_types(cx: Context, target: tree.Expr) -> None:
-    """Report a target that needs type evidence, because encoders, decoders and zeros are not
-    sent.
-    """
-    for passed in cx.typed.dictionaries.get(target, ()):
-        if not isinstance(passed, TypeEvidence) or passed.trait == SENT:
-            continue
-        if decides(passed.type, passed.trait, lambda part: part.level == GENERIC):
-            need = {"FromJson": "the decoder", "ToJson": "the encoder", ZERO: "the zero value"}.get(
-                passed.trait, "the name"
-            )
-            unknown = free_variables([passed.type])
-            of = "a type parameter" if unknown else show(passed.type)
-            _report_dependent(cx, target, f"it needs {need} of {of}, which is not sent")
-            return
-
-
-def _report_dependent(cx: Context, target: tree.Expr, label: str) -> None:
-    name = target.name if isinstance(target, _NAMES) else ""
-    cx.error(
-        "E0006",
-        f"`{name}` cannot be started on another node",
-        target.span,
-        label=label,
-        helps=["call it from a non-generic wrapper function, and start the wrapper instead"],
-    )
 
 
 def _report_unsendable(cx: Context, at: tree.Expr, unsendable: str, label: str) -> None:

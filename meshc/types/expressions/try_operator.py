@@ -17,6 +17,7 @@ from meshc.types.constraints.errors import hiding_notes, type_label
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.traits import has_bound
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.blocks import (
     SUCCESS,
@@ -144,7 +145,11 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
         return
     if operand.built_in == "Result":
         error = result.args[1]
-        if not fits(result.args[1], operand.args[1], converts=True):
+        target = prune(error)
+        is_bounded = isinstance(target, TVar) and has_bound(target, "From")
+        if (is_bounded and target is not prune(operand.args[1])) or not fits(
+            error, operand.args[1], converts=True
+        ):
             found_conversion = conversion(cx, node, operand.args[1], result.args[1])
             if found_conversion is not None:
                 ref, type_ = found_conversion

@@ -15,18 +15,20 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function
+from meshc.types.constraints.traits import has_bound
 from meshc.types.dictionaries.passing import use_generic
+from meshc.types.environment.builtin_traits import BUILT_IN_CONVERSIONS, BUILT_IN_TRAITS
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.refs import FunctionRef, LibraryRef, MethodRef
+from meshc.types.environment.refs import FunctionRef, LibraryRef, MethodRef, TraitRef
 from meshc.types.environment.traits import ImplInfo
+from meshc.types.resolution.trait_methods import bounded_method
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
-    FLOAT,
-    STRING,
     TCon,
     TFun,
+    TVar,
     Type,
     fits_anything,
     prune,
@@ -35,10 +37,6 @@ from meshc.types.terms.term import (
 )
 
 _TRAITS = {"into": "From", "try_into": "TryFrom"}
-_BUILT_IN: dict[str, tuple[TCon, frozenset[str]]] = {
-    "Float": (FLOAT, frozenset({"Int"})),
-    "String": (STRING, frozenset({"Int", "Float", "Bool"})),
-}
 
 
 def converts(name: str) -> bool:
@@ -70,6 +68,10 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             cx.mismatch(failure, outcome, type_.result, span, "this returns {found}", helps=[])
 
     def default() -> None:
+        variable = prune(target_type)
+        if isinstance(variable, TVar) and has_bound(variable, trait):
+            resume(variable)
+            return
         targets = _targets(cx, receiver, trait)
         if len(targets) == 1:
             cx.unify(target_type, targets[0], span)
@@ -94,9 +96,12 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
 
 
 def conversion(
-    cx: Context, node: tree.Expr, source: Type, target: Type, trait: str = "From"
-) -> tuple[FunctionRef | LibraryRef, TFun] | None:
+    cx: Context, node: tree.Field | tree.Try, source: Type, target: Type, trait: str = "From"
+) -> tuple[FunctionRef | LibraryRef | TraitRef, TFun] | None:
     """Return the function that converts `source` to `target` and its type at `node`, or None."""
+    if isinstance(variable := prune(target), TVar):
+        (name,) = BUILT_IN_TRAITS[trait].methods
+        return bounded_method(cx, node, variable, BUILT_IN_TRAITS[trait], name)
     impls = _taking(impls_for(cx, trait, target), source)
     if len(impls) == 1:
         overload = _function(impls[0])
@@ -117,7 +122,7 @@ def conversion_function(
 
     Return None if the program has no `From` impls for that type.
     """
-    target = _BUILT_IN[name][0]
+    target = BUILT_IN_CONVERSIONS[name][0]
     if not impls_for(cx, "From", target):
         return None
     source = cx.fresh()
@@ -149,7 +154,7 @@ def built_in(source: Type, target: Type) -> LibraryInfo | None:
     """Return the library function for a built-in conversion between two types, or None."""
     source, target = prune(source), prune(target)
     if isinstance(source, TCon) and isinstance(target, TCon):
-        entry = _BUILT_IN.get(target.built_in)
+        entry = BUILT_IN_CONVERSIONS.get(target.built_in)
         if entry is not None and source.built_in in entry[1]:
             return library_function(f"{target.name}.from")
     return None
@@ -199,7 +204,11 @@ def _targets(cx: Context, source: Type, trait: str) -> list[Type]:
         mapping = instance(cx, impl, cx.fresh(), impl.header)
         targets.append(substitute(impl.target, mapping))
     if trait == "From":
-        targets += [type_ for type_, _ in _BUILT_IN.values() if built_in(source, type_) is not None]
+        targets += [
+            type_
+            for type_, _ in BUILT_IN_CONVERSIONS.values()
+            if built_in(source, type_) is not None
+        ]
     return targets
 
 

@@ -11,9 +11,8 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.declarations.annotations import find_struct_or_sum
 from meshc.types.declarations.schema import schema_constants
-from meshc.types.dictionaries.passing import require_known
 from meshc.types.environment.declarations import StaticInfo, StructInfo, SumInfo
-from meshc.types.environment.refs import StaticRef
+from meshc.types.environment.refs import Dictionary, StaticRef
 from meshc.types.terms.term import (
     STRING,
     Scheme,
@@ -86,7 +85,7 @@ def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> T
     if info.ref.name == "from_json":
         for variable in free_variables([type_]):
             require(cx, variable, "FromJson", node.span)
-        require_known(cx, node, type_)
+        cx.decoded.append((node, Dictionary("FromJson", type_)))
     return type_
 
 

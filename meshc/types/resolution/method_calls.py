@@ -15,8 +15,6 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.dynamic_dispatch import (
     RECEIVERS,
-    MethodBound,
-    apply_common_type,
     has_rivals,
 )
 from meshc.types.constraints.fields import FieldBound, function_fields, is_field
@@ -25,15 +23,14 @@ from meshc.types.constraints.json_mixes import is_json_or_text
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
-from meshc.types.constraints.traits import bound_names, note_zero, require
-from meshc.types.dictionaries.passing import accepts_dictionaries, needs_type
+from meshc.types.constraints.traits import TraitBound, bound_names, note_zero, require
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.environment.refs import DynamicMethodRef, MethodRef
 from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.resolution.arguments import Argument, infer_all
-from meshc.types.resolution.conversions import converts, only_source
+from meshc.types.resolution.conversions import call_conversion, converts, only_source
 from meshc.types.resolution.methods_by_receiver import (
     call_bounded,
     call_library,
@@ -44,11 +41,23 @@ from meshc.types.resolution.methods_by_receiver import (
 from meshc.types.resolution.trait_methods import (
     among_bounds,
     bound_trait,
+    call_by_name,
+    is_in_scope,
     method_by_class,
     methods_of,
 )
 from meshc.types.terms.subtypes import mixed_text
-from meshc.types.terms.term import ERROR, JSON, TCon, TFun, TVar, Type, prune, tuple_of
+from meshc.types.terms.term import (
+    ERROR,
+    JSON,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    free_variables,
+    prune,
+    tuple_of,
+)
 from meshrt.library.types import LIBRARY_TYPES
 
 
@@ -121,7 +130,6 @@ class _Undecided:
         self.name = callee.name
         self.arguments = arguments
         self.receiver = receiver
-        self.owner = cx.owner
         self.types = infer_all(cx, env, arguments)
         self.result = cx.fresh()
 
@@ -159,6 +167,8 @@ class _Undecided:
         several = self._several(variable, traits)
         if source is not None:
             cx.unify(variable, source, at)
+        elif converts(name) and not self.arguments and _is_source(variable, self.result):
+            self._unify_result(call_conversion(cx, self.callee, variable), self.span)
         elif len(traits) == 1 and several is None:
             self._call_trait(variable, traits[0])
         elif len(owners) == 1 and not traits and not self._is_only_a_field(owners[0]):
@@ -185,6 +195,11 @@ class _Undecided:
             if trait.methods[self.name].has_self and (trait.module or trait_method(self.name))
         ]
         arity = len(self.arguments) + 1
+        in_scope = [trait for trait in traits if is_in_scope(self.cx, trait)]
+        if len(in_scope) < len(traits) and any(
+            _has_method(t, self.name, arity) for t in LIBRARY_TYPES
+        ):
+            traits = in_scope
         matching = [t for t in traits if len(t.methods[self.name].type.params) == arity]
         if matching or self._has_other_candidate(arity):
             traits = matching
@@ -223,15 +238,13 @@ class _Undecided:
         self._unify_result(result_type, callee.span)
 
     def _call_by_class(self, receiver: TVar, functions: DynamicMethodRef) -> None:
-        """Dispatch the call on the receiver's class, and require its type to have the method."""
+        """Require the receiver's type to have one of the candidates."""
         cx, callee = self.cx, self.callee
         cx.refs[callee] = MethodRef(functions)
         cx.types[callee] = use = TFun((receiver, *self.types), self.result)
-        apply_common_type(cx, functions, use, callee.span)
+        call_by_name(cx, callee, functions, use, callee.name_span)
         for _, function in functions.functions:
             note_zero(cx, function.name, use, callee.name_span)
-        bound = MethodBound(functions, self.types, self.result, callee.name_span)
-        cx.add_constraint(receiver, bound, callee.span)
 
     def _call_field(self, receiver: TVar) -> None:
         """Treat the callee as a field that holds a function, because no type has such a method."""
@@ -288,20 +301,12 @@ class _Undecided:
         )
 
     def _is_of_one_trait(self, variable: TVar) -> bool:
-        """Return whether exactly one trait has the method, and no function or field shares its
-        name.
-
-        The method must also be resolvable from the receiver's class, or through a dictionary
-        parameter of the enclosing local function.
-        """
+        """Return whether exactly one trait has the method, and no function or field its name."""
         cx, name = self.cx, self.name
-        traits = [t for t in cx.world.traits.by_method.get(name, ()) if t.methods[name].has_self]
         return (
-            len(traits) == 1
-            and not traits[0].params
+            len(self._traits(variable)) == 1
             and trait_method(name) is None
             and not converts(name)
-            and (not needs_type(cx, traits[0], name) or accepts_dictionaries(self.owner, variable))
             and not any(
                 _has_method(owner, name, len(self.arguments) + 1)
                 and not is_low_priority(f"{owner}.{name}")
@@ -309,6 +314,17 @@ class _Undecided:
             )
             and not is_field(cx, name)
         )
+
+
+def _is_source(receiver: TVar, result: Type) -> bool:
+    """Return whether the result of a conversion has a bound that converts from `receiver`."""
+    return any(
+        isinstance(bound, TraitBound)
+        and bound.trait in ("From", "TryFrom")
+        and receiver in map(prune, bound.args)
+        for target in free_variables([result])
+        for bound in target.bounds or ()
+    )
 
 
 def _owners(cx: Context, name: str, arity: int) -> list[str]:

@@ -9,29 +9,22 @@ from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, coerce_operands
-from meshc.types.constraints.dynamic_dispatch import MethodBound, apply_common_type
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred, Pin
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation, trait_bound
-from meshc.types.dictionaries.passing import (
-    accepts_dictionaries,
-    dictionary_parameter,
-    needs_type,
-    use_generic,
-    use_library,
-)
+from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation
+from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.refs import DynamicMethodRef, LibraryRef
 from meshc.types.environment.traits import TraitInfo, head_of
 from meshc.types.resolution.trait_methods import (
     among_bounds,
     bounded_method,
+    call_by_name,
     choose,
     is_ambiguous,
     method_by_class,
     name_span,
-    resolve_bound_method,
 )
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -128,7 +121,6 @@ class _Use:
         self.node = node
         self.span = name_span(node)
         self.traits = traits
-        self.owner = cx.owner
         self.is_called = False
         self.static = not any(trait.methods[node.name].has_self for trait in traits)
         self.type = TFun(tuple(cx.fresh() for _ in range(arity)), cx.fresh())
@@ -194,7 +186,8 @@ class _Use:
         self._keep_bound()
         several = self._several()
         if several is not None:
-            self._of_class(several)
+            self.cx.refs[self.node] = several
+            call_by_name(self.cx, self.node, several, self.type, self.span)
         elif len(self.traits) > 1:
             self._report_unknown()
         elif self.library is not None:
@@ -222,39 +215,21 @@ class _Use:
             return None
         return method_by_class(self.cx, self.node.name, len(self.type.params), self.traits)
 
-    def _of_class(self, functions: DynamicMethodRef) -> None:
-        """Dispatch on the class of the first argument, and require its type to have the method."""
-        cx, use = self.cx, self.type
-        cx.refs[self.node] = functions
-        apply_common_type(cx, functions, use, self.span)
-        bound = MethodBound(functions, use.params[1:], use.result, self.span)
-        cx.add_constraint(self.subject, bound, self.span)
-
     def _of_library(self) -> None:
         assert self.library is not None
         self.cx.refs[self.node] = LibraryRef(self.library[1].function)
         self._fit(use_library(self.cx, self.node, self.library[1], self.span))
 
     def _of_parameter(self) -> None:
-        """Resolve the method for a type parameter of the enclosing function.
-
-        A static function has no receiver to dispatch on, so it becomes a dictionary parameter.
-        """
-        cx, trait, name = self.cx, self.traits[0], self.node.name
+        """Resolve the method for a type parameter. A static method needs a declared bound."""
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
-        if self.static:
-            dictionary = None
-            if has_bound(variable, trait.key):
-                type_ = resolve_bound_method(cx, variable, trait, trait.methods[name], self.span)[1]
-                args = trait_bound(cx, variable, trait.key, self.span).args
-                dictionary = dictionary_parameter(self.owner, variable, trait.key, name, args)
-            if dictionary is None:
-                self._report_unknown()
-                return
-            cx.refs[self.node] = dictionary
-        else:
-            cx.refs[self.node], type_ = bounded_method(cx, variable, trait, name, self.span)
+        if self.static and not has_bound(variable, self.traits[0].key):
+            self._report_unknown()
+            return
+        self.cx.refs[self.node], type_ = bounded_method(
+            self.cx, self.node, variable, self.traits[0], self.node.name
+        )
         self._fit(type_)
 
     def _is_general(self, variable: TVar) -> bool:
@@ -264,10 +239,7 @@ class _Use:
             return True
         if len(self.traits) > 1 or self.library is not None:
             return False
-        if self.static:
-            return accepts_dictionaries(self.owner, variable, trait.key)
-        by_class = not needs_type(self.cx, trait, self.node.name) and not trait.params
-        return by_class or accepts_dictionaries(self.owner, variable)
+        return not self.static or has_bound(variable, trait.key)
 
     def _fit(self, method_type: Type) -> None:
         """Unify this use with the resolved method type, and report mismatched arguments."""

@@ -37,6 +37,7 @@ from meshc.types.resolution.trait_methods import (
     bounded_method,
     choose,
     is_ambiguous,
+    is_in_scope,
     library_trait,
     methods_of,
 )
@@ -111,19 +112,8 @@ def _library_method(cx: Context, receiver_type: Type, name: str, arity: int) -> 
 def _in_scope(
     cx: Context, impls: list[ImplInfo], receiver_type: Type, name: str, arity: int
 ) -> list[ImplInfo]:
-    """Drop the impls of interfaces that the module does not import, if another method matches.
-
-    The module sees such an interface only if its file happens to be checked first.
-    """
-    if cx.scope.is_repl_input:
-        return impls
-    # Testing the direct imports first keeps the imports of other modules out of the cache key.
-    imported = [
-        impl
-        for impl in impls
-        if impl.trait.module in (None, cx.scope.name, *cx.scope.visible)
-        or not cx.world.reachable_modules.isdisjoint((impl.module, impl.trait.module))
-    ]
+    """Drop the impls of interfaces that are not in scope, if another method matches."""
+    imported = [i for i in impls if i.module == cx.scope.name or is_in_scope(cx, i.trait)]
     if imported or not impls:
         return imported
     function = _library_method(cx, receiver_type, name, arity)
@@ -162,7 +152,7 @@ def call_bounded(
     arguments: Sequence[Argument],
 ) -> Type:
     """Check a trait method call on a receiver whose type is a type parameter."""
-    ref, type_ = bounded_method(cx, receiver, trait, callee.name, callee.name_span)
+    ref, type_ = bounded_method(cx, callee, receiver, trait, callee.name)
     cx.refs[callee] = MethodRef(ref)
     return _apply(cx, env, callee, receiver, type_, arguments)
 

@@ -24,7 +24,7 @@ from meshc.types.constraints.stdlib_signatures import (
     library_function,
     library_module,
 )
-from meshc.types.constraints.traits import ARITHMETIC, require
+from meshc.types.constraints.traits import ARITHMETIC, has_bound, require
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.declarations.annotations import (
     alias_instance,
@@ -34,13 +34,8 @@ from meshc.types.declarations.annotations import (
 )
 from meshc.types.declarations.declarations import exported_value, qualified_variant
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.passing import (
-    dictionary_parameter,
-    use_generic,
-    use_library,
-    use_local,
-    when_type_known,
-)
+from meshc.types.dictionaries.passing import use_generic, use_library, use_local
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.declarations import (
     SHARED_VARIANTS,
     ActorInfo,
@@ -68,6 +63,7 @@ from meshc.types.resolution.derived_functions import (
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
 from meshc.types.resolution.sendable import SENDERS, note_sent, sent_type
 from meshc.types.resolution.shared_variants import defer_variant, variant_for
+from meshc.types.resolution.trait_methods import bounded_method
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS, call_text
 from meshc.types.resolution.unknown_names import (
     report_no_member,
@@ -223,9 +219,7 @@ def use(
         return use_static(cx, node, value)
     assert isinstance(value, ActorInfo | SupervisorInfo | ClientInfo | GlobalInfo)
     cx.refs[node] = value.ref
-    if isinstance(value, ActorInfo | GlobalInfo):
-        return use_generic(cx, node, value)
-    return cx.instance_at(node, value.type)[0]
+    return use_generic(cx, node, value)
 
 
 def _entity_key(cx: Context, node: tree.Name | tree.Field) -> Type:
@@ -506,9 +500,11 @@ def _use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -
     owner = cx.owner
 
     def default() -> None:
-        parameter = dictionary_parameter(owner, result, "Default", _DEFAULT)
-        if parameter is not None:
-            cx.refs[node] = parameter
+        variable = prune(result)
+        if isinstance(variable, TVar) and has_bound(variable, "Default"):
+            cx.refs[node] = bounded_method(
+                cx, node, variable, BUILT_IN_TRAITS["Default"], _DEFAULT
+            )[0]
             return
         cx.error(
             "E0006",
@@ -521,5 +517,9 @@ def _use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -
         )
         cx.unify(result, ERROR, node.span)
 
-    when_type_known(cx, node, result, "Default", resume, default)
+    waiting = Deferred(result, (), resume, default)
+    waiting.is_general = lambda variable: has_bound(variable, "Default")
+    waiting.defaults_last = True
+    cx.open.append(waiting)
+    cx.add_constraint(result, waiting, node.span)
     return TFun((), result)

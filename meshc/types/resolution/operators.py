@@ -18,7 +18,8 @@ from meshc.types.constraints.impl_lookup import (
 )
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, require
-from meshc.types.dictionaries.passing import receiver_evidence
+from meshc.types.dictionaries.elaboration import method_arguments
+from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune
 
 METHODS = {
@@ -84,4 +85,5 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     overload = impl.method(method) if impl is not None else None
     if overload is not None:
         cx.refs[node] = overload.ref
-        cx.typed.dictionaries[node] = receiver_evidence(overload, operand_type)
+        use = Dictionary(trait, operand_type)
+        cx.typed.dictionaries[node] = method_arguments(cx, overload, use, node.span)

@@ -1,18 +1,23 @@
 """Resolution of trait methods to impls.
 
 On a known type, a method resolves to a direct call of one impl's function. On a type parameter, the
-parameter gets a bound, and the method is dispatched at run time on the receiver's class
-(`TraitRef`).
+parameter gets a bound, and the method comes from a dictionary (`TraitRef`).
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, coerce_operands
-from meshc.types.constraints.dynamic_dispatch import has_rivals, open_method
+from meshc.types.constraints.dynamic_dispatch import (
+    MethodBound,
+    apply_common_type,
+    has_rivals,
+    open_method,
+)
 from meshc.types.constraints.impl_lookup import fits, trait_name
 from meshc.types.constraints.impl_selection import when_decided
 from meshc.types.constraints.signatures import SignatureBound
@@ -25,22 +30,19 @@ from meshc.types.constraints.traits import (
     trait_bound,
 )
 from meshc.types.constraints.value_restriction import mark_stateful
-from meshc.types.dictionaries.passing import (
-    dictionary_parameter,
-    needs_evidence,
-    needs_type,
-    use_generic,
-)
+from meshc.types.dictionaries.passing import use_generic
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import Dictionary, DynamicMethodRef, MethodRef, TraitRef
-from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod, head_of
+from meshc.types.environment.traits import ImplInfo, TraitInfo, head_of
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ERROR,
+    STATIC,
     TCon,
     TFun,
+    TTuple,
     TVar,
     Type,
     free_variables,
@@ -103,7 +105,7 @@ def is_ambiguous(
     return True
 
 
-# ---------------------------------------------------------------- dispatch at run time
+# ---------------------------------------------------------------- type parameters
 
 
 def bound_trait(cx: Context, variable: TVar, name: str) -> TraitInfo | None:
@@ -133,25 +135,31 @@ def method_by_class(
 ) -> DynamicMethodRef | None:
     """Return a dynamic dispatch reference for a method of `traits` and library types.
 
-    Return None if there is only one candidate, or if the class is insufficient for dispatch.
+    Return None if there is only one candidate, or if one of them is static.
     """
     user_traits = [trait for trait in traits if trait.module is not None]
     if len(user_traits) < len(traits) and not user_traits and not has_rivals(cx, name, arity):
         return None
-    if any(
-        not trait.methods[name].has_self or needs_type(cx, trait, name) for trait in user_traits
-    ):
+    if any(not trait.methods[name].has_self for trait in user_traits):
         return None
     return open_method(cx, name, arity, user_traits)
 
 
-def resolve_bound_method(
-    cx: Context, variable: TVar, trait: TraitInfo, method: TraitMethod, span: Span
+def bounded_method(
+    cx: Context,
+    node: tree.Name | tree.Field | tree.Try,
+    variable: TVar,
+    trait: TraitInfo,
+    name: str,
 ) -> tuple[TraitRef, TFun]:
-    """Return the reference and instantiated type of a trait method on a bounded type variable."""
-    bound = trait_bound(cx, variable, trait.key, span)
+    """Return the reference and type of a method of a type variable, and record its dictionary."""
+    method, span, dictionary_key = trait.methods[name], name_span(node), trait.key
+    bound = _bound_for_call(cx, variable, trait, span)
     if trait.extension is not None and method.name not in BUILT_IN_TRAITS[trait.key].methods:
-        trait_bound(cx, variable, trait.extension, span)
+        dictionary_key = trait.extension
+        trait_bound(cx, variable, dictionary_key, span)
+    if not method.has_self:
+        trait_bound(cx, variable, STATIC, span)
     mapping: dict[TVar, Type] = {trait.self_type: variable}
     used = free_variables([method.type])
     if trait.params:
@@ -172,26 +180,58 @@ def resolve_bound_method(
         mark_stateful(cx, mapping[trait_variable])
     type_ = substitute(method.type, mapping)
     assert isinstance(type_, TFun)
-    is_implied = any(part in used for part in trait.implied.values())
-    if is_implied or method.variables or method.name in trait.defaults:
-        SignatureBound(trait.key, bound.args, method.name, type_, span).attach(cx, variable, span)
+    signature = SignatureBound(dictionary_key, bound.args, method.name, type_, span)
+    signature.is_open = bool(method.variables) or any(v in used for v in trait.implied.values())
+    if signature.is_open or method.name in trait.defaults:
+        signature.attach(cx, variable, span)
+    dictionary = signature.dictionary(variable) or Dictionary(dictionary_key, variable, bound.args)
+    cx.typed.dispatch[node] = replace(dictionary, is_static=not method.has_self)
     return TraitRef(trait.key, method.name, len(type_.params)), type_
 
 
-def bounded_method(
-    cx: Context, variable: TVar, trait: TraitInfo, name: str, span: Span
-) -> tuple[Dictionary | TraitRef, TFun]:
-    """Resolve a trait method on a receiver whose type is a type parameter.
+def _bound_for_call(cx: Context, variable: TVar, trait: TraitInfo, span: Span) -> TraitBound:
+    """Return the bound that a call uses. Among several of one trait, the types will select it."""
+    declared = [
+        b for b in variable.bounds or () if isinstance(b, TraitBound) and b.trait == trait.key
+    ]
+    if len(declared) < 2:
+        return trait_bound(cx, variable, trait.key, span)
+    used = TraitBound(trait.key, span)
+    used.args, used.is_distinct = tuple(_shallow(cx, variable) for _ in trait.params), True
 
-    The method is dispatched on the receiver's class if possible, or else passed as a dictionary.
-    """
-    ref, type_ = resolve_bound_method(cx, variable, trait, trait.methods[name], span)
-    dictionary = None
-    is_shared = cx.world.traits.shares_classes(trait.key)
-    if is_shared or needs_type(cx, trait, name) or needs_evidence(cx, trait, name):
-        args = trait_bound(cx, variable, trait.key, span).args
-        dictionary = dictionary_parameter(cx.owner, variable, trait.key, name, args)
-    return dictionary or ref, type_
+    def matching() -> list[TraitBound]:
+        parameters = free_variables(arg for bound in declared for arg in bound.args)
+        rigid: dict[TVar, Type] = {part: TCon(f"<{part.id}>") for part in parameters}
+        args = substitute(TTuple(used.args), rigid)
+        return [bound for bound in declared if fits(substitute(TTuple(bound.args), rigid), args)]
+
+    def select(bounds: list[TraitBound]) -> None:
+        if len(bounds) > 1:
+            message = f"ambiguous method: more than one bound of {trait.name} matches"
+            cx.error("E0027", message, span, helps=["annotate the argument or the result"])
+        elif bounds:
+            cx.unify(TTuple(bounds[0].args), TTuple(used.args), span)
+        cx.add_constraint(variable, used, span)
+
+    when_decided(cx, used.args, matching, select, span)
+    return used
+
+
+def call_by_name(
+    cx: Context, node: tree.Node, ref: DynamicMethodRef, use: TFun, span: Span
+) -> None:
+    """Require the receiver in `use` to have one of several methods, and record the dictionary."""
+    apply_common_type(cx, ref, use, span)
+    cx.add_constraint(use.params[0], MethodBound(ref, use.params[1:], use.result, span), span)
+    if ref.traits:
+        cx.typed.dispatch[node] = Dictionary("", use.params[0], (), ref, use)
+
+
+def is_in_scope(cx: Context, trait: TraitInfo) -> bool:
+    """Return whether a trait is built in, or in this module, or public in one that it imports."""
+    if trait.module in (None, cx.scope.name) or cx.scope.is_repl_input:
+        return True
+    return trait.module in cx.scope.visible and (not trait.definition or trait.definition.public)
 
 
 def _shallow(cx: Context, variable: TVar) -> TVar:
@@ -243,7 +283,7 @@ def choose(
     when_decided(cx, (*type_.params, type_.result), matching, apply_choice, span)
 
 
-def name_span(node: tree.Name | tree.Field) -> Span:
+def name_span(node: tree.Expr) -> Span:
     return node.name_span if isinstance(node, tree.Field) else node.span
 
 

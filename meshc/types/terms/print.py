@@ -88,6 +88,7 @@ def bound_kinds(scheme: Scheme | Type) -> list[str]:
         return []
     return [
         f"{scheme.variables.index(variable)} {getattr(bound, 'trait', type(bound).__name__)}"
+        f" {getattr(bound, 'by_class', False)}"
         for variable, bound in scheme.bounds
     ]
 

@@ -206,6 +206,12 @@ need the zero value of Int, Float or Bool.
 SUM = "<sum>"
 """Pseudo-trait on the result type of a sum, in addition to `ZERO`. Every type satisfies it."""
 
+STATIC = "<static>"
+"""Pseudo-trait on a type whose static methods generic code calls. Every type satisfies it.
+
+No value can select such a method, so the type must be known.
+"""
+
 SHARED_ENCODINGS = ("Json", "DateTime")
 """The types that share a class with String or Int, but have another encoding in JSON."""
 

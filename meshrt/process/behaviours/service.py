@@ -38,6 +38,7 @@ from typing import Any, ClassVar, Final, Protocol
 from meshrt.process.behaviours.call_failure import CallFailed, with_crash_site
 from meshrt.process.behaviours.event_counts import CALL_TIMEOUTS
 from meshrt.process.core.dead_letters import record_dead_letter
+from meshrt.process.core.named_dictionaries import SENT, keys_of, local_arguments, with_names
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, OBSERVERS, Process
 from meshrt.process.core.reason import NOPROC, NORMAL, ExitSignal, Reason
@@ -99,7 +100,7 @@ class Request:
         from meshrt.values.printer import Printer
 
         printer = Printer("mesh_inspect", "mesh_display")
-        arguments = printer.format(*self.arguments[self.handler.hidden :])
+        arguments = printer.format(*self.arguments[self.handler.hidden :][: self.handler.arity])
         return f"{self.handler.service.name}.{self.handler.name}({arguments})"
 
     def reply(self, reply: object) -> None:
@@ -179,9 +180,11 @@ class Server:
         rank: The `next_rank()` of the start. With a `terminate` block, it is taken after `init`.
         since: The rank before `init`. The services that `starter` started between `since` and
             `rank` were started by `init`.
+        dictionaries: The dictionaries for the type parameters of this instance.
     """
 
     __slots__ = (
+        "dictionaries",
         "handed",
         "is_unwatched",
         "rank",
@@ -194,8 +197,9 @@ class Server:
 
     state: Any
 
-    def __init__(self, service: Service, state: object) -> None:
+    def __init__(self, service: Service, state: object, dictionaries: tuple[Any, ...] = ()) -> None:
         self.service = service
+        self.dictionaries = dictionaries
         self.state = state
         self.starter: object = scheduler.running
         self.since = self.rank = next_rank()
@@ -260,11 +264,14 @@ class Handler:
 
     If tracing is on, `twin` handles the requests that are part of a trace. The instrument creates
     it. `hidden` is the number of leading arguments that the program did not pass.
+
+    A generic handler takes dictionaries with the given `keys` after its `arity` declared arguments.
+    Without keys, `arity` is None.
     """
 
     __slots__ = (
         *("inline", "full_name", "function", "name", "replies", "service", "suspends", "twin"),
-        "types",
+        *("arity", "keys", "types"),
     )
     hidden: ClassVar[int] = 0
 
@@ -287,11 +294,22 @@ class Handler:
         self.full_name = (service.stored_name, name, types)
         self.inline = inline
         self.twin: Any = None
+        self.keys = keys_of(function)
+        self.arity = function.__code__.co_argcount - 2 - len(self.keys) if self.keys else None
+
+    def for_other_node(self, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
+        """Return the arguments of a request with the names of its dictionaries.
+
+        A node of 0.3.0 would reject the types of messages, so the receiver assumes unknown ones.
+        """
+        passed = zip(self.keys, arguments[self.arity :], strict=False)
+        needed = (None if key.startswith(SENT) else value for key, value in passed)
+        return with_names(arguments[: self.arity], self.keys, *needed)
 
     def send(self, pid: Pid, *arguments: Any) -> None:
         """Send a cast to `pid`. It is dropped if `pid` is not an instance of this service."""
         if pid.__class__ is not Process:
-            pid.cast(self.full_name, arguments)
+            pid.cast(self.full_name, self.for_other_node(arguments) if self.keys else arguments)
             return
         server = pid.role
         if server.__class__ is Server and server.service is self.service:
@@ -331,7 +349,7 @@ class Twin(Handler):
             plain.suspends,
             plain.inline,
         )
-        self.full_name = plain.full_name
+        self.full_name, self.arity = plain.full_name, plain.arity
         self.request = requester(self)
 
 
@@ -525,6 +543,8 @@ def call_within(
 def _remote_call(
     me: Process, handler: Handler, pid: Pid, arguments: tuple[Any, ...], ms: int | None
 ) -> Generator[Any, Any, Any]:
+    if handler.keys:
+        arguments = handler.for_other_node(arguments)
     reply, failure = yield from pid.call(me, handler.full_name, arguments, ms)
     if failure is not None:
         raise _call_failure(failure)
@@ -607,12 +627,15 @@ class Service:
         handler.name = source_name
         _source_names[handler.full_name] = self.name, source_name
 
-    def start(self, state: object, since: int | None = None) -> Process:
+    def start(
+        self, state: object, since: int | None = None, dictionaries: tuple[Any, ...] = ()
+    ) -> Process:
         """Start an instance of this service with the initial state `state`.
 
-        `since` is the `next_rank()` from before the caller ran `init`.
+        `since` is the `next_rank()` from before the caller ran `init`. `dictionaries` are those of
+        the instance's type parameters.
         """
-        server = Server(self, state)
+        server = Server(self, state, dictionaries)
         if since is not None:
             server.since = since
         process = spawn(serve, server)
@@ -817,7 +840,18 @@ def accept(
             f"refused: unknown {'cast' if client is None else 'call'} handler {handler_name}{types}"
         )
     # A handler's first two parameters are the process and the state.
-    if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
+    arity = handler.function.__code__.co_argcount - 2 - len(handler.keys)
+    if handler.types == types and (handler.keys or len(arguments) == arity + 1):
+        local = local_arguments(handler.function, arity, arguments)
+        if isinstance(local, str):
+            return f"refused: {local}"
+        defaults = local[arity:] or handler.function.__defaults__ or ()
+        pairs = zip(handler.keys, defaults, strict=True)
+        arguments = (
+            *local[:arity],
+            *("Message" if key.startswith(SENT) else d for key, d in pairs),
+        )
+    elif handler.types != types or len(arguments) != arity:
         return (
             f"refused: {handler_name}{types} does not match the remote signature "
             f"{handler_name}{handler.types}"

@@ -42,14 +42,18 @@ class _Start:
 
 
 def begin(
-    service: Service, me: Process, init: Callable[..., Any], *arguments: Any
+    service: Service,
+    me: Process,
+    init: Callable[..., Any],
+    *arguments: Any,
+    dictionaries: tuple[Any, ...] = (),
 ) -> Generator[Any, Any, Process]:
     """Start an instance of `service`, wait until it is initialized, and return its pid.
 
     The new process runs the generator `init(process, *arguments)` to create its initial state. An
-    exception from `init` is re-raised in the caller.
+    exception from `init` is re-raised in the caller. `dictionaries` are as for `Service.start`.
     """
-    server = Server(service, None)
+    server = Server(service, None, dictionaries)
     start = _Start(me)
     process = spawn(_begin, server, start, init, arguments)
     process.role = server

@@ -52,24 +52,6 @@ def with_type(pid: Pid, message: object, type_: object) -> object:
     return message
 
 
-def with_types(arguments: tuple[Any, ...], *types: object) -> tuple[Any, ...]:
-    """Append to the arguments of a remote start the descriptors that its function needs, if any."""
-    return (*arguments, tuple(map(portable, types))) if any(types) else arguments
-
-
-def entry_arguments(entry: Any, arity: int, arguments: tuple[Any, ...]) -> tuple[Any, ...] | None:
-    """Return the arguments of `entry` for a result of `with_types`, or None if it is malformed."""
-    if len(arguments) == arity:
-        return arguments
-    if len(arguments) != arity + 1 or arguments[-1].__class__ is not tuple:
-        return None
-    # In another build, the function may send no generic values.
-    code = entry.__code__
-    names = code.co_varnames[1 + arity : code.co_argcount]
-    pairs = zip(names, arguments[-1], strict=False)
-    return (*arguments[:-1], *[portable(t) for name, t in pairs if name.startswith("message_type")])
-
-
 def without_type(message: object) -> object:
     """Return the plain message in a result of `with_type`."""
     return message.content if isinstance(message, TypedMessage) else message

@@ -40,7 +40,7 @@ def check_determinism(cx: Context, others: Mapping[str, TypedModule]) -> None:
 
 
 def _may_compensate(cx: Context, modules: Modules, workflow: Function) -> bool:
-    search = PossibleCode(cx.world, modules)
+    search = PossibleCode(cx.world.whole, modules)
     for definition in workflow.clauses:
         search.add(definition.clause, cx.typed)
     return any(
@@ -55,7 +55,7 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
     """
     name = cx.scope.name
     impls = [impl for impl in cx.world.current.impls if impl.head[0] != name]
-    for other, interface in cx.world.others.items() if impls else ():
+    for other, interface in cx.world.program.items() if impls else ():
         if not interface.uses_workflows or not is_checked(modules, other):
             continue
         for workflow in _workflows(modules[other]):
@@ -82,7 +82,7 @@ def _violations(
     hidden_module: str | None = None,
 ) -> Iterator[tuple[Use, Effect | None]]:
     """Yield each use that the body must not make. The effect is None if only a step may make it."""
-    search = PossibleCode(cx.world, modules, hidden_module=hidden_module)
+    search = PossibleCode(cx.world.whole, modules, hidden_module=hidden_module)
     for definition in workflow.clauses:
         search.add(definition.clause, module)
     values: set[GlobalRef] = set()

@@ -19,6 +19,7 @@ from typing import Final
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.impl_lookup import trait_name
 from meshc.types.declarations.reachable_code import Modules, definitions_of
 from meshc.types.durable.determinism.possible_code import (
     PossibleCode,
@@ -28,6 +29,7 @@ from meshc.types.durable.determinism.possible_code import (
     parts_of,
 )
 from meshc.types.environment import refs
+from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.terms.print import show_stored
@@ -172,7 +174,9 @@ class _Writer:
         if type_ is not None:
             self._types.append(type_)
             yield show_stored(type_)
-        yield ref, module.dictionaries.get(node), module.coercions.get(node)
+        passed: list[object] = [d for d in module.dictionaries.get(node, ()) if d.trait in EVIDENCE]
+        passed += (method for _, method in module.passed_methods(node))
+        yield ref, passed or None, module.coercions.get(node)
         self._note_structural_use(module, node, ref)
         match node:
             case tree.Field() if ref is None:
@@ -261,13 +265,13 @@ class _Writer:
                 return [ref.function.name]
             case refs.StaticRef():
                 return ref.name, ref.constant
-            case refs.TraitRef() | refs.Dictionary():
-                return ref.trait, ref.method
+            case refs.TraitRef():
+                return trait_name(ref.trait), ref.method
             case refs.DynamicMethodRef():
                 return ref.name, ref.traits
             case refs.PartialRef():
-                return ref.function, ref.passed
-            case refs.TypeEvidence():
+                return ref.function, [needed for needed in ref.passed if needed.trait in EVIDENCE]
+            case refs.Dictionary():
                 self._structural_types.append(ref.type)
                 return ref.trait, show_stored(ref.type)
             case refs.ClientRef():
@@ -298,4 +302,4 @@ def _is_structural(ref: object) -> bool:
     """Return whether a function may run the derived impls of the types that it gets or returns."""
     if isinstance(ref, refs.LibraryRef):
         return any(trait != "Iterable" for trait in bounds_of(ref.function))
-    return isinstance(ref, refs.StaticRef | refs.TraitRef | refs.Dictionary | refs.DynamicMethodRef)
+    return isinstance(ref, refs.StaticRef | refs.TraitRef | refs.DynamicMethodRef)

@@ -30,6 +30,7 @@ from meshc.types.declarations.reachable_code import (
     Use,
     definitions_of,
 )
+from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RUNTIME_TRAITS
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.global_env import GlobalEnv
@@ -38,9 +39,6 @@ from meshc.types.environment.refs import (
     FunctionRef,
     GlobalRef,
     LibraryRef,
-    PartialRef,
-    Passed,
-    TraitRef,
 )
 from meshc.types.environment.traits import Head, ImplInfo, head_of
 from meshc.types.terms.term import KEY, Scheme, TCon, Type, free_variables, prune
@@ -166,21 +164,19 @@ class PossibleCode:
         elif isinstance(ref, LibraryRef):
             for trait in bounds_of(ref.function):
                 self._call_runtime(use, trait, self._operands(use))
-        elif isinstance(ref, TraitRef):
-            self._generic_calls.setdefault((ref.trait, ref.method), use)
-            self._call_runtime(use, ref.trait, None)
         elif isinstance(ref, DynamicMethodRef):
             functions = (*(function for _, function in ref.functions), ref.otherwise)
-            self._pass(use, [*ref.traits, *map(LibraryRef, filter(None, functions))])
+            self._pass(use, map(LibraryRef, filter(None, functions)))
 
     def _follow_syntax(self, use: Use) -> None:
         """Schedule the functions that a node calls without naming them."""
         node, module = use.node, use.module
-        self._pass(use, module.dictionaries.get(node, ()))
+        self._pass(use, (method.function for _, method in module.passed_methods(node)))
         if isinstance(node, tree.Interpolation):
             for part in node.parts:
                 if not isinstance(part, str):
-                    self._pass(use._replace(node=part), [module.interpolated.get(part)])
+                    if part in module.interpolated:
+                        self._pass(use._replace(node=part), [module.interpolated[part].function])
                     self._call_runtime(use._replace(node=part), "Display", [part])
         elif isinstance(node, tree.Binary) and node.op in _OPERATORS:
             self._call_runtime(use, _OPERATORS[node.op], [node.left, node.right])
@@ -189,13 +185,9 @@ class PossibleCode:
         elif isinstance(node, tree.For):
             self._call_runtime(use._replace(node=node.iterable), "Iterable", [node.iterable])
 
-    def _pass(self, use: Use, arguments: Iterable[Passed | None]) -> None:
-        """Schedule calls of dictionary arguments. The caller has provided any parameter."""
-        for argument in arguments:
-            if isinstance(argument, PartialRef):
-                self._pass(use, [argument.function, *argument.passed])
-            elif isinstance(argument, FunctionRef | LibraryRef | TraitRef):
-                self._queue.append(use._replace(ref=argument))
+    def _pass(self, use: Use, functions: Iterable[FunctionRef | LibraryRef]) -> None:
+        """Schedule calls of functions. The caller has provided those in dictionary parameters."""
+        self._queue += (use._replace(ref=function) for function in functions)
 
     def _operands(self, use: Use) -> Sequence[tree.Node] | None:
         """Return nodes whose types cover the values that a library function gets, or None."""
@@ -246,10 +238,14 @@ class PossibleCode:
             return
         self._dispatched.add((impl, name))
         self._pass(use, [overload.ref])
-        if overload.dictionaries and is_checked(self._modules, impl.module):
-            for checked in self._modules[impl.module].impls:
-                if checked.title == impl.title:
-                    self._pass(use, checked.passed.get(name, ()))
+        # The runtime passes no dictionaries, so the method looks its impls up by class.
+        for needed in parameters(overload.type):
+            if isinstance(needed.method, DynamicMethodRef):
+                for method in needed.method.traits:
+                    self._generic_calls.setdefault((method.trait, method.method), use)
+            for other in self._world.traits.impls_of(needed.trait) if "." in needed.trait else ():
+                for method_name in other.names():
+                    self._generic_calls.setdefault((needed.trait, method_name), use)
 
     def _add_types(self, use: Use) -> None:
         """Record the types of a node's value. Any map or set among them may hash its keys."""

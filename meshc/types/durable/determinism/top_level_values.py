@@ -76,9 +76,7 @@ def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:
 def program_world(modules: Sequence[TypedModule]) -> tuple[GlobalEnv, Modules]:
     """Return the arguments of a `PossibleCode` that searches a whole checked program."""
     *others, last = modules
-    world = GlobalEnv(last.interface, {module.name: module.interface for module in others})
-    for impl in last.interface.impls:
-        world.traits.add_impl(impl)
+    world = GlobalEnv(last.interface, {module.name: module.interface for module in others}).whole
     return world, Modules(last, {module.name: module for module in modules})
 
 

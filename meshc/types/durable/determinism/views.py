@@ -72,7 +72,7 @@ def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
 
 
 def _search(cx: Context, modules: Modules, module: TypedModule, view: ViewInfo) -> PossibleCode:
-    search = PossibleCode(cx.world, modules)
+    search = PossibleCode(cx.world.whole, modules)
     for definition in view.clauses:
         search.add(definition.clause, module)
     return search
@@ -122,7 +122,7 @@ def _digest(cx: Context, modules: Modules, entity: EntityInfo, view: ViewInfo) -
     stored_fields = view.row.stored_fields if view.row else {}
     sources = [stored_fields.get(name, name) for name, _, _ in view.columns]
     relation = view.name, types, view.columns, sources, view.indexes
-    return code_digest(cx.world, modules, functions, relation)
+    return code_digest(cx.world.whole, modules, functions, relation)
 
 
 def _check_foreign_impls(cx: Context, modules: Modules) -> None:
@@ -132,7 +132,7 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
     """
     current = cx.scope.name
     impls = [impl for impl in cx.world.current.impls if impl.head[0] != current]
-    for other, interface in cx.world.others.items() if impls else ():
+    for other, interface in cx.world.program.items() if impls else ():
         if not interface.view_names or not is_checked(modules, other):
             continue
         for name, _, view in _views(modules[other]):

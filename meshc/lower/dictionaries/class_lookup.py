@@ -1,0 +1,160 @@
+"""Lookup of impls by class, for the callers that have no dictionaries.
+
+These are Python programs and the standard library. Impls of the traits that the library calls
+(formatting, equality, ordering, hashing, arithmetic) are registered with the runtime. Each
+interface has a `ClassDictionary` in its module, to which every impl adds itself.
+"""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.effects.facts import holds_values
+from meshc.lower.constants import module_constant
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.dictionaries.parameters import DICTIONARIES, default_value
+from meshc.lower.dictionaries.references import (
+    dictionary_value,
+    library_name,
+    suspending,
+    suspends,
+    target,
+)
+from meshc.lower.foreign.descriptors import class_of
+from meshc.lower.foreign.names import parse_expression, resolve_dotted
+from meshc.lower.pyast.names import Locals
+from meshc.types.environment.refs import Dictionary, DynamicMethodRef, TraitRef
+from meshc.types.typed import Impl
+from meshrt.library.types import LIBRARY_TYPES
+
+
+def impls(module: ModuleContext) -> Statements:
+    """Return the statements that register a module's impls."""
+    f = Lowerer(module, Locals(module.names, None), None, False)
+    out: Statements = []
+    for impl in module.typed.impls:
+        before = f.py.at(impl.definition.span)
+        is_orphan = impl.target.module != module.typed.name
+        # A module that the program does not import must not change how its values behave.
+        is_unused = is_orphan and module.typed.name in module.effects.unused_modules
+        if impl.is_registered and impl.methods and not is_unused:
+            out.append(_implement(f, impl))
+        dictionary = module.typed.dispatch.get(impl.definition)
+        if dictionary is not None and _is_called(f, impl) and not is_unused:
+            out.append(_add(f, impl, dictionary))
+        f.py.back(before)
+    return out
+
+
+def _is_called(f: Lowerer, impl: Impl) -> bool:
+    """Return whether generic code may call a method of an impl on a value."""
+    dispatched = f.module.effects.dispatched
+    return any((impl.trait, name) in dispatched for name in impl.methods) or holds_values(
+        impl.trait
+    )
+
+
+def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
+    """Return the statement that registers an impl of a built-in trait with the runtime."""
+    py = f.py
+    name = impl.target.name
+    if impl.target.module is not None:
+        name = impl.target.stored_name
+        if impl.target.module != f.module.typed.name:
+            # The runtime finds the type by name, so its module must be loaded first.
+            f.module.import_module(impl.target.module)
+    keys: list[ast.expr | None] = []
+    values: list[ast.expr] = []
+    for method, ref in impl.methods.items():
+        function = target(f, ref)
+        keys.append(py.constant(method))
+        values.append(suspending(f, function) if suspends(f, ref) else function)
+    methods = ast.Dict(keys, values, **py.place)
+    arguments = [py.constant(name), py.constant(impl.trait), methods]
+    return py.expression(py.call(f.runtime("meshrt.values", "implement"), arguments))
+
+
+def class_dictionaries(module: ModuleContext) -> Statements:
+    """Return the statements that define the default dictionaries of the module's interfaces."""
+    py, out = module.python, []
+    for trait in module.typed.interface.traits.values():
+        receivers = ast.Dict([], [], **py.place)
+        for name, method in trait.methods.items():
+            if method.has_self:
+                # A method that may suspend takes the process first.
+                ref = TraitRef(trait.key, name, 0)
+                receivers.keys.append(py.constant(name))
+                receivers.values.append(py.constant(int(module.effects.trait_suspends(ref))))
+        maker = module.runtime(DICTIONARIES, "ClassDictionary")
+        name = module.own_exports.names["table", trait.extension or trait.key]
+        out.append(py.assign(name, py.call(maker, [py.constant(trait.name), receivers])))
+    return out
+
+
+def _add(f: Lowerer, impl: Impl, dictionary: Dictionary) -> ast.stmt:
+    """Return the statement that adds an impl to the default dictionary of its interface."""
+    py, by_class = f.py, default_value(f, dictionary.trait)
+    value, types = dictionary_value(f, dictionary), classes(f, impl)
+    if f.module.effects.has_lazy_globals and class_of(f.module, impl.target) is not None:
+        # Looking up the class would import its package.
+        find = py.lambda_(py.arguments([]), types[0])
+        return py.expression(py.method(by_class, "defer", [value, find]))
+    return py.expression(py.method(by_class, "add", [value, *types]))
+
+
+def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
+    """Return the module-level table that maps classes to the candidates for a method name."""
+    py, names = f.py, f.module.names
+    functions = ast.Dict([], [], **py.place)
+    for owner, function in ref.functions:
+        for cls in library_classes(f, owner):
+            functions.keys.append(cls)
+            functions.values.append(py.name(library_name(f, function)))
+    maker = names.import_name("meshrt.values.generic_operators", "MethodTable")
+    otherwise = py.name(library_name(f, ref.otherwise)) if ref.otherwise else py.constant(None)
+    arguments = [py.constant(ref.name), functions, otherwise][
+        : 3 if ref.otherwise or ref.traits else 2
+    ]
+    for method in ref.traits:
+        wrap = f.runtime("meshrt.process", "Suspending") if suspends(f, method) else None
+        arguments.append(
+            py.tuple_(
+                [default_value(f, method.trait), py.name(wrap) if wrap else py.constant(None)]
+            )
+        )
+    return module_constant(f, f"methods {ref}", f"{ref.name}_methods", py.call(maker, arguments))
+
+
+def library_classes(f: Lowerer, name: str) -> list[ast.expr]:
+    """Return the Python classes that represent a standard library type."""
+    classes: list[ast.expr] = []
+    for full in LIBRARY_TYPES[name].classes:
+        module, _, cls = full.rpartition(".")
+        imported = cls if module == "builtins" else f.module.names.import_name(module, cls)
+        classes.append(f.py.name(imported))
+    return classes
+
+
+def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:
+    """Return the Python classes that represent an impl's target type."""
+    type_ = impl.target
+    if type_.module is None:
+        return library_classes(f, type_.name)
+    python = class_of(f.module, type_)
+    if python is not None:
+        return [parse_expression(f, resolve_dotted(f, python, is_deferred=False))]
+    typed = f.module.effects.modules[type_.module]
+    for struct in typed.structs:
+        if struct.ref.name == type_.name:
+            return [f.py.name(f.module.definition(type_.module, ("struct", type_.name)))]
+    return [
+        f.py.name(
+            f.module.definition(
+                type_.module,
+                ("variant" if variant.arity else "class", type_.name, variant.name),
+            )
+        )
+        for sum_ in typed.sums
+        if sum_.definition.name == type_.name
+        for variant in sum_.variants
+    ]

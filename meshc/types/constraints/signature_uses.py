@@ -1,0 +1,102 @@
+"""Uses of a definition whose type is settled, but whose bounds may still grow.
+
+A complete signature holds for every use, also for one within the definition's own recursive group.
+A body may add bounds to its signature, however. Each such use therefore instantiates the type as it
+is, and `complete_uses` copies the bounds that have appeared since, up to a fixed point (as in
+A. Mycroft, "Polymorphic type schemes and recursive definitions", 1984).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from functools import partial
+
+from meshc.syntax.tree import Span
+from meshc.types.constraints.solver import Constraint, Context, Generic, Obligation, SignatureUse
+from meshc.types.terms.schemes import deeper, instantiate_mapped
+from meshc.types.terms.term import (
+    Bound,
+    Scheme,
+    TTuple,
+    TVar,
+    Type,
+    TypeTooLarge,
+    substitute,
+)
+
+_MAX_ROUNDS = 50
+
+
+def instantiate_definition(
+    cx: Context, subject: Generic, span: Span
+) -> tuple[Type, dict[TVar, Type] | None]:
+    """Instantiate the type of a definition. The substitution is None for a monomorphic use."""
+    if subject in cx.signatures and not isinstance(subject.type, Scheme):
+        return instantiate_signature(cx, subject.type, span)
+    return instantiate_mapped(subject.type, cx.level)
+
+
+def instantiate_signature(cx: Context, type_: Type, span: Span) -> tuple[Type, dict[TVar, Type]]:
+    """Return an instance of a type that is not generalized yet, and the growing substitution."""
+    use = SignatureUse(type_, span)
+    cx.signature_uses.append(use)
+    _copy_bounds(cx, use)
+    return substitute(type_, use.mapping), use.mapping
+
+
+def complete_uses(cx: Context) -> None:
+    """Give the recorded uses all bounds of their definitions.
+
+    Raises:
+        TypeTooLarge: A recursive call requires ever more of a type parameter.
+    """
+    for _ in range(_MAX_ROUNDS):
+        changes = [_copy_bounds(cx, use) for use in cx.signature_uses]
+        if not any(changes) and not cx.open:
+            return
+        if not any(changes):
+            cx.settle_open()
+    raise TypeTooLarge
+
+
+def _copy_bounds(cx: Context, use: SignatureUse) -> bool:
+    """Apply to a use what it lacks of its definition, and return whether there was anything."""
+    mapping, before = use.mapping, len(use.copies)
+    narrowed = [(v, mapping.pop(v)) for v in [*mapping] if v.ref is not None or not v.level]
+    variables = deeper(use.type, 0)
+    for variable in variables:
+        # A `let` inside the group must not generalize a variable that can still get bounds.
+        mapping.setdefault(variable, TVar(1))
+    instance = partial(substitute, mapping=mapping)
+    for variable, type_ in narrowed:
+        _unify(cx, instance(variable), type_, use.span)
+    for variable in variables:
+        for bound in variable.bounds or ():
+            state = bound, getattr(bound, "by_class", False), len(bound.types())
+            general = None if state in use.seen else bound.general(cx.source)
+            use.seen.add(state)
+            if not isinstance(general, Constraint):
+                continue
+            copy = general.map_types(instance)
+            # In a cycle, a bound returns to its variable as a copy. It then needs no second one.
+            key = variable, _source_of(copy), state[1:]
+            if key in use.copies:
+                _unify(cx, TTuple(use.copies[key].types()), TTuple(copy.types()), use.span)
+            else:
+                use.copies[key] = copy
+                assert isinstance(copy, Constraint)
+                cx.add_constraint(mapping[variable], copy, use.span)
+    return bool(narrowed) or len(use.copies) > before
+
+
+def _source_of(bound: Bound) -> Hashable:
+    """Return a value that identifies the code which requires a bound, across all copies."""
+    if not isinstance(bound, Obligation):
+        return type(bound).__name__
+    return bound.subject(), bound.origin and bound.origin.span
+
+
+def _unify(cx: Context, expected: Type, actual: Type, span: Span) -> None:
+    failure = cx.unify(expected, actual, span)
+    if failure is not None:
+        cx.mismatch(failure, expected, actual, span, "this use has {found} for {expected}")
