@@ -388,6 +388,10 @@ class Collector:
         # The target runs in another process, so its effects do not count here. Spawning a
         # supervisor suspends until its children have started.
         facts.suspends |= isinstance(self.module.refs.get(spawn.target), SupervisorRef)
+        if spawn.target in self.module.called_starts:
+            # A start function runs in this process.
+            facts.suspends = facts.is_slow = True
+            facts.value_calls.add(len(spawn.args))
         self.pass_dictionaries(spawn.target, facts)
         stack.extend(spawn.args)
         if isinstance(spawn.target, tree.Closure):

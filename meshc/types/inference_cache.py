@@ -45,7 +45,7 @@ _TABLES = (
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
     *("coercions", "foreign"),
 )
-_SETS = ("open_sends", "timed_calls", "durable_names")
+_SETS = ("open_sends", "timed_calls", "durable_names", "called_starts")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
 
 Subject = Overload | ActorInfo | ServiceInfo

@@ -207,6 +207,7 @@ class TypedModule:
             or `Never` if the function is declared not to return.
         errors: The number of errors, including follow-on errors that were not reported.
         linked_spawns: The equivalent `spawn` node for each `spawn_link` call.
+        called_starts: The targets of `spawn` that are values and return a pid, so they are called.
         bound_kinds: The kinds of system message that the ordinary patterns of a `receive` match
             too, because its mailbox is untyped.
         open_sends: The sends whose message type is known only at run time.
@@ -256,6 +257,7 @@ class TypedModule:
     impls: list[Impl] = field(default_factory=list)
     errors: int = 0
     linked_spawns: dict[syntax.Call, syntax.Spawn] = field(default_factory=dict)
+    called_starts: set[syntax.Expr] = field(default_factory=set)
     bound_kinds: dict[syntax.Receive | syntax.Messages, frozenset[str]] = field(
         default_factory=dict
     )

@@ -28,7 +28,7 @@ from meshrt.process.core.process import (
 )
 from meshrt.process.core.reason import ExitSignal, Reason
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import FUNCTIONS, register_functions, terminating
+from meshrt.process.core.spawning import FUNCTIONS, register_functions, start_value, terminating
 from meshrt.process.core.suspending import Suspending
 
 # Compiled code calls these. The runtime imports the originals, after which it is not preempted.
@@ -55,5 +55,6 @@ __all__ = [
     "spawn_link",
     "spawn_value",
     "spawn_value_link",
+    "start_value",
     "terminating",
 ]

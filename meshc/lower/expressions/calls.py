@@ -514,6 +514,9 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     if isinstance(node.target, tree.Closure):
         f.module.discarded_results[node.target] = END_PROCESS
     values = f.values([node.target, *node.args], out)
+    if node.target in f.module.typed.called_starts:
+        start = f.py.name(f.runtime("meshrt.process", "start_value"))
+        return apply(f, start, [f.py.constant(link), *values], True, takes_me=True)
     return f.py.call(f.runtime("meshrt.process", f"spawn_value{suffix}"), values)
 
 

@@ -92,7 +92,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     ),
     "meshrt.process": (
         "Suspending", "TIMEOUT", "current", "register_functions", "spawn", "spawn_link",
-        "spawn_value", "spawn_value_link", "terminating",
+        "spawn_value", "spawn_value_link", "start_value", "terminating",
     ),
     "meshrt.process.core.process": ("FAST_SEND",),
     "meshrt.values.structural": ("LEAVES",),

@@ -10,6 +10,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.errors import START_HELP
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Generic
 from meshc.types.environment.declarations import SupervisorInfo
@@ -17,8 +18,9 @@ from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.functions import parameter_types
 from meshc.types.expressions.patterns import check_pattern
+from meshc.types.mailboxes.uses import message_type
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ANYTHING, PID, UNIT, TCon, TFun, Type, pid_of, prune
+from meshc.types.terms.term import ANYTHING, PID, UNINHABITED, UNIT, TCon, TFun, Type, pid_of, prune
 
 STRATEGIES = ("one_for_one", "one_for_all", "rest_for_one", "simple_one_for_one")
 RESTARTS = ("permanent", "transient", "temporary")
@@ -133,7 +135,9 @@ def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: b
             helps=["write a positive number of milliseconds, or `brutal_kill`"],
         )
     if child.start is not None:
-        _check_start(cx, env, child.name, child.start)
+        _check_start(
+            cx, env, child.name, child.start, restart is None or restart.name == "permanent"
+        )
     elif not is_template:
         cx.error(
             "E0018",
@@ -144,7 +148,7 @@ def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: b
         )
 
 
-def _check_start(cx: Context, env: Env, name: str, start: tree.Expr) -> None:
+def _check_start(cx: Context, env: Env, name: str, start: tree.Expr, restarts: bool) -> None:
     errors = cx.errors
     expected = TFun((), cx.fresh())
     actual = infer(cx, env, start, expected)
@@ -170,6 +174,9 @@ def _check_start(cx: Context, env: Env, name: str, start: tree.Expr) -> None:
                 *([_DYNAMIC_ARGUMENTS] if failure is not None and failure.kind == "arity" else []),
             ],
         )
+    elif message_type(result) is UNINHABITED and restarts:
+        message = f"start function of child `{name}` returns a process that only starts another"
+        cx.error("E0018", message, start.span, label="this returns Pid<Never>", helps=[START_HELP])
 
 
 def _is_pid(cx: Context, result: Type, span: Span) -> bool:

@@ -12,8 +12,10 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.terms.print import show, show_annotation
 from meshc.types.terms.service_pids import erase_services, service_pids
-from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, instance_of, prune
+from meshc.types.terms.term import UNINHABITED, TCon, TFun, TTuple, TVar, Type, instance_of, prune
 from meshc.types.terms.unify import Failure
+
+START_HELP = "a function that returns a pid already starts a process: call it without `spawn`"
 
 
 class Origin(NamedTuple):
@@ -192,6 +194,8 @@ def conversion_help(expected: Type, actual: Type) -> list[str]:
             return [READ_DECIMAL]
         case "Int", "Float":
             return [change("use Int conversion: `Float.to_int(x)`", "Float.to_int({})")]
+        case "Pid", "Pid" if actual.args and prune(actual.args[0]) is UNINHABITED:
+            return [START_HELP]
         case "List", "Iter":
             return [change("collect it into a list: `List.collect(…)`", "List.collect({})")]
         case "String", "Regex":

@@ -14,10 +14,11 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.errors import count, service_help, type_label
+from meshc.types.constraints.errors import START_HELP, count, service_help, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
+from meshc.types.declarations.local_bindings import local_bindings
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, ClientRef, FunctionRef, LibraryRef
@@ -39,6 +40,7 @@ from meshc.types.terms.term import (
     NEVER,
     PID,
     SENT,
+    UNINHABITED,
     UNIT,
     TCon,
     TFun,
@@ -174,7 +176,9 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
             message.span,
             label=f"this message has type {show(actual)}",
             labels=cx.origins.labels(failure, actual, message.span, labels),
-            helps=service_help(failure, actual, source_text, None),
+            helps=[START_HELP]
+            if prune(accepted) is UNINHABITED
+            else service_help(failure, actual, source_text, None),
         )
     return UNIT
 
@@ -203,12 +207,45 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
         return PID
     result = prune(check_arguments(cx, env, node.target, type_, arguments))
     note_arguments(cx, env, arguments)
-    # An actor that is used as a value has the type of a function that returns its pid.
-    is_function = isinstance(node.target, tree.Closure) or isinstance(
-        cx.refs.get(node.target), FunctionRef | LibraryRef | ClientRef
-    )
-    may_be_actor = not is_function and isinstance(result, TCon) and result.built_in == "Pid"
-    return result if may_be_actor else PID
+    if not (isinstance(result, TVar) or _is_pid(result)) or hint is UNUSED:
+        return PID
+    function = _local_definition(cx, node.target)
+    if isinstance(function, tree.Closure | tree.FunctionDef):
+        receives = any(isinstance(part, tree.Receive) for part in descendants(function))
+        return PID if receives else function_pid(result)
+    if isinstance(cx.refs.get(node.target), FunctionRef | LibraryRef | ClientRef):
+        return function_pid(result)
+
+    # An actor value has the type of a function that returns its pid, and so has any wrapper of it.
+    # Only a call is certain to produce a pid of that type.
+    def record() -> None:
+        if _is_pid(result):
+            cx.typed.called_starts.add(node.target)
+
+    cx.deferred.append(record)
+    return result if _is_pid(result) else PID
+
+
+def _local_definition(cx: Context, node: tree.Node) -> tree.Node:
+    """Return the local function or the value of the `let` that `node` names, or else `node`."""
+    for item in cx.scope.tree.items if isinstance(node, tree.Name) else ():
+        if item.span.start <= node.span.start < item.span.end:
+            binding = local_bindings(item).get(node, node)
+            node = binding[0] if isinstance(binding, list) else binding
+    return node
+
+
+def _is_pid(type_: Type) -> bool:
+    pruned = prune(type_)
+    return isinstance(pruned, TCon) and pruned.built_in == "Pid"
+
+
+def function_pid(result: Type) -> Type:
+    """Return the pid type of a process that runs an ordinary function with this result type.
+
+    If the function returns a pid, messages are meant for that pid, so the process accepts none.
+    """
+    return pid_of(UNINHABITED) if _is_pid(result) else PID
 
 
 def _report_no_function(cx: Context, target: tree.Expr, actual: Type) -> None:

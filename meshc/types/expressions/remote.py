@@ -17,6 +17,7 @@ from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.environment.scopes import Env
+from meshc.types.expressions.actors import function_pid
 from meshc.types.resolution.arguments import (
     Argument,
     check_argument,
@@ -104,6 +105,8 @@ def check_remote_start(cx: Context, env: Env, node: tree.Call, operation: Remote
     if operation in _CALLS:
         note_sent(cx, target.span, result)
         return result_of(result, STRING)
+    if isinstance(ref, FunctionRef):
+        return function_pid(result)
     return result if isinstance(ref, ActorRef) else PID
 
 

@@ -261,7 +261,9 @@ class _Flow:
         return called | passed
 
     def _spawn(self, spawn: tree.Spawn, node: tree.Node, scope: _Scope) -> _Uses:
-        self._value(spawn.target, spawn, scope)
+        called = self._value(spawn.target, spawn, scope)
+        if spawn.target in self._module.called_starts:
+            self._body.runs |= called
         values = [self._value(argument, spawn, scope) for argument in spawn.args]
         passed = _NONE.union(*values)
         if passed:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator, Mapping
 from itertools import count
-from types import CodeType
-from typing import Any, Final
+from types import CodeType, GeneratorType
+from typing import Any, Final, cast
 
 from meshrt.process.core.entry_points import call_plain
 from meshrt.process.core.pid import Pid
@@ -136,3 +136,21 @@ def spawn_value_link(function: Callable[..., Any], *arguments: Any) -> Process:
     process = spawn_value(function, *arguments)
     current().link(process)
     return process
+
+
+def start_value(
+    me: Process, link: bool, function: Callable[..., Pid], *arguments: Any
+) -> Generator[Any, Any, Pid]:
+    """Call an actor value, or another function value that returns a pid, and return that pid.
+
+    If `link` is true, link the pid to `me`. An actor value is linked before it starts.
+    """
+    if function.__class__ is Suspending:
+        pid = function.generator(me, *arguments)
+        if isinstance(pid, GeneratorType):
+            pid = yield from pid
+    else:
+        pid = function(*arguments)
+    if link:
+        me.link(pid)
+    return cast("Pid", pid)
