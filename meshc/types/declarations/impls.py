@@ -18,8 +18,10 @@ from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.traits import has_builtin_impl
 from meshc.types.declarations.annotations import (
     alias_target,
+    exported_elsewhere,
     find_struct_or_sum,
     find_type,
+    may_be_unresolved,
     written_type,
 )
 from meshc.types.declarations.bounds import declare_bounds
@@ -85,6 +87,8 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
     params["Self"] = target
     declare_bounds(cx, item.bounds, params)
     trait = find_trait(cx, item.trait) or _create_implicit_trait(cx, item)
+    if trait.undeclared and trait.module is not None:
+        _warn_undeclared(cx, item, trait)
     args = tuple(written_type(cx, arg, params) for arg in item.trait_args)
     if not trait.undeclared and args and len(args) != len(trait.params):
         cx.error(
@@ -269,6 +273,28 @@ def _create_implicit_trait(cx: Context, item: tree.ImplDef) -> TraitInfo:
     cx.world.current.traits[name] = trait
     cx.world.traits.add_trait(trait)
     return trait
+
+
+def _warn_undeclared(cx: Context, item: tree.ImplDef, trait: TraitInfo) -> None:
+    """Report an impl that has no interface (W0014). The language allows it."""
+    name = trait.name
+    if may_be_unresolved(cx, name):
+        return
+    declared = [other for other in cx.world.traits.by_key.values() if not other.undeclared]
+    methods = {method.name for method in item.methods}
+    closest = suggest(name, [other.name for other in declared]) or next(
+        (other.name for other in declared if methods and methods == other.methods.keys()), None
+    )
+    start = max(cx.source.text.find(name, *item.span), item.span.start)
+    helps = exported_elsewhere(cx, name) or ([suggestion_for(closest)] if closest else [])
+    cx.error(
+        "W0014",
+        f"interface `{name}` is not declared",
+        Span(start, start + len(name)),
+        label="this impl is not checked, and implements no existing interface",
+        helps=helps or [f"declare it with `interface {name} do … end`"],
+        warning=True,
+    )
 
 
 def _is_unique(cx: Context, impl: ImplInfo) -> bool:
