@@ -60,6 +60,21 @@ _ELSEWHERE: dict[tuple[str, str], str] = {
     ("Int", "from_string"): "use `String.to_int` to parse a number",
     ("Float", "parse"): "use `String.to_float` to parse a number",
     ("Float", "from_string"): "use `String.to_float` to parse a number",
+    **{
+        ("Int", name): "use `Float.to_int(x)` to truncate a Float, `Math.round(x)` to round it, "
+        "or `String.to_int(text)` to parse a number"
+        for name in ("from", "of", "new", "from_float", "round", "trunc", "truncate")
+    },
+    ("Int", "from_decimal"): "use `Decimal.to_int`, which returns an Option",
+    ("Float", "from_int"): "use `Int.to_float` to convert an Int",
+    ("Float", "from_decimal"): "use `Decimal.to_float` to convert a Decimal",
+    ("Decimal", "from_int"): "use `Decimal.from` to convert an Int",
+    ("Decimal", "from_string"): "use `String.to_decimal` to parse a number",
+    ("Decimal", "from_float"): "use `String.to_decimal` to parse the text of the Float",
+    **{
+        ("String", name): 'use `String.from(value)`, or interpolation: `"${value}"`'
+        for name in ("from_int", "from_float", "from_bool", "of", "new")
+    },
     ("Decimal", "parse"): "use `String.to_decimal` to parse a number",
     (
         "Decimal",

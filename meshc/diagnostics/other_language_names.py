@@ -27,6 +27,8 @@ _NAMES: dict[str, str] = {
     **dict.fromkeys(("async", "await", "go"), _WAITING),
     **dict.fromkeys(("input", "gets", "read_line", "readline", "getLine"), _INPUT),
     **dict.fromkeys(("list", "array", "Array", "vec", "dict", "hash_map"), _SHELL),
+    **dict.fromkeys(("kill", "exit_process"), "write `Process.exit(pid, reason)`"),
+    "spawn_monitor": "call `spawn`, and then `Process.monitor(pid)`",
     "this": "the receiver of a method is called `self`",
     "int": "use `String.to_int(text)`, which returns an Option, or `Float.to_int(x)`",
     "parse_int": "use `String.to_int(text)`, which returns an Option",

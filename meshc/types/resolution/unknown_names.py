@@ -65,6 +65,8 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         return [f"`{name}` is an interface: write `{name}.` and the name of a method"]
     if name in cx.defining:
         return [f"a closure cannot refer to itself: define a named function, `fn {name}(…)`"]
+    if name in ("Int", "Float", "String") and cx.source.text.startswith("(", node.span.end):
+        return help_for_name(name.lower())
     if name in cx.scope.qualifiers or library_module(name):
         return [f"`{name}` is a module: write `{name}.` and the name of a function"]
     elsewhere = _module_path_help(cx, node) or exported_elsewhere(cx, name)
@@ -85,8 +87,12 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
         advice = help_for_module(name, member[1] if member else "", in_library)
         if advice:
             return advice
+    # A call of a library function without its module is more likely than a misspelling.
+    is_call = cx.source.text.startswith("(", node.span.end) and name[:1].islower()
+    is_typo = suggest(name, [*env.visible(), *cx.values]) is not None
     return (
         help_for_name(name)
+        or (_import_or_qualifier_help(name) if is_call and not is_typo else [])
         or did_you_mean(name, (other for other in candidates if _same_kind(name, other)))
         or did_you_mean(name, (word for word in KEYWORDS if _same_kind(name, word)))
         or _import_or_qualifier_help(name)
@@ -133,6 +139,9 @@ def _meant_as_keyword(cx: Context, node: tree.Name) -> str | None:
     start, end = node.span
     before = text[max(0, text.rfind("\n", 0, start)) : start]
     if not _BEFORE_STATEMENT.search(before) or not _AFTER_KEYWORD.match(text, end):
+        return None
+    if text.startswith("(", end) and node.name in library_module("Process"):
+        # `unlink(pid)` is not a misspelling of `link`.
         return None
     words: tuple[str, ...] = (*KEYWORDS, "from")
     if before.rstrip().endswith("end"):
