@@ -407,6 +407,7 @@ def call(
     signature: str,
     result: str,
     args: tuple[Any, ...],
+    ms: float | None = None,
 ) -> Generator[Any, Any, Any]:
     """Call a function on another node with `Node.call(node, function, arguments…)`.
 
@@ -414,7 +415,8 @@ def call(
     `Ok(result)`, `Err("panic: …")` if the function panics, `Err("exit: …")` if its process is
     terminated, `Err("refused: …")` if the node does not have the function, `Err("noconnection")` if
     the node is unreachable or lost, or `Err("timeout")` after 10 seconds. After the last two
-    errors, the function may or may not have run.
+    errors, the function may or may not have run. A final `timeout: ms` or `timeout: :infinity` sets
+    another timeout.
 
     Example: Node.call("shop@localhost:4370", half, 4) == Err("noconnection")
     """
@@ -422,7 +424,8 @@ def call(
     import meshrt.node.api
 
     function = (name, arity, signature, result)
-    return (yield from meshrt.node.api.call(me, node, None, function, args))
+    seconds = None if ms is None else max(ms, 0) / 1000
+    return (yield from meshrt.node.api.call(me, node, seconds, function, args))
 
 
 @mesh("Node.call_within", "(Int, String, F) -> Result<T, String>", suspends=True)

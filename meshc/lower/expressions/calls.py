@@ -539,7 +539,15 @@ def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Stateme
     """
     py = f.py
     first = 2 if remote.operation == "call_within" else 1
-    values = f.values([*node.args[:first], *node.args[first + 1 :]], out)
+    operands: Operands = [*node.args[:first], *node.args[first + 1 :]]
+    timeout: list[ast.expr] = []
+    if node.callee in f.module.typed.timed_calls:
+        limit = node.keywords[0].value
+        operands.append(py.constant(math.inf) if is_infinity(limit) else limit)
+        *values, ms = f.values(operands, out)
+        timeout = [ms]
+    else:
+        values = _arguments(f, operands, node.keywords, out)
     where, args = values[:first], values[first:]
     helper = f.module.names.import_name(
         "meshrt.std.node", remote.operation, "node_" + remote.operation
@@ -550,7 +558,7 @@ def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Stateme
         arguments = py.call(f.runtime(NAMED_DICTIONARIES, "with_names"), [arguments, keys, *passed])
     called = [wire_name(remote.target), remote.target.arity, remote.signature]
     if remote.result:
-        values = [*where, *map(py.constant, [*called, remote.result]), arguments]
+        values = [*where, *map(py.constant, [*called, remote.result]), arguments, *timeout]
     else:
         entry = entry_of(f, remote.target)
         if not is_stable(entry):

@@ -18,6 +18,7 @@ from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, FunctionRef, SupervisorRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.actors import function_pid
+from meshc.types.expressions.request_options import check_option
 from meshc.types.resolution.arguments import (
     Argument,
     check_argument,
@@ -92,9 +93,12 @@ def check_remote_start(cx: Context, env: Env, node: tree.Call, operation: Remote
     where = node.args[first]
     check_argument(cx, env, node.callee, first, Argument(where.span, where), STRING)
     arguments = [Argument(arg.span, arg) for arg in node.args[first + 2 :]]
-    if node.keywords:
-        arguments.append(Argument(node.keywords[0].span, None, keywords=node.keywords))
     target = node.args[first + 1]
+    if operation == "call" and _has_timeout(cx, env, node):
+        check_option(cx, env, node.keywords[0])
+        cx.typed.timed_calls.add(node.callee)
+    elif node.keywords:
+        arguments.append(Argument(node.keywords[0].span, None, keywords=node.keywords))
     ref = _target(cx, env, target, operation, arguments)
     if ref is None:
         return unknown_result(cx, operation)
@@ -108,6 +112,14 @@ def check_remote_start(cx: Context, env: Env, node: tree.Call, operation: Remote
     if isinstance(ref, FunctionRef):
         return function_pid(result)
     return result if isinstance(ref, ActorRef) else PID
+
+
+def _has_timeout(cx: Context, env: Env, node: tree.Call) -> bool:
+    """Return whether `Node.call` has `timeout:`, and the target does not need it as a map."""
+    if [keyword.name for keyword in node.keywords] != ["timeout"]:
+        return False
+    target = definition_named(cx, env, node.args[1])
+    return isinstance(target, Functions) and len(node.args) - 2 in target.overloads
 
 
 def _report_too_few(cx: Context, env: Env, node: tree.Call, operation: RemoteOperation) -> Type:

@@ -70,7 +70,7 @@ def _take(
     cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
 ) -> Sequence[Argument]:
     for keyword in arguments[-1].keywords:
-        _check_value(cx, env, keyword)
+        check_option(cx, env, keyword)
     cx.typed.timed_calls.add(callee)
     return arguments[:-1]
 
@@ -120,7 +120,8 @@ def _check_names(
         cx.error("E0059", message, keyword.name_span, label="not allowed here", helps=[help_])
 
 
-def _check_value(cx: Context, env: Env, keyword: tree.FieldInit) -> None:
+def check_option(cx: Context, env: Env, keyword: tree.FieldInit) -> None:
+    """Check the type of an option's value."""
     value = keyword.value
     expected, help_ = _OPTIONS.get(keyword.name) or (cx.fresh(), "")
     actual = infer(cx, env, value, expected)
