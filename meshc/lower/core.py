@@ -532,7 +532,7 @@ class Lowerer:
         return self.module.runtime(module, name)
 
     def inspecting_call(self, function: str, values: list[ast.expr], kind: str | None) -> ast.expr:
-        """Return a call to `display`, `equal` or `less` on values of the type named `kind`."""
+        """Return a call to `display` or to a comparison, on values of the type named `kind`."""
         name = self.py.name(self.runtime("meshrt.values", function))
         return self.py.call(
             Inspecting(**vars(name)) if kind in ("List", "Map", "Set") else name, values

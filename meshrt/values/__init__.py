@@ -30,7 +30,7 @@ from meshrt.values.number import (
     wrap,
 )
 from meshrt.values.panic import Panic
-from meshrt.values.structural import equal, less, order
+from meshrt.values.structural import at_least, equal, less, order
 from meshrt.values.to_string import display, float_text, inspect
 
 # Many programs do not use these names, so their modules are imported on first access.
@@ -85,6 +85,7 @@ __all__ = [
     "Some",
     "Struct",
     "Variant",
+    "at_least",
     "compare",
     "display",
     "divide",

@@ -19,7 +19,7 @@ from meshrt.values.number import (
     wrap,
 )
 from meshrt.values.panic import Panic
-from meshrt.values.structural import equal, less
+from meshrt.values.structural import at_least, equal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -127,9 +127,9 @@ def generic_not_equal(a: Any, b: Any) -> bool:
 
 def generic_at_most(a: Any, b: Any) -> bool:
     """Return `a <= b`, which is false if either operand is NaN."""
-    return bool(a <= b) if a.__class__ is float else not less(b, a)
+    return bool(a <= b) if a.__class__ is float else at_least(b, a)
 
 
 def generic_at_least(a: Any, b: Any) -> bool:
     """Return `a >= b`, which is false if either operand is NaN."""
-    return bool(a >= b) if a.__class__ is float else not less(a, b)
+    return bool(a >= b) if a.__class__ is float else at_least(a, b)

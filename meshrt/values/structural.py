@@ -42,6 +42,9 @@ PLAIN: set[type] = {int, str, bool, bytes, NoneType, Atom}
 
 LEAVES = frozenset({int, str, float, bool, bytes, NoneType, Atom})
 
+UNORDERED = 2
+"""The result of `order` if a NaN decides the comparison."""
+
 
 def is_computed(value: Any) -> bool:
     """Return whether hashing or comparing `value` may call user code.
@@ -150,11 +153,11 @@ def structural_hash(value: Any) -> int:
 
 
 def order(a: Any, b: Any) -> int:
-    """Compare two values and return -1, 0 or 1.
+    """Compare two values and return -1, 0, 1 or `UNORDERED`.
 
     Structs, tuples and lists are ordered lexicographically, with a proper prefix first. Variants
-    are ordered by declaration and then by payload. A NaN on either side returns 1, because it is
-    neither less nor equal.
+    are ordered by declaration and then by payload. A NaN on either side returns `UNORDERED`, which
+    is positive, so that sorting and `compare` treat it as greater.
     """
     stack: list[tuple[Any, Any]] = [(a, b)]
     while stack:
@@ -163,7 +166,7 @@ def order(a: Any, b: Any) -> int:
         if cls is int or cls is str or cls is float or cls is bool:
             if a == b:
                 continue
-            return -1 if a < b else 1
+            return -1 if a < b else 1 if a > b else UNORDERED
         if cls is NoneType:
             continue
         if cls is tuple:
@@ -195,7 +198,7 @@ def order(a: Any, b: Any) -> int:
             if x.__class__ not in LEAVES:
                 break
             if x != y:
-                return -1 if x < y else 1
+                return -1 if x < y else 1 if x.__class__ is not float or x > y else UNORDERED
             at += 1
         for position in range(pending - 1, at - 1, -1):
             stack.append((left[position], right[position]))
@@ -212,9 +215,10 @@ def _foreign_order(a: Any, b: Any) -> int:
 
 
 def less(a: Any, b: Any) -> bool:
-    """Return Mesh's `a < b`.
-
-    The operators `>`, `<=` and `>=` are `less(b, a)`, `not less(b, a)` and `not less(a, b)`. Floats
-    use Python's operators instead, because of NaN.
-    """
+    """Return Mesh's `a < b`, which is also `b > a`."""
     return order(a, b) < 0
+
+
+def at_least(a: Any, b: Any) -> bool:
+    """Return Mesh's `a >= b`, which is also `b <= a`. It is false if a NaN decides it."""
+    return 0 <= order(a, b) < UNORDERED

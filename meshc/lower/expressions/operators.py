@@ -212,8 +212,7 @@ def _comparison(
         pair = [left, right]
         f.save(pair, out)
         left, right = pair[1], pair[0]
-    before = f.inspecting_call("less", [left, right], kind)
-    return before if op in ("<", ">") else py.not_(before)
+    return f.inspecting_call("less" if op in ("<", ">") else "at_least", [left, right], kind)
 
 
 def _native(

@@ -36,8 +36,9 @@ Key = tuple[str, ...] | tuple[str, str, int]
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values": (
         "ABSENT", "Atom", "EMPTY_LIST", "EQUAL", "Err", "GREATER", "LESS", "NONE", "Ok", "Panic",
-        "Some", "Struct", "Variant", "compare", "display", "divide", "equal", "float_remainder",
-        "float_text", "implement", "less", "not_equal_float", "remainder", "truncate", "wrap",
+        "Some", "Struct", "Variant", "at_least", "compare", "display", "divide", "equal",
+        "float_remainder", "float_text", "implement", "less", "not_equal_float", "remainder",
+        "truncate", "wrap",
     ),
     "meshrt.values.generic_operators": (
         "generic_add", "generic_at_least", "generic_at_most", "generic_concatenate",

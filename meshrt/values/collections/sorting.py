@@ -59,6 +59,6 @@ def index_of_extreme(choose: Callable[[Any], Any], values: list[Any]) -> int:
     sign = -1 if choose is min else 1
     best = 0
     for place, value in enumerate(values):
-        if order(value, values[best]) == sign:
+        if order(value, values[best]) * sign > 0:
             best = place
     return best
