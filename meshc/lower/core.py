@@ -23,7 +23,14 @@ from typing import Any, Literal, NamedTuple
 from meshc.effects import Effects, Unit
 from meshc.lower.assertions import Assertions
 from meshc.lower.pyast.builder import AstBuilder
-from meshc.lower.pyast.facts import Inspecting, KeyedEntry, KeyedOperation, KeyIn, Operation
+from meshc.lower.pyast.facts import (
+    Converting,
+    Inspecting,
+    KeyedEntry,
+    KeyedOperation,
+    KeyIn,
+    Operation,
+)
 from meshc.lower.pyast.global_names import Exports, Key, plan
 from meshc.lower.pyast.names import Globals, Locals
 from meshc.lower.pyast.native_types import is_plain_key
@@ -351,10 +358,10 @@ class Lowerer:
         if plan == ("body",):
             return self.py.attribute(value, "body")
         if plan == ("json",):
-            return self.py.call(self.runtime("meshrt.json.validate", "string_to_json"), [value])
-        return self.py.call(
-            self.runtime("meshrt.json.coercion", "coerce"), [value, self._plan(plan)]
-        )
+            name, values = self.runtime("meshrt.json.validate", "string_to_json"), [value]
+        else:
+            name, values = self.runtime("meshrt.json.coercion", "coerce"), [value, self._plan(plan)]
+        return self.py.call(Converting(**vars(self.py.name(name))), values)
 
     def _plan(self, plan: Coercion | str | int | None) -> ast.expr:
         if isinstance(plan, tuple):

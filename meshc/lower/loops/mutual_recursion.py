@@ -15,6 +15,9 @@ iteration:
                 turn = "odd"
             …
 
+A tail call whose result is converted, as from String to Json, is a jump too. It stores the plan of
+the conversion, which the loop applies when it returns.
+
 Actors that tail-call each other are merged in the same way. Parameters with the same name share a
 variable.
 """
@@ -30,6 +33,7 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.loops.tail_calls import augment_assignments, drop_redundant_continues
 from meshc.lower.matching.arm_dispatch import MAX_ELIF_CHAIN
 from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.facts import Converting
 from meshc.lower.pyast.queries import all_names, contains_yield, loaded_names
 from meshc.lower.pyast.rewriting import all_rewritten, as_generator, never_falls_through, rewritten
 from meshc.lower.pyast.walking import walk
@@ -78,15 +82,16 @@ def merge_cycle(
         leading = ["me", at]
     else:
         leading = [at]
-    loop = _Loop(py, at, {function.name: function for function in functions})
+    loop = _Loop(f, at, {function.name: function for function in functions})
     chain: Statements = []
     for function in reversed(functions):
         test = py.compare(py.name(at), "==", py.constant(function.name))
         branch = loop.branch(function)
         chain = [py.if_(test, branch, chain)] if chain else branch
+    prologue, chain = loop.with_conversion(chain)
     arguments = py.arguments([*leading, *params])
     arguments.defaults = [py.constant(None) for _ in params]
-    body = augment_assignments(py, [py.forever(drop_redundant_continues(py, chain))])
+    body = augment_assignments(py, [*prologue, py.forever(drop_redundant_continues(py, chain))])
     if any(map(contains_yield, functions[0].body)):
         body = as_generator(py, body)
     entrance = _LoopEntry(py, name, [*leading, *params], at, loop.functions)
@@ -186,10 +191,45 @@ class _LoopEntry:
 class _Loop:
     """A converter from function bodies to branches of the merged loop."""
 
-    def __init__(self, py: AstBuilder, at: str, functions: Mapping[str, ast.FunctionDef]) -> None:
-        self.py = py
+    def __init__(self, f: Lowerer, at: str, functions: Mapping[str, ast.FunctionDef]) -> None:
+        self.py = f.py
         self.at = at
         self.functions = functions
+        self._f = f
+        # The variable for the pending conversion, and its plan. One loop can defer only one plan.
+        self._pending: tuple[str, str] | None = None
+
+    def with_conversion(self, chain: Statements) -> tuple[Statements, Statements]:
+        """Return the statements before the loop, and `chain` with the deferred conversion."""
+        if self._pending is None:
+            return [], chain
+        py, name = self.py, self._pending[0]
+        coerce = self._f.runtime("meshrt.json.coercion", "coerce")
+
+        def convert(node: ast.AST) -> ast.AST | None:
+            if isinstance(node, ast.Return) and node.value is not None:
+                before = py.move_to(node)
+                node = py.return_(py.call(coerce, [node.value, py.name(name)]))
+                py.back(before)
+            return node if isinstance(node, ast.Return | ast.FunctionDef) else None
+
+        return [py.assign(name, py.constant(None))], all_rewritten(chain, convert)
+
+    def _defer_conversion(self, statement: ast.stmt, caller: str, out: Statements) -> ast.stmt:
+        """Return a converted tail call without its conversion, or else `statement` unchanged."""
+        value = statement.value if isinstance(statement, ast.Return) else None
+        if not (isinstance(value, ast.Call) and isinstance(value.func, Converting)):
+            return statement
+        call = ast.copy_location(ast.Return(value.args[0]), statement)
+        target = self._target(call)
+        if target is None or target[0].name == caller:
+            return statement
+        plan = value.args[1] if value.args[1:] else self.py.tuple_([self.py.constant("json")])
+        self._pending = self._pending or (self._f.names.claim("conversion"), ast.dump(plan))
+        if self._pending[1] != ast.dump(plan):
+            return statement
+        out.append(self.py.assign(self._pending[0], plan))
+        return call
 
     def branch(self, function: ast.FunctionDef) -> Statements:
         """Return the branch for a function. Every path ends in `return` or `continue`."""
@@ -207,7 +247,8 @@ class _Loop:
         py = self.py
         out: Statements = []
         has_jumps = False
-        for statement in statements:
+        for original in statements:
+            statement = self._defer_conversion(original, function_name, out)
             target = self._target(statement)
             if target is not None and target[0].name != function_name:
                 before = py.move_to(statement)

@@ -90,6 +90,10 @@ class Inspecting(_Fact, ast.Name):
     """A function that formats or compares any value, called with lists, maps or sets."""
 
 
+class Converting(_Fact, ast.Name):
+    """The function of an implicit conversion. Without a plan, it converts a String to Json."""
+
+
 class Quotient(_Fact, ast.IfExp):
     """An Int division or remainder: Python's operator if nothing is negative, otherwise a call."""
 
