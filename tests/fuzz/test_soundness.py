@@ -15,7 +15,7 @@ from meshc.ranges.analysis import Ranges
 from tests.fuzz.__main__ import main as fuzz
 from tests.fuzz.soundness import campaign, oracles
 from tests.fuzz.soundness.cases import CORPUS_MUTANT, Case, case_for
-from tests.fuzz.soundness.layout import BOUNDARY, split
+from tests.fuzz.soundness.layout import BOUNDARY, Project, split
 from tests.fuzz.soundness.mutations import mutate
 from tests.fuzz.soundness.oracles import examine
 from tests.fuzz.soundness.values import VIOLATED
@@ -150,3 +150,9 @@ def test_command_groups_minimizes_and_saves_findings(
     assert "0 ran, 0 rejected, 0 inconclusive, 2 findings with 1 signatures" in output
     (saved,) = tmp_path.glob("*/main.mpl")
     assert saved.read_text() == "fn main() do\n  let n = 5\nend\n"
+
+
+def test_computed_string_that_equals_a_name_is_not_renamed() -> None:
+    project = Project({}, {"a1": "run", "S1": "Order"}, is_valid=True)
+    assert project.rename("a1 S1(a1)", "a1 Order(a1)") == "a1 Order(a1)"
+    assert project.rename("a1 S1(a1)", "a2 Item(a1)") == "run Order(a1)"

@@ -52,9 +52,18 @@ class Project(NamedTuple):
     names: dict[str, str]
     is_valid: bool
 
-    def rename(self, output: str) -> str:
-        """Translate the output of the original program to that of this project."""
-        return _WORD.sub(lambda word: self.names.get(word[0], word[0]), output)
+    def rename(self, output: str, actual: str) -> str:
+        """Translate the output of the original program to that of this project.
+
+        A string that the program computes can equal a name by chance. A word is therefore kept if
+        `actual`, the output of this project, has it at the same position.
+        """
+        words = iter(_WORD.findall(actual))
+
+        def translate(word: re.Match[str]) -> str:
+            return word[0] if next(words, None) == word[0] else self.names.get(word[0], word[0])
+
+        return _WORD.sub(translate, output)
 
 
 class _Definition(NamedTuple):

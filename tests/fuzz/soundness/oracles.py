@@ -101,7 +101,7 @@ def _examine(case: Case) -> None:
     _check_errors(others[0], case, " when optimized")
     _compare("the optimized build", _behaviour(others[0]), _behaviour(checked))
     if project is not None:
-        expected = project.rename(others[1].output)
+        expected = project.rename(others[1].output, checked.output)
         _compare("the same program in one module", expected, checked.output)
 
 
