@@ -62,7 +62,10 @@ def accepted_type(
     for variable, actual in _type_arguments(parameter, argument_type):
         unknown = prune(variable)
         if isinstance(unknown, TVar) and prune(actual) == JSON:
-            if has_bound(unknown, "Concat") or has_bound(unknown, "Default"):
+            if has_bound(unknown, "Concat"):
+                # As for `<>` itself, the operands convert to String.
+                cx.unify(unknown, STRING, span)
+            elif has_bound(unknown, "Default"):
                 # The callee makes new text of this type, which need not be JSON.
                 mix = mixed_text((cx.source, span), (cx.source, callee.span))
                 cx.unify(unknown, STRING if has_bound(unknown, "ToJson") else mix, span)
