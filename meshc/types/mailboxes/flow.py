@@ -62,10 +62,19 @@ def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
     ]
     modules = Modules(module, others)
     summaries: _Summaries = {}
+    # The value of a job's function carries the uses of all its clauses.
+    jobs: dict[str, _Uses] = {}
+    callbacks = module.interface.process_callbacks
     for item in module.tree.items:
-        if any(item.span.start <= at < item.span.end for at in starts) and _has_closure(item):
+        if callbacks and isinstance(item, tree.FunctionDef) and item.name in callbacks:
+            uses = _Flow(cx, modules, summaries, module, item).function([item.clause], {})
+            jobs[item.name] = uses | jobs.get(item.name, _NONE)
+    for item in module.tree.items:
+        name = item.name if jobs and isinstance(item, tree.FunctionDef) else ""
+        is_user = any(item.span.start <= at < item.span.end for at in starts)
+        if name in jobs or (is_user and _has_closure(item)):
             flow = _Flow(cx, modules, summaries, module, item)
-            flow.check_definition(item)
+            flow.check_definition(item, {name: jobs[name]} if name in jobs else {})
             for escape in flow.escapes:
                 _report(cx, escape)
     module.inspected |= modules.inspected
@@ -129,9 +138,9 @@ class _Flow:
         self._body = _Body()
         self.escapes: list[_Escape] = []
 
-    def check_definition(self, item: tree.Node) -> None:
+    def check_definition(self, item: tree.Node, scope: _Scope) -> None:
         """Find the escapes in a top-level definition."""
-        self._value(item, item, {})
+        self._value(item, item, scope)
         interface = self._module.interface
         start: Scheme | Type | None = None
         if isinstance(item, tree.ActorDef) and item.name in interface.actors:
@@ -164,7 +173,7 @@ class _Flow:
             case tree.Block():
                 return self._block(node, scope)
             case tree.Closure():
-                return self._function(node.clauses, scope)
+                return self.function(node.clauses, scope)
             case tree.Clause():
                 return self._clause(node, scope, {})
             case tree.Case():
@@ -201,8 +210,11 @@ class _Flow:
         uses = _NONE
         for statement in block.statements:
             if isinstance(statement, tree.FunctionDef):
-                uses = self._function([statement.clause], scope)
+                uses = self.function([statement.clause], scope)
                 scope = {**scope, statement.name: uses | scope.get(statement.name, _NONE)}
+                if scope[statement.name]:
+                    # The function can pass on a reference to itself.
+                    self.function([statement.clause], scope)
             elif isinstance(statement, tree.Let):
                 uses = self._value(statement.value, statement, scope)
                 scope = _bind(scope, statement.pattern, uses)
@@ -214,7 +226,8 @@ class _Flow:
         inner = _bind(scope, arm.pattern, subject)
         return self._values(filter(None, (arm.guard, arm.body)), arm, inner)
 
-    def _function(self, clauses: Iterable[tree.Clause], scope: _Scope) -> _Uses:
+    def function(self, clauses: Iterable[tree.Clause], scope: _Scope) -> _Uses:
+        """Visit the clauses of a function, and return the uses in its value."""
         outer, self._body = self._body, _Body()
         uses = self._values(clauses, self._root, scope) | self._body.runs | self._body.returns
         self._body = outer
@@ -298,7 +311,7 @@ class _Flow:
                 flow = _Flow(self._cx, self._modules, self._summaries, self._module, body)
                 self.escapes += [
                     _Escape(use, message, accepted, is_job_message=True)
-                    for use in flow._function(body.clauses, {})
+                    for use in flow.function(body.clauses, {})
                     if isinstance(use.node, tree.Receive) and not agree(use.message, accepted)
                 ]
 
