@@ -107,14 +107,15 @@ def inspect(value: Any) -> str:
         return f'"{value}"'
     layout = getattr(cls, "mesh_debug_layout", None)
     if layout is None:
-        return display(value)
+        return _write([value], is_debug=True)
     if cls.mesh_inspect is not None:
         text: str = cls.mesh_inspect(value)
         return text
-    return _write(value.mesh_lay_out(layout))
+    return _write(value.mesh_lay_out(layout), is_debug=True)
 
 
-def _write(tokens: list[Any]) -> str:
+def _write(tokens: list[Any], *, is_debug: bool = False) -> str:
+    """Join the text of `tokens`. With `is_debug`, an `impl Debug` takes precedence over Display."""
     out: list[str] = []
     stack = tokens[::-1]
     while stack:
@@ -127,9 +128,13 @@ def _write(tokens: list[Any]) -> str:
         if leaf is not None:
             out.append(leaf(value))
             continue
-        user_display = getattr(cls, "mesh_display", None)
-        if user_display is not None:
-            out.append(user_display(value))
+        impl = getattr(cls, "mesh_inspect", None) if is_debug else None
+        impl = impl or getattr(cls, "mesh_display", None)
+        if impl is not None:
+            out.append(impl(value))
+            continue
+        if not is_debug and "Display" not in getattr(cls, "mesh_derives", ("Display",)):
+            out.append(_write([value], is_debug=True))
             continue
         tokens_of = getattr(cls, "mesh_tokens", None)
         if tokens_of is not None:

@@ -487,6 +487,10 @@ class _Search:
             _report_reordered(cx, con.name, self.span)
         if trait == TEXT:
             impls = text_impls(cx, con)
+            # Inside a derived Debug, the runtime prefers the `impl Debug` of a component.
+            for impl in impls_for(cx, "Debug", con) if goal.by_class else ():
+                if impl.is_registered and impl not in impls:
+                    self.add_bounds(impl, con, True)
         elif trait == KEY:
             goal.by_class = True
             if not self._apply_impls(goal, con, impls_for(cx, "Hash", con)):
