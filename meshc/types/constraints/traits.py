@@ -279,7 +279,7 @@ def require(
     missing = _Search(cx, span, origin).run(_Goal(type_, trait, by_class))
     if missing is None:
         return True
-    lacking, key = prune(missing.type), missing.trait
+    lacking, key = prune(missing.type), _CALLED_FOR.get(missing.trait, [missing.trait])[0]
     if key == "ToJson" and isinstance(lacking, TCon) and is_mixed(lacking):
         report_encoded_mix(cx, lacking, span, origin)
         return False
@@ -455,9 +455,18 @@ class _Search:
             if lacking is not None:
                 goal.type = lacking[0]
                 return False
-        elif trait in _CALLED_FOR and not any(map(cx.world.traits.impls_of, _CALLED_FOR[trait])):
-            self.stack.extend(_Goal(variable, trait, True) for variable in free_variables([part]))
+        elif isinstance(part, TFun) and trait in _CALLED_FOR:
+            # A derived implementation accepts a function in a field.
+            return goal.holder is not None
         elif isinstance(part, TCon):
+            if (
+                trait in _CALLED_FOR
+                and not (part.args and (part.module or is_address(part)))
+                and not any(map(cx.world.traits.impls_of, _CALLED_FOR[trait]))
+            ):
+                # Without impls, only the elements of a collection can fail.
+                self._add_parts(goal, part.args)
+                return True
             return (
                 trait in (ZERO, SUM, STATIC)
                 or fits_anything(part)

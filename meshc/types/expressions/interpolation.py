@@ -2,7 +2,7 @@
 
 A value is formatted with Display, or with Debug as a fallback. Only functions, and types that opt
 out of both traits, cannot be interpolated. A type parameter gets only the weak bound `TEXT`,
-whose dictionary holds the impl of either trait.
+which rejects functions. Its dictionary holds the impl of either trait.
 """
 
 from __future__ import annotations
