@@ -138,6 +138,9 @@ def library_classes(f: Lowerer, name: str) -> list[ast.expr]:
 def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:
     """Return the Python classes that represent an impl's target type."""
     type_ = impl.target
+    if type_.built_in == "Tuple":
+        # The empty tuple is None.
+        return [*library_classes(f, "Tuple"), f.py.attribute(f.py.constant(None), "__class__")]
     if type_.module is None:
         return library_classes(f, type_.name)
     python = class_of(f.module, type_)

@@ -59,6 +59,7 @@ from meshc.types.terms.term import (
     prune,
     resolve,
     substitute,
+    tuple_of,
     without_instance,
 )
 from meshc.types.terms.unify import lower_level
@@ -479,6 +480,9 @@ class _Search:
                 goal.bypassed = impls[0]
                 return False
             self._add_parts(goal, part.items)
+        elif isinstance(part, TTuple) and trait not in RUNTIME_TRAITS and trait not in _WEAK:
+            impls = impls_for(cx, trait, part)
+            return bool(impls) and self._apply_impls(goal, tuple_of(part), impls)
         else:
             return trait in _WEAK
         return True

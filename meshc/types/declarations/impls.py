@@ -46,6 +46,7 @@ from meshc.types.terms.term import (
     KEY,
     SENT,
     TEXT,
+    UNIT,
     TCon,
     TFun,
     TVar,
@@ -200,6 +201,8 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
     if _names_any_tuple(cx, item, info):
         params["0"] = shape = TVar(1)
         return tuple_of(shape)
+    if info is None and item.target == ("Unit",):
+        return tuple_of(UNIT)
     if isinstance(info, AliasInfo):
         target = alias_target(cx, info)
         if target == ERROR:

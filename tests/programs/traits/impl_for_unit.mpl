@@ -1,0 +1,28 @@
+interface Reply do
+  fn status(self) -> Int
+  fn line(self) -> String do
+    "status ${self.status()}"
+  end
+end
+
+impl Reply for Unit do
+  fn status(self) = 204
+end
+
+impl Reply for String do
+  fn status(self) = 200
+end
+
+impl Default for Unit do
+  fn default() = ()
+end
+
+fn respond<T>(reply :: T) -> String where T: Reply = reply.line()
+
+fn make<T>() -> T where T: Default = default()
+
+fn main() do
+  let nothing :: () = make()
+  println("${nothing.status()} ${Reply.status(())}")
+  println("${respond(())}, ${respond("text")}")
+end
