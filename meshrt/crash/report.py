@@ -278,8 +278,11 @@ def report_failed_call(function: str, site: str) -> None:
         _write(f"Mesh warning: the call of {function} failed: crash at {site}", [], {})
 
 
-def message_of(failure: BaseException) -> str:
-    """Return the message of the panic that `failure` causes."""
+def message_of(failure: BaseException, *, has_python_caller: bool = False) -> str:
+    """Return the message of the panic that `failure` causes.
+
+    `has_python_caller` means that Python code passed the arguments of the failed function.
+    """
     if isinstance(failure, Panic):
         return failure.message
     if isinstance(failure, RecursionError):
@@ -298,7 +301,7 @@ def message_of(failure: BaseException) -> str:
     let = _let_without_value(failure)
     if let is not None:
         return f"`{let}` is not initialized yet: top-level `let`s are evaluated in order"
-    return _describe_unexpected(failure)
+    return _describe_unexpected(failure, has_python_caller)
 
 
 def _too_long(failure: BaseException) -> bool:
@@ -339,7 +342,7 @@ def _let_without_value(failure: BaseException) -> str | None:
     return renamed.get(name, name)
 
 
-def _describe_unexpected(failure: BaseException) -> str:
+def _describe_unexpected(failure: BaseException, has_python_caller: bool) -> str:
     """Describe an exception that is not a failure of the language, with its likely cause."""
     text = f"{type(failure).__name__}: {failure}"
     frames = _from_last_emitted(failure)
@@ -360,6 +363,11 @@ def _describe_unexpected(failure: BaseException) -> str:
         return (
             f"a value of the wrong type: {text} (a value that comes through an untyped Pid, a Ptr, "
             "an Any or from another node is not type-checked)"
+        )
+    if is_mismatch and has_python_caller:
+        return (
+            f"a value of the wrong type: {text} (a value that Python passes for a type parameter "
+            "is not type-checked)"
         )
     advice = "this is a bug in Mesh, please report it"
     if "__mesh_unoptimized__" not in frames[0].f_globals:

@@ -162,7 +162,7 @@ def to_python_exception(failure: Exception) -> Exception:
         return failure
     if isinstance(failure, NoStorePanic):
         return NotConnected(failure.message)
-    message = message_of(failure)
+    message = message_of(failure, has_python_caller=True)
     error = _call_error(failure, message) if isinstance(failure, CallPanic) else MeshPanic(message)
     error.__cause__ = failure.__cause__
     return error.with_traceback(failure.__traceback__)

@@ -14,6 +14,7 @@ from meshc.reporting.reporter import internal_error_text
 from meshc.types.untyped_values import has_untyped_values
 from meshrt.crash.report import message_of
 from meshrt.loading.loader import install
+from meshrt.python.exception_mapping import to_python_exception
 from tests.support.planted_pass import run_with_pass
 
 REPORT = "this is a bug in Mesh, please report it"
@@ -119,6 +120,18 @@ def no_program() -> None:
 def test_unoptimized_code_does_not_suggest_no_optimize(tmp_path: Path) -> None:
     assert message_for(tmp_path, 1, ALL_PASSES).endswith(f"({REPORT})")
     assert NO_OPTIMIZE in message_for(tmp_path, 1, ALL_PASSES - {"ranges"})
+
+
+@pytest.mark.usefixtures("no_program")
+def test_mismatched_arguments_from_python_are_not_an_internal_error(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("pub fn joined(a, b) = a <> b\nfn main() = ()\n")
+    names: dict[str, object] = {}
+    exec(compile_program(discover(str(tmp_path)))[0].codes["mesh.main"], names)
+    with pytest.raises(TypeError) as caught:
+        names["joined"]("a", 1)
+    message = str(to_python_exception(caught.value))
+    assert "Python passes for a type parameter" in message
+    assert REPORT not in message
 
 
 def test_exception_of_python_code_is_not_an_internal_error(tmp_path: Path) -> None:
