@@ -150,7 +150,7 @@ def analyse(
         dispatched=program.dispatched,
         remote_targets=program.remote_targets,
         after_terminate=program.after_terminate,
-        passes_optional=any(i.needs_dictionaries for module in modules for i in module.impls),
+        passes_optional=program.passes_optional,
         traits=_declaring_modules(modules),
         defers_imports=bool(placement.startup),
         worker_calls=placement.worker_calls,

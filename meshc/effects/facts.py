@@ -30,7 +30,7 @@ from meshc.types.environment.refs import (
     local_keys,
     target_of,
 )
-from meshc.types.terms.term import TCon, prune
+from meshc.types.terms.term import METHOD, TCon, prune
 from meshc.types.typed import PythonCall, Service, TypedModule
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
@@ -98,6 +98,7 @@ class ProgramFacts:
         library_values: The suspending standard library functions that are used as values.
         uses_jobs: Whether the program uses `Job`.
         uses_store: Whether the program defines an entity or a workflow.
+        passes_optional: See `meshc.effects.analysis.Effects`.
         library_names: The names of the library functions that the program mentions.
         dispatched: The (trait, method) pairs that generic code calls.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
@@ -113,6 +114,7 @@ class ProgramFacts:
     uses_processes: bool = False
     uses_jobs: bool = False
     uses_store: bool = False
+    passes_optional: bool = False
     library_names: set[str] = field(default_factory=set)
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
@@ -208,6 +210,9 @@ class Collector:
                 self.needs_processes(facts)
         self.program.uses_store = bool(module.workflows) or any(
             service.entity for service in module.services
+        )
+        self.program.passes_optional = any(impl.needs_dictionaries for impl in module.impls) or any(
+            dictionary.trait == METHOD for dictionary in module.resolved
         )
         for impl in module.impls:
             self.pass_dictionaries(impl.definition, Facts())

@@ -171,6 +171,8 @@ class _TypeTable:
         if not isinstance(type_, TCon):
             self._variables += 1
             return "variable", f"T{self._variables}", ()
+        if type_.built_in == "Tuple" and type_.args:
+            return self._term(prune(type_.args[0]))
         if type_.module is None:
             return ("library", type_.name, parts) if type_.name in LIBRARY_TYPES else _ANY
         info = self._modules[type_.module].interface.types.get(type_.name)

@@ -17,6 +17,7 @@ from typing import TypeGuard
 
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
+from meshc.types.environment.builtin_traits import OPTIONAL_TRAITS
 from meshc.types.environment.refs import (
     DynamicMethodRef,
     FunctionRef,
@@ -25,6 +26,7 @@ from meshc.types.environment.refs import (
     Ref,
     target_of,
 )
+from meshc.types.environment.traits import head_of
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, free_variables, substitute
 from meshc.types.typed import TypedModule
 
@@ -105,6 +107,7 @@ def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
 def _uniform_substitution(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
     """Return a substitution for the `candidates` that have the same built-in type in every use."""
     substitution: dict[TVar, Type] = {}
+    overloaded = {head_of(d.type) for d in typed.resolved if d.trait in OPTIONAL_TRAITS}
     while candidates:
         # Iterate to a fixed point, because a callee's types depend on those of its callers.
         use_types: dict[TVar, Type | None] = {}
@@ -115,7 +118,11 @@ def _uniform_substitution(typed: TypedModule, candidates: set[TVar]) -> dict[TVa
                     continue
                 if free_variables([type_]) or use_types.setdefault(variable, type_) != type_:
                     use_types[variable] = None
-        new = {variable: type_ for variable, type_ in use_types.items() if _is_built_in(type_)}
+        new = {
+            variable: type_
+            for variable, type_ in use_types.items()
+            if _is_built_in(type_) and head_of(type_) not in overloaded
+        }
         if not new:
             break
         substitution |= new

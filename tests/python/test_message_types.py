@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 import meshc.importer
-from meshrt.process.core.message_types import entry_arguments, portable, with_types
+from meshrt.process.core.message_types import portable
 from meshrt.python import Inbox, Mismatch, receive, send, start, subscribe
 from tests.support.python_host import python_host
 
@@ -118,27 +118,16 @@ def test_timer_function_as_a_value_supplies_the_type(messages: Any) -> None:
     assert inbox.get(60) == AT
 
 
-def test_remote_start_passes_types_only_to_their_parameters() -> None:
-    def sender(me: object, value: object, message_type: object = None, encode: object = 0) -> None:
-        """Represent a generic function of any build."""
-
-    assert with_types((1,), None) == (1,)
-    assert entry_arguments(sender, 1, with_types((1,), "Json", "Json")) == (1, "Json")
-    assert entry_arguments(sender, 1, (1, "Json")) is None
-
-
 def test_actor_with_a_generic_pid_can_forward_numbers_and_strings(messages: Any) -> None:
     inbox = Inbox()
     messages.echo_both(inbox.pid)
     assert (inbox.get(60), inbox.get(60)) == (1, "2")
 
 
-def test_generic_handler_does_not_guess(messages: Any) -> None:
+def test_generic_handler_supplies_the_type(messages: Any) -> None:
     inbox = Inbox()
     messages.deliver(inbox.pid, AT)
-    assert inbox.get(60) is True
-    with pytest.raises(Mismatch, match="could be a DateTime"):
-        inbox.get(60)
+    assert (inbox.get(60), inbox.get(60)) == (True, AT)
 
 
 def test_name_supplies_its_type(messages: Any) -> None:

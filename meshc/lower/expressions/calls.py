@@ -19,7 +19,7 @@ from meshc.lower.core import (
     value_rule,
 )
 from meshc.lower.dictionaries.class_lookup import methods_table
-from meshc.lower.dictionaries.parameters import zero
+from meshc.lower.dictionaries.parameters import is_default, zero
 from meshc.lower.dictionaries.references import (
     NAMED_DICTIONARIES,
     apply,
@@ -406,10 +406,11 @@ def _call_by_name(
     if missing is not None:
         f.save(values, out)
     table, cls = methods_table(f, ref), py.attribute(values[0], "__class__")
-    if ref.traits:
-        dictionary = dictionary_value(f, f.module.typed.dispatch[callee])
+    needed = f.module.typed.dispatch.get(callee)
+    if needed and (ref.traits or (f.module.emitted([needed]) and not is_default(f, needed))):
+        dictionary = dictionary_value(f, needed)
         method = f.spill(py.method(table, "select", [dictionary, cls]), out, "method")
-        call = _call_value(f, method, values, out)
+        call = _call_value(f, method, values, out) if ref.traits else py.call(method, values)
     else:
         method = py.subscript(table, cls)
         call = py.call(method, values)

@@ -34,6 +34,7 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     BOOL,
     ERROR,
+    METHOD,
     Scheme,
     TCon,
     TFun,
@@ -96,6 +97,25 @@ def rival_types(name: str, arity: int) -> tuple[str, ...]:
         for owner, type_ in LIBRARY_TYPES.items()
         if offered[0] not in type_.traits and _function(owner, name, arity) is not None
     )
+
+
+@cache
+def _passed_functions(name: str, arity: int) -> dict[str, LibraryInfo]:
+    """Return the functions for a method that the caller must select, by type name."""
+    others = [
+        owner for owner in LIBRARY_TYPES if owner not in (*RECEIVERS, *rival_types(name, arity))
+    ]
+    return {
+        owner: info
+        for owner in others
+        if (info := _function(owner, name, arity)) is not None
+        and not (info.function.suspends or "where" in info.function.signature or trait_method(name))
+    }
+
+
+def passed_function(ref: DynamicMethodRef, type_: Type) -> LibraryInfo | None:
+    """Return the library function that a dictionary holds for a method of `type_`, or None."""
+    return _passed_functions(ref.name, ref.arity).get(getattr(type_, "built_in", ""))
 
 
 def has_rivals(cx: Context, name: str, arity: int) -> bool:
@@ -195,9 +215,13 @@ class MethodBound(Obligation):
     def subject(self) -> Hashable:
         return self.ref, self.by_class
 
-    def dictionary(self, variable: TVar) -> Dictionary | None:
-        signature = TFun((variable, *self.arguments), self.result)
-        return Dictionary("", variable, (), self.ref, signature) if self.ref.traits else None
+    def dictionary(self, variable: Type) -> Dictionary | None:
+        if self.ref.traits:
+            return Dictionary(
+                "", variable, (), self.ref, TFun((variable, *self.arguments), self.result)
+            )
+        is_passed = not self.by_class and _passed_functions(self.ref.name, self.ref.arity)
+        return Dictionary(METHOD, variable, (), self.ref) if is_passed else None
 
     def inputs(self) -> tuple[Type, ...]:
         return self.arguments
@@ -292,6 +316,7 @@ class MethodBound(Obligation):
         offered = trait_method(name) if self.ref.otherwise is not None else None
         is_candidate = owner in RECEIVERS or owner in rival_types(name, self.ref.arity)
         info = _function(owner, name, self.ref.arity) if is_candidate else None
+        info = info or (None if self.by_class else passed_function(self.ref, type_))
         if info is not None and info.function.name in TUPLE_FUNCTIONS:
             method = tuple_function(cx, info.function.name, at, called=False)
             return self._without_receiver(cx, method, type_, at)

@@ -104,6 +104,8 @@ def match_arguments(pairs: Sequence[tuple[Type, Type]]) -> dict[TVar, Type]:
         general, specific = map(prune, stack.pop())
         if isinstance(general, TVar):
             mapping.setdefault(general, specific)
+        elif isinstance(general, TCon) and isinstance(specific, TTuple):
+            stack.extend((shape, specific) for shape in general.args)
         else:
             stack.extend(zip(children(general), children(specific), strict=False))
     return mapping

@@ -8,12 +8,12 @@ A. Mycroft, "Polymorphic type schemes and recursive definitions", 1984).
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Iterable
 from functools import partial
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Constraint, Context, Generic, Obligation, SignatureUse
-from meshc.types.terms.schemes import deeper, instantiate_mapped
+from meshc.types.terms.schemes import deeper, instantiate_mapped, lower_blocked
 from meshc.types.terms.term import (
     Bound,
     Scheme,
@@ -21,6 +21,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     TypeTooLarge,
+    free_variables,
     substitute,
 )
 
@@ -32,41 +33,61 @@ def instantiate_definition(
 ) -> tuple[Type, dict[TVar, Type] | None]:
     """Instantiate the type of a definition. The substitution is None for a monomorphic use."""
     if subject in cx.signatures and not isinstance(subject.type, Scheme):
-        return instantiate_signature(cx, subject.type, span)
+        return instantiate_signature(cx, subject.type, span, cx.signatures[subject])
     return instantiate_mapped(subject.type, cx.level)
 
 
-def instantiate_signature(cx: Context, type_: Type, span: Span) -> tuple[Type, dict[TVar, Type]]:
+def instantiate_signature(
+    cx: Context, type_: Type, span: Span, level: int = 0
+) -> tuple[Type, dict[TVar, Type]]:
     """Return an instance of a type that is not generalized yet, and the growing substitution."""
-    use = SignatureUse(type_, span)
+    use = SignatureUse(type_, level, span)
     cx.signature_uses.append(use)
     _copy_bounds(cx, use)
     return substitute(type_, use.mapping), use.mapping
 
 
-def complete_uses(cx: Context) -> None:
-    """Give the recorded uses all bounds of their definitions.
+def complete_uses(cx: Context, level: int | None = None) -> None:
+    """Give the recorded uses all bounds of their definitions, and apply defaults.
+
+    `level` is set for a group of local functions, which is about to be generalized at that level.
 
     Raises:
         TypeTooLarge: A recursive call requires ever more of a type parameter.
     """
+    is_settled = False
     for _ in range(_MAX_ROUNDS):
-        changes = [_copy_bounds(cx, use) for use in cx.signature_uses]
-        if not any(changes) and not cx.open:
+        if sum(_copy_bounds(cx, use) for use in cx.signature_uses if use.level >= (level or 0)):
+            is_settled = False
+        elif is_settled:
             return
-        if not any(changes):
+        elif level is None:
             cx.settle_open()
+            is_settled = True
+        else:
+            cx.settle_local(level)
+            for use in cx.signature_uses:
+                lower_blocked(deeper(use.type, level) if use.level == level else (), level)
+            is_settled = True
     raise TypeTooLarge
+
+
+def is_declared(type_: Type, parameters: Iterable[Type]) -> bool:
+    """Return whether a signature is generic, and all its variables are type parameters."""
+    variables = set(free_variables([type_]))
+    return bool(variables) and variables <= set(free_variables(parameters))
 
 
 def _copy_bounds(cx: Context, use: SignatureUse) -> bool:
     """Apply to a use what it lacks of its definition, and return whether there was anything."""
     mapping, before = use.mapping, len(use.copies)
-    narrowed = [(v, mapping.pop(v)) for v in [*mapping] if v.ref is not None or not v.level]
-    variables = deeper(use.type, 0)
+    narrowed = [
+        (v, mapping.pop(v)) for v in [*mapping] if v.ref is not None or v.level <= use.level
+    ]
+    variables = deeper(use.type, use.level)
     for variable in variables:
         # A `let` inside the group must not generalize a variable that can still get bounds.
-        mapping.setdefault(variable, TVar(1))
+        mapping.setdefault(variable, TVar(use.level + 1))
     instance = partial(substitute, mapping=mapping)
     for variable, type_ in narrowed:
         _unify(cx, instance(variable), type_, use.span)

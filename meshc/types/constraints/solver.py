@@ -77,9 +77,13 @@ Generic = Overload | ActorInfo | SupervisorInfo | ClientInfo | GlobalInfo
 
 @dataclass(slots=True, eq=False)
 class SignatureUse:
-    """An instantiation of `type` by `mapping`, with the bounds `seen` so far and their `copies`."""
+    """An instantiation by `mapping` of the variables in `type` that are deeper than `level`.
+
+    `seen` are their bounds so far, and `copies` the instances of these.
+    """
 
     type: Type
+    level: int
     span: Span
     mapping: dict[TVar, Type] = field(default_factory=dict)
     seen: set[Hashable] = field(default_factory=set)
@@ -107,7 +111,8 @@ class Context:
         uses: The definition or scheme that each generic name instantiates, with the substitution.
         decoded: The decoders that `Type.from_json` needs.
         generic_code: The definitions that can have dictionary parameters, with their extents.
-        signatures: The members of the current recursive group whose uses are not monomorphic.
+        signatures: The members of the current recursive groups whose uses are not monomorphic,
+            each with the level of its generalization.
         signature_uses: Their uses (`meshc.types.constraints.signature_uses`).
         owner: The function being checked: a top-level function, a method or a local function.
         local_functions: The local functions that are being inferred, by their types in scope.
@@ -165,7 +170,7 @@ class Context:
         self.uses: dict[tree.Node, tuple[Generic | LibraryInfo | Scheme, dict[TVar, Type]]] = {}
         self.decoded: list[tuple[tree.Node, Dictionary]] = []
         self.generic_code: list[tuple[Span, Generic]] = []
-        self.signatures: set[Generic] = set()
+        self.signatures: dict[Generic, int] = {}
         self.signature_uses: list[SignatureUse] = []
         self.owner: Overload | None = None
         self.local_functions: dict[Scheme, Overload] = {}

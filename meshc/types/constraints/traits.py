@@ -31,7 +31,7 @@ from meshc.types.environment.builtin_traits import (
 )
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshc.types.environment.refs import Dictionary
-from meshc.types.environment.traits import ImplInfo
+from meshc.types.environment.traits import ImplInfo, head_of
 from meshc.types.terms.print import show
 from meshc.types.terms.schemes import deeper, instantiate_mapped
 from meshc.types.terms.subtypes import is_mixed
@@ -607,7 +607,7 @@ class _Search:
         if span is None:
             return
         self.is_final &= not is_late
-        if is_late and not by_class and cx.signatures.issuperset(impl.overloads()):
+        if is_late and not by_class and cx.signatures.keys() >= set(impl.overloads()):
             cx.unify(instantiate_signature(cx, impl.target, span)[0], con, span)
             return
         if is_late:
@@ -727,8 +727,21 @@ def has_builtin_impl(con: TCon, trait: str) -> bool:
     return trait in LIBRARY_TYPES[con.name].fixed
 
 
+def import_help(cx: Context, type_: Type, name: str) -> list[str]:
+    """Return the imports that would give a type the trait or the method called `name`."""
+    return [
+        f"`impl {impl.title}` is in a module that this one does not import: add `import {module}`"
+        for module, interface in cx.world.program.items()
+        if module not in cx.world.others
+        for impl in interface.impls
+        if impl.head == head_of(type_) and name in (impl.trait.name, *impl.names())
+    ]
+
+
 def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
     type_ = prune(type_)
+    if advice := import_help(cx, type_, trait):
+        return advice
     undeclared_by_name = {info.name: info.undeclared for info in cx.world.traits.by_key.values()}
     if undeclared_by_name.get(trait, True) and trait not in BUILT_IN:
         closest = suggest(

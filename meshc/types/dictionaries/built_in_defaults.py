@@ -1,9 +1,10 @@
-"""Implementations of `Default` and `From` for the built-in types."""
+"""The library functions that dictionaries hold for built-in types, such as `default()`."""
 
 from __future__ import annotations
 
+from meshc.types.constraints.dynamic_dispatch import passed_function
 from meshc.types.constraints.stdlib_signatures import library_function
-from meshc.types.environment.refs import Dictionary, LibraryRef
+from meshc.types.environment.refs import Dictionary, DynamicMethodRef, LibraryRef
 from meshc.types.terms.term import TCon, Type, prune
 from meshrt.library.functions import LibraryFunction
 
@@ -48,6 +49,9 @@ def built_in_methods(dictionary: Dictionary) -> dict[str, LibraryRef]:
     type_ = dictionary.type
     if dictionary.trait == "Default" and (function := built_in_default(type_)):
         return {NAME: function}
+    if isinstance(ref := dictionary.method, DynamicMethodRef):
+        info = passed_function(ref, type_)
+        return {ref.name: LibraryRef(info.function)} if info else {}
     if dictionary.trait == "From" and isinstance(type_, TCon):
         info = library_function(f"{type_.built_in}.from")
         return {"from": LibraryRef(info.function)} if info else {}

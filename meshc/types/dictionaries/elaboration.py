@@ -104,7 +104,8 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span, depth: int) -> Non
         impls = text_impls(cx, type_)
     else:
         impls = matching_impls(cx, trait, type_, args)
-    if (not impls and trait in OPTIONAL_TRAITS) or dictionary in cx.typed.resolved:
+    built_in = {} if impls else built_in_methods(dictionary)
+    if not (impls or built_in or trait not in OPTIONAL_TRAITS) or dictionary in cx.typed.resolved:
         return
     if depth > _MAX_DEPTH:
         raise TypeTooLarge
@@ -118,7 +119,7 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span, depth: int) -> Non
             if (overload := impl.method(other)) is not None
         }
     else:
-        methods = {name: PartialRef(f) for name, f in built_in_methods(dictionary).items()}
+        methods = {name: PartialRef(f) for name, f in built_in.items()}
     has_default = bool(impls) and _is_found_by_class(cx, impls[0])
     cx.typed.resolved[dictionary] = Instance(
         impls[0].trait.key if impls and trait else "", methods, has_default

@@ -16,6 +16,7 @@ from meshc.types.terms.term import (
     FLOAT,
     GENERIC,
     INT,
+    METHOD,
     ORDERING,
     SENT,
     STRING,
@@ -116,7 +117,7 @@ RUNTIME_TRAITS = frozenset(
 )
 """The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
 
-OPTIONAL_TRAITS = RUNTIME_TRAITS - {"Iterable", "Iterator"} | {TEXT}
+OPTIONAL_TRAITS = RUNTIME_TRAITS - {"Iterable", "Iterator"} | {TEXT, METHOD}
 """The traits whose dictionary may be None, which means the runtime's own implementation."""
 
 EVIDENCE = (SENT, "FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import rule
+from meshc.types.constraints.signature_uses import complete_uses, is_declared
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import Definitions, mentions, strongly_connected_components
@@ -86,6 +87,8 @@ def _infer_together(
         owners.append(local_function(cx, run[at][0].name, signature, *run[at]))
         types[at] = recursive = Scheme((), signature)
         cx.local_functions[recursive] = owners[-1]
+        if frame.rigid and is_declared(signature, frame.type_params.values()):
+            cx.signatures[owners[-1]] = level
         cx.generic_code += ((clause.span, owners[-1]) for clause in run[at])
     cx.group = group.union(owners)
     for frame, at, owner in zip(frames, members, owners, strict=True):
@@ -93,7 +96,8 @@ def _infer_together(
         assert isinstance(owner.type, TFun)
         infer_bodies(cx, Env(_scope(env, run, at, types), frame), run[at], owner.type)
     cx.owner = outer
-    cx.settle_local(level)
+    complete_uses(cx, level)
+    cx.signatures = {other: at for other, at in cx.signatures.items() if other not in owners}
     cx.level = level
     cx.group_uses = [use for use in cx.group_uses if use[1] in group]
     cx.group = group

@@ -22,7 +22,7 @@ from meshc.types.constraints.stdlib_signatures import (
     library_module,
     trait_method,
 )
-from meshc.types.constraints.traits import DERIVABLE
+from meshc.types.constraints.traits import DERIVABLE, import_help
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.declarations import LibraryInfo, StructInfo
@@ -258,7 +258,9 @@ def _report_no_method(cx: Context, callee: tree.Field, receiver_type: Type) -> N
     notes = hiding_notes(
         receiver_type, *(type_ for type_ in LIBRARY_TYPES if name in library_module(type_))
     )
-    if library is not None and library[0] in DERIVABLE and info is not None:
+    if advice := import_help(cx, receiver_type, name):
+        helps = advice
+    elif library is not None and library[0] in DERIVABLE and info is not None:
         helps = [f"add `{library[0]}` to the `deriving(…)` clause of `{info.name}`"]
     elif isinstance(cx.refs.get(callee.object), ActorRef | SupervisorRef):
         receiver = cx.source.text[slice(*callee.object.span)]

@@ -222,16 +222,19 @@ def call_by_name(
 ) -> None:
     """Require the receiver in `use` to have one of several methods, and record the dictionary."""
     apply_common_type(cx, ref, use, span)
-    cx.add_constraint(use.params[0], MethodBound(ref, use.params[1:], use.result, span), span)
-    if ref.traits:
-        cx.typed.dispatch[node] = Dictionary("", use.params[0], (), ref, use)
+    bound = MethodBound(ref, use.params[1:], use.result, span)
+    if dictionary := bound.dictionary(use.params[0]):
+        cx.typed.dispatch[node] = dictionary
+    cx.add_constraint(use.params[0], bound, span)
 
 
 def is_in_scope(cx: Context, trait: TraitInfo) -> bool:
-    """Return whether a trait is built in, or in this module, or public in one that it imports."""
-    if trait.module in (None, cx.scope.name) or cx.scope.is_repl_input:
-        return True
-    return trait.module in cx.scope.visible and (not trait.definition or trait.definition.public)
+    """Return whether a visible trait is built in, imported directly, or in the same package.
+
+    The interfaces that a dependency imports for itself must not capture the methods of its users.
+    """
+    module = trait.module
+    return module is None or module in cx.scope.visible or not cx.scope.distances.get(module)
 
 
 def _shallow(cx: Context, variable: TVar) -> TVar:

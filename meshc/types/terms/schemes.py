@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from meshc.source import Source
 from meshc.types.terms.term import (
     GENERIC,
@@ -28,9 +30,8 @@ def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme 
     types that the bound may constrain.
     """
     variables = deeper(type_, level)
-    for variable in variables:
-        if variable.bounds and any(bound.blocks for bound in variable.bounds):
-            lower_level(variable, level)
+    if variables:
+        lower_blocked(variables, level)
     quantified = tuple(variable for variable in variables if variable.level > level)
     if not quantified:
         return type_
@@ -42,6 +43,13 @@ def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme 
             if general is not None:
                 bounds.append((variable, general))
     return Scheme(quantified, type_, tuple(bounds))
+
+
+def lower_blocked(variables: Iterable[TVar], level: int) -> None:
+    """Lower the variables that have a blocking bound to `level`."""
+    for variable in variables:
+        if variable.bounds and any(bound.blocks for bound in variable.bounds):
+            lower_level(variable, level)
 
 
 def deeper(type_: Type, level: int) -> list[TVar]:

@@ -206,6 +206,9 @@ need the zero value of Int, Float or Bool.
 SUM = "<sum>"
 """Pseudo-trait on the result type of a sum, in addition to `ZERO`. Every type satisfies it."""
 
+METHOD = "<method>"
+"""The trait of a dictionary for a method that only standard library types have."""
+
 STATIC = "<static>"
 """Pseudo-trait on a type whose static methods generic code calls. Every type satisfies it.
 

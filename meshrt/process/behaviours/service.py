@@ -841,20 +841,22 @@ def accept(
         )
     # A handler's first two parameters are the process and the state.
     arity = handler.function.__code__.co_argcount - 2 - len(handler.keys)
-    if handler.types == types and (handler.keys or len(arguments) == arity + 1):
-        local = local_arguments(handler.function, arity, arguments)
-        if isinstance(local, str):
-            return f"refused: {local}"
-        defaults = local[arity:] or handler.function.__defaults__ or ()
-        pairs = zip(handler.keys, defaults, strict=True)
-        arguments = (
-            *local[:arity],
-            *("Message" if key.startswith(SENT) else d for key, d in pairs),
-        )
-    elif handler.types != types or len(arguments) != arity:
+    has_names = len(arguments) == arity + 1 and arguments[-1].__class__ is tuple
+    if handler.types != types or len(arguments) - has_names != arity:
         return (
             f"refused: {handler_name}{types} does not match the remote signature "
             f"{handler_name}{handler.types}"
+        )
+    if has_names or handler.keys:
+        local = local_arguments(
+            handler.function, arity, arguments if has_names else (*arguments, ())
+        )
+        if isinstance(local, str):
+            return f"refused: {local}"
+        pairs = zip(handler.keys, local[arity:], strict=True)
+        arguments = (
+            *local[:arity],
+            *("Message" if key.startswith(SENT) else d for key, d in pairs),
         )
     instrument = INSTRUMENT.value if context and not isinstance(handler, StopHandler) else None
     if instrument is not None and (diverted := instrument.request_received(handler, context)):

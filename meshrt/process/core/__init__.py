@@ -15,6 +15,7 @@ entry_points    the adapter for plain functions, and the code that an entry runs
 suspending      function values that may suspend
 sendable        run-time checks of messages
 message_types   the types of the messages that Python code reads
+named_dictionaries the dictionaries of generic code in messages to other nodes
 scheduler       the run queue and the scheduler's state
 timers          the timer heap
 carrier         the pooled Trio tasks that run processes

@@ -44,9 +44,13 @@ fn size(value) = value.length()
 
 fn count(counter, key) = counter.count(key)
 
+fn count_items(value) = value.slice(0, 2).length()
+
 fn main() do
   println(log(1, json { a: 1 }))
   println(dump(Box { item: json { a: 1 } }))
-  println("${size(Box { item: [1.5].take(0) })} ${size("abc")} ${size([1])}")
+  println(
+    "${size(Box { item: [1.5].take(0) })} ${size("abc")} ${size([1])} ${[count_items("ab"), count_items("abc".to_bytes())]}"
+  )
   println("${count(%{"a" => 1.5}, "b")}")
 end

@@ -222,7 +222,10 @@ def test_program_that_modifies_another_module_compiles_without_the_cache() -> No
     # The impls of an undeclared interface add their methods to the first one's declaration.
     impl = "pub struct {0} do\n  x :: Int\nend\nimpl Named for {0} do\n  fn {1}(self) = 1\nend\n"
     inputs = inputs_of(
-        {"base": impl.format("A", "a"), "main": impl.format("B", "b") + "fn main() = ()\n"}
+        {
+            "base": impl.format("A", "a"),
+            "main": "import Base\n" + impl.format("B", "b") + "fn main() = ()\n",
+        }
     )
     with pytest.raises(Uncacheable, match="modified"):
         Build(inputs, ModuleStore()).compile()

@@ -10,7 +10,7 @@ from meshrt.node import api
 from meshrt.node.state import effects as do
 from meshrt.node.wire.connection import EXTENDED, PeerInfo
 from meshrt.node.wire.messages import Call, CallReply, Request, Send
-from meshrt.process.core.message_types import with_types
+from meshrt.process.core.named_dictionaries import with_names
 from meshrt.process.core.process import Process
 from meshrt.process.core.spawning import spawn
 from tests.unit.node_state.node_lab import CREATION, NAME, FakeConnection, Lab
@@ -133,11 +133,18 @@ def test_call_to_the_local_node_fails_when_the_node_stops() -> None:
     assert lab.results() == {key: failure("noconnection")}
 
 
-@pytest.mark.parametrize(("flags", "expected"), [(EXTENDED, (1, ("DateTime",))), (0, (1,))])
-def test_call_has_types_only_for_a_peer_that_accepts_them(flags: int, expected: object) -> None:
+@pytest.mark.parametrize(
+    ("flags", "key", "is_sent"),
+    [(EXTENDED, "<sent> for T1", True), (0, "<sent> for T1", False), (0, "Concrete for T1", True)],
+)
+def test_call_has_types_only_for_a_peer_that_accepts_them(
+    flags: int, key: str, is_sent: bool
+) -> None:
+    expected = (1, ((key, ("value", "DateTime")),)) if is_sent else (1,)
+
     def test(me: Process, _node: object, _hung: Line, peer: Line) -> Steps:
         peer.peer = PeerInfo(peer.peer.name, peer.peer.creation, flags=flags)
-        spawn(api.call, peer.peer.name, 60, FUNCTION, with_types((1,), "DateTime"))
+        spawn(api.call, peer.peer.name, 60, FUNCTION, with_names((1,), (key,), "DateTime"))
         while not any(isinstance(sent, Call) for sent in peer.sent):
             yield me.yield_turn()
         assert [sent.args for sent in peer.sent if isinstance(sent, Call)] == [expected]

@@ -50,6 +50,7 @@ PROCESS_WIDE = {
     "web.http.test_client": {"INSTRUMENTS"},
     "process.core.scheduler": {"ON_FINISH"},
     # `restart_numbers` resets the counter.
+    "process.core.named_dictionaries": {"DICTIONARIES"},
     "process.core.spawning": {"FUNCTIONS", "TERMINATING", "_numbers"},
     "process.core.run_state": {"REGISTERED"},
     # Python code may create a client before the run that uses it.

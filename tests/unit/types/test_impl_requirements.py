@@ -72,7 +72,7 @@ fn use() = generic(Plain {{ n: 1 }})
         EQ + f"fn f() = %{{{BAD} => 1}}",
         EQ + f"fn f() = Set.from_list([{BAD}])",
         EQ + f"fn unique(xs) = List.uniq(xs)\nfn f() = unique([{BAD}])",
-        ORD + "fn less(a, b) = a < b\nfn f() = less(%{1 => 2}, %{})",
+        ORD + "fn less(a, b) = [a] < [b]\nfn f() = less(%{1 => 2}, %{})",
         ORD + "fn f() = [%{1 => 2}] < []",
         'impl Display for Atom do fn to_string(self) = "" end\nfn f() = "${[:ok]}"',
         'impl Display for Tuple do fn to_string(self) = "" end\nfn f() = "${[(1, 2)]}"',

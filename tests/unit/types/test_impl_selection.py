@@ -31,6 +31,13 @@ impl Handles<String> for Bool do fn handle(self, event) = "text" end
 NUMBERS = 'impl Describe for Numbers do fn describe(self) = "numbers" end\n'
 WORDS = 'impl Describe for Words do fn describe(self) = "words" end\n'
 DISPLAY = 'impl Display for Numbers do fn to_string(self) = "numbers" end\n'
+OWN_DISPLAY = """
+struct Cell<T> do
+  item :: T
+end
+type Count = Cell<Int>
+impl Display for Count do fn to_string(self) = "count" end
+"""
 
 
 @pytest.mark.parametrize(
@@ -38,30 +45,17 @@ DISPLAY = 'impl Display for Numbers do fn to_string(self) = "numbers" end\n'
     [
         (HANDLERS + "fn f() = notify(true, 1.5)", "E0006"),
         (HANDLERS + "fn f(event) = notify(true, event)", "E0027"),
-        (HANDLERS + 'fn f() = notify(true, 1) <> notify(true, "a")', "E0067"),
         (NUMBERS + 'fn f(x) = description(Box { item: x })\nfn g() = f("a")', "E0001"),
         (NUMBERS + WORDS + "fn f(x) = description(Box { item: x })", "E0027"),
-        (
-            'impl Describe for Int do fn describe(self) = "number" end\n'
-            'impl Describe for DateTime do fn describe(self) = "time" end\n'
-            "fn f() = description(1) <> description(DateTime.utc_now())",
-            "E0067",
-        ),
         (
             "type Same<T> = Map<T, T>\n"
             'impl Describe for Same do fn describe(self) = "same" end\n'
             'fn f() = description(%{1 => "a"})',
             "E0006",
         ),
-        (DISPLAY + DISPLAY.replace("Numbers", "Words"), "E0067"),
-        (DISPLAY + 'fn f() = "${[Box { item: true }]}"', "E0067"),
-        (DISPLAY + 'fn f(x) = "${[Box { item: x }]}"\nfn g() = f(true)', "E0001"),
-        (
-            "interface Reverse do fn reverse(self) -> Int end\ntype Ints = List<Int>\n"
-            "impl Reverse for Ints do fn reverse(self) = 1 end\n"
-            'fn f(x) = x.reverse()\nfn g() = (f([1]), f(["a"]))',
-            "E0067",
-        ),
+        (DISPLAY + 'fn f() = "${[Box { item: 1 }]}"', "E0006"),
+        (OWN_DISPLAY + 'fn f() = "${Cell { item: true }}"', "E0006"),
+        (OWN_DISPLAY + 'fn f(x) = "${[Cell { item: x }]}"\nfn g() = f(true)', "E0001"),
         (
             "interface First do\n  type Item\n  fn first(self) -> Self.Item\nend\n"
             "impl First for Numbers do\n  type Item = Int\n  fn first(self) = 1\nend\n"
@@ -84,9 +78,19 @@ def test_program_is_rejected(check_project: Any, text: str, code: str) -> None:
     assert [diagnostic.code for diagnostic in checked.diagnostics] == [code], checked.report()
 
 
-def test_later_module_cannot_replace_the_impl_of_a_dispatch_table(check_project: Any) -> None:
+def test_modules_can_add_impls_that_share_a_class(check_project: Any) -> None:
     first = "from Lib import Box, Numbers, description\n" + NUMBERS
     first += "pub fn f() = description(Box { item: 1 })\n"
     main = "import First\n" + WORDS + 'fn main() = println(description(Box { item: "a" }))\n'
     checked = check_project(f"{LIBRARY.lstrip()}{main}@ first.mpl\n{first}")
-    assert [diagnostic.code for diagnostic in checked.diagnostics] == ["E0067"]
+    assert [diagnostic.code for diagnostic in checked.diagnostics] == []
+
+
+@pytest.mark.parametrize(("imports", "codes"), [("import Second\n", ["E0026"]), ("", [])])
+def test_overlapping_impls_conflict_where_both_are_imported(
+    check_project: Any, imports: str, codes: list[str]
+) -> None:
+    module = "from Lib import Numbers\n" + NUMBERS
+    main = f"import First\n{imports}fn main() = ()\n"
+    checked = check_project(f"{LIBRARY.lstrip()}{main}@ first.mpl\n{module}@ second.mpl\n{module}")
+    assert [diagnostic.code for diagnostic in checked.diagnostics] == codes

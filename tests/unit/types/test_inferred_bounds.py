@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from meshc.types.constraints import simplification
+from meshc.types.dictionaries.passing import parameters
 
 
 def layers(first: str, step: str, count: int) -> str:
@@ -32,7 +33,7 @@ def test_layers_of_calls_do_not_add_bounds_or_dictionaries(
 ) -> None:
     checked = check(layers(first, step, 5))
     assert checked.codes == []
-    sizes = [(len(f.scheme.bounds), len(f.dictionaries)) for f in checked.typed.functions]
+    sizes = [(len(f.scheme.bounds), len(parameters(f.scheme))) for f in checked.typed.functions]
     assert sizes[5] == sizes[1]
 
 

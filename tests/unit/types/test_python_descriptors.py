@@ -18,7 +18,7 @@ fn main() = println("${[Box { value: VALUE }]}")
 """
 
 
-@pytest.mark.parametrize(("value", "codes"), [("1", []), ("Some(1)", ["E0030"])])
+@pytest.mark.parametrize(("value", "codes"), [("1", []), ("Some(1)", ["E0006"])])
 def test_impl_that_the_runtime_calls_can_pass_only_scalars(
     check: Check, value: str, codes: list[str]
 ) -> None:

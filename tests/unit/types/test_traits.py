@@ -9,7 +9,8 @@ import pytest
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.constraints.impl_lookup import fits
-from meshc.types.environment.refs import Dictionary, FunctionRef, LibraryRef, MethodRef, TraitRef
+from meshc.types.dictionaries.passing import parameters
+from meshc.types.environment.refs import FunctionRef, LibraryRef, MethodRef, TraitRef
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import INT, STRING, TCon, TFun, TTuple, TVar, list_of, map_of
 
@@ -106,13 +107,13 @@ def test_resolution_is_deferred_until_the_receiver_is_known(check: Any) -> None:
 
 def test_local_function_is_generic_in_its_receiver(check: Any) -> None:
     text = "fn main() do\n  let f = fn x -> x.area() end\n  f(Square { side: 1.0 })\nend"
-    assert callees(check, text)[0] == MethodRef(TraitRef("Shape", "area", 1))
+    assert callees(check, text)[0] == MethodRef(TraitRef("Main.Shape", "area", 1))
 
 
 def test_generic_receiver_is_dispatched_dynamically(check: Any) -> None:
     for header in ("main<T>(x :: T) where T: Shape", "main(x)"):
         (found,) = callees(check, f"fn {header} do x.area() end")
-        assert found == MethodRef(TraitRef("Shape", "area", 1))
+        assert found == MethodRef(TraitRef("Main.Shape", "area", 1))
 
 
 def test_method_can_be_called_by_bare_or_qualified_name(check: Any) -> None:
@@ -145,11 +146,8 @@ def test_argument_type_selects_the_impl(check: Any) -> None:
 
 
 def test_result_type_selects_the_impl(check: Any) -> None:
-    text = (
-        "fn main() do\n  let f = fn s, v -> s.feed(v) end\n"
-        "  let n :: Int = f(Square { side: 1.0 }, 2)\nend"
-    )
-    assert callees(check, text)[0] == method("Feed<Int> for Square.feed", 2)
+    text = "fn main() do\n  let n :: Int = (fn s, v -> s.feed(v) end)(Square { side: 1.0 }, 2)\nend"
+    assert method("Feed<Int> for Square.feed", 2) in callees(check, text)
 
 
 def test_methods_of_generic_types_stay_generic(check: Any) -> None:
@@ -261,12 +259,13 @@ fn plain<T>(x :: T) -> T where T: Monoid do x.plus(x) end
 def test_dictionary_parameters_are_inferred_and_propagated(check: Any) -> None:
     checked = check(GENERIC)
     assert checked.report() == ""
-    assert {f.name: tuple(d.method for d in f.dictionaries) for f in checked.typed.functions} == {
-        "make": ("zero",),
-        "both": ("default", "zero"),
-        "ping": ("zero",),
-        "pong": ("zero",),
-        "plain": (),
+    functions = checked.typed.functions
+    assert {f.name: [(d.trait, d.is_static) for d in parameters(f.scheme)] for f in functions} == {
+        "make": [("Main.Monoid", True)],
+        "both": [("Default", True), ("Main.Monoid", True)],
+        "ping": [("Main.Monoid", True)],
+        "pong": [("Main.Monoid", True)],
+        "plain": [("Main.Monoid", False)],
     }
 
 
@@ -275,18 +274,14 @@ def test_call_sites_pass_the_right_dictionaries(check: Any) -> None:
         GENERIC + "fn main() do\n  let n :: Int = make()\n  let p :: (Int, Int) = both()\nend"
     )
     assert checked.report() == ""
-    zero = FunctionRef("Main", "Monoid for Int.zero", 0)
     passed = {
-        node.name: refs
-        for node, refs in checked.typed.dictionaries.items()
+        node.name: [method.function for _, method in checked.typed.passed_methods(node)]
+        for node in checked.typed.dictionaries
         if node.span.start > len(GENERIC)
     }
-    assert passed["make"] == [zero]
-    assert [type(ref).__name__ for ref in passed["both"]] == ["LibraryRef", "FunctionRef"]
-    inside = [
-        refs for node, refs in checked.typed.dictionaries.items() if node.span.start <= len(GENERIC)
-    ]
-    assert all(isinstance(ref, Dictionary) for refs in inside for ref in refs)
+    monoid = [FunctionRef("Main", f"Monoid for Int.{m}", n) for m, n in (("zero", 0), ("plus", 2))]
+    assert passed["make"] == monoid
+    assert passed["both"][:2] == monoid and passed["both"][2].function.name == "default.Int"
 
 
 def test_ambiguous_dictionary_argument_is_rejected(check: Any) -> None:

@@ -7,9 +7,10 @@ recorded. All runs share its value, so that must not hold an iterator, which is 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from meshc.syntax import tree
+from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, definitions_of
 from meshc.types.durable.determinism.effects import Effect, class_of, name_of
 from meshc.types.durable.determinism.possible_code import (
@@ -60,6 +61,26 @@ def shared_iterators(
 
 def _advice(name: str) -> str:
     return f"replace the top-level `let {name}` with a function, and call that"
+
+
+def check_earlier_lets(cx: Context, others: Mapping[str, TypedModule]) -> None:
+    """Report a `let` of this module that an earlier one's `let` reads through an orphan impl."""
+    name, modules = cx.scope.name, Modules(cx.typed, others)
+    impls = [i for i in cx.world.current.impls if i.is_registered and i.head[0] != name]
+    for other in cx.world.others if impls and cx.typed.globals else ():
+        search = PossibleCode(cx.world.whole, modules, with_values=False)
+        for let in modules[other].globals if is_checked(modules, other) else ():
+            search.add(let.value, modules[other])
+        for use in search:
+            if isinstance(use.ref, GlobalRef) and use.ref.module == name:
+                cx.error(
+                    "E0004",
+                    f"`{use.ref.name}` is not initialized yet when {other} uses it",
+                    use.node.span,
+                    label=f"the `let`s of {other} run first, and reach this through an impl",
+                    helps=[_advice(use.ref.name)],
+                )
+    cx.typed.inspected |= modules.inspected
 
 
 def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:

@@ -2,5 +2,5 @@
 fn show(t) = t.format("%H:%M")
 
 fn main() do
-  println(show(DateTime.utc_now()))
+  println(show(DateTime.new(2024, 1, 2).unwrap()))
 end

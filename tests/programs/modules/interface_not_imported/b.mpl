@@ -6,4 +6,4 @@ impl Show for String do
   fn show(self) = "B"
 end
 
-pub fn describe() = "${"abc".length()} ${"abc".show()} ${"abc".shout()}"
+pub fn describe() = "${"abc".length()} ${"abc".show()}"

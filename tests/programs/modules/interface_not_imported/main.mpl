@@ -1,4 +1,4 @@
-# A is checked first, but its methods replace others only in the modules that import it.
+# A is checked first, but its methods count only in the modules that import it.
 import B
 import C
 

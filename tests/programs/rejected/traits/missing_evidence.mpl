@@ -1,4 +1,4 @@
-# A method that is dispatched by class has no zero, encoder, decoder or type name for its arguments.
+# The standard library calls an impl without the zero, encoder or decoder of its type arguments.
 struct Ledger<T> do
   amounts :: List<T>
 end deriving(Debug)
@@ -34,19 +34,37 @@ struct Report do
   ledger :: Ledger<Decimal>
 end deriving(Display)
 
-interface Sink do
-  fn write(self, value :: T) -> String
+interface Describe do
+  fn describe(self) -> String
 end
 
-impl Sink for Int do
-  fn write<T>(self, value :: T) -> String where T: ToJson = Json.encode([value])
+impl Describe for Int do
+  fn describe(self) = "number"
 end
 
-fn same(a, b) = a == b
+impl Describe for DateTime do
+  fn describe(self) = "time"
+end
+
+struct Described<T> do
+  value :: T
+end
+
+impl Display for Described do
+  fn to_string(self) = self.value.describe()
+end
+
+struct Filled<T> do
+  value :: T
+end
+
+impl Display for Filled where T: Default do
+  fn to_string(self) = "${self.value == default()}"
+end
+
+fn same(a, b) = [a] == [b]
 
 fn listed(amounts) = "${[Ledger { amounts }]}"
-
-fn log(sink, value) = sink.write(value)
 
 fn main() do
   let floats = Ledger { amounts: [1.5] }
@@ -56,5 +74,6 @@ fn main() do
   println("${Report { ledger: Ledger { amounts: [] } }}")
   println("${Tree { value: [json { a: 1 }], children: [] }}")
   println("${[Copy { value: 1 }]}")
-  println(log(1, json { a: 1 }))
+  println("${[Described { value: 1 }]}")
+  println("${[Filled { value: 1 }]}")
 end

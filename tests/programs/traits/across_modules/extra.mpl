@@ -1,4 +1,4 @@
-# Nothing imports this module, but its impls apply everywhere.
+# This module has neither the interface nor the type.
 import Shapes.Shape
 
 impl Shape for Int do

@@ -1,3 +1,4 @@
+import Extra
 import Shapes.Square
 from Shapes.Circle import Circle
 from Shapes.Shape import larger

@@ -1,4 +1,4 @@
-# An earlier module dispatches by class, and its services are compiled without this module's types.
+# An earlier module gets the impls and the types of this one, in its functions and in its services.
 import Lib
 
 struct Topic<T> do

@@ -8,7 +8,7 @@ interface Document do
   end
 end
 
-interface Sized do
+pub interface Sized do
   fn length(self) -> String
 end
 

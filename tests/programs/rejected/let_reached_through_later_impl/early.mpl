@@ -1,0 +1,7 @@
+pub struct Point do
+  x :: Int
+end
+
+let origin = "${[Point { x: 0 }]}"
+
+pub fn text() = origin
