@@ -115,11 +115,9 @@ class Regex:
             from meshrt.regex.re_fast_path import for_lines
 
             if simple := for_lines(self._compiled_forms().pattern):
-                self._simple, self._for_lines, self._longest_line = (
-                    simple,
-                    simple.compiled,
-                    simple.longest,
-                )
+                # First, because the other two make other threads use it.
+                self._for_lines = simple.compiled
+                self._simple, self._longest_line = simple, simple.longest
         if len(text) <= self._longest_line:
             return True
         return for_all and self._simple is not None and self._simple.is_quick_for(text)

@@ -35,7 +35,8 @@ def compile_pattern(pattern: str) -> Compiled:
     if _re2 is None:
         from re2 import _re2 as binding
 
-        _re2, _unanchored = binding, binding.RE2.Anchor.UNANCHORED
+        # In this order, because another thread uses both as soon as `_re2` is set.
+        _unanchored, _re2 = binding.RE2.Anchor.UNANCHORED, binding
     options = _re2.RE2.Options()
     options.log_errors = False
     options.max_mem = _LARGEST

@@ -1,8 +1,7 @@
 """Atoms: interned symbols, compared by identity.
 
 As on the BEAM, an atom is never freed, so code that creates atoms from a peer's data must limit
-their number. This module is not preemptible, because no other process may run between the lookup
-and the store in `__new__`.
+their number.
 """
 
 from __future__ import annotations
@@ -25,7 +24,8 @@ class Atom:
         if atom is None:
             atom = object.__new__(cls)
             object.__setattr__(atom, "name", name)
-            cls._interned[name] = atom
+            # Another thread may have created the atom since the lookup.
+            atom = cls._interned.setdefault(name, atom)
         return atom
 
     @classmethod

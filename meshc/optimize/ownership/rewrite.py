@@ -159,8 +159,7 @@ class _Rewriter:
             case ast.Compare(_, [op], [table]) if isinstance(op, KeyIn | KeyNotIn):
                 return replace(node, comparators=[self._entries(table, is_owned)])
             case ast.Call(KeyedOperation(table, "get") as get, args):
-                # During a call, other code may run and move the dict to another version of the
-                # table.
+                # If a call updated the table while its dict is in use here, it would copy the dict.
                 if is_owned or (is_stable(args[1]) and not contains(args, _CALLING)):
                     return replace(node, func=replace(get, value=self._entries(table, is_owned)))
             case ast.Subscript(table, key) if isinstance(node, KeyedEntry):
@@ -195,6 +194,9 @@ class _Rewriter:
             case ast.Call(KeyedOperation(table), args) if change in TABLE_CHANGES:
                 result = self._f.spill(self._hoisting(table, out), out, "table")
                 result, *values = self._operands(args, out, [result])
+                if contains(values[:1], _CALLING):
+                    # Iterating over the table may replace its dict with a compact one.
+                    values[0] = self._f.spill(values[0], out, "key")
                 entries = self._f.py.storage(result, "entries")
                 out += dict_update(self._f, change, entries, values)
             case _:

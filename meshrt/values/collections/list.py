@@ -14,9 +14,13 @@ finds that earlier operations have paid for the copy. No cost depends on the num
 `tail` and `drop` only move `start`, so a view keeps its whole buffer alive. A list that is much
 shorter than its dead prefix moves when it grows, which keeps a queue small. `take` always copies.
 
-This module is not preemptible, because no other process may run between the check of a free slot
-and the write. Equality and hashing may run the program's code. The functions that call them change
-nothing and work on copies.
+Another thread may take a free slot at any moment. A writer therefore appends first, and then checks
+that its items have landed at `stop`. Items that land elsewhere belong to no version. A gap is
+checked and filled under a lock that is never waited for. The loser of either race proceeds as if
+the slot had been taken before.
+
+This module is not preemptible, so processes never lose these races. Equality and hashing may run
+the program's code. The functions that call them change nothing and work on copies.
 
 Generated code may read `start`, `stop` and `items`: `xs.start == xs.stop` tests for emptiness, and
 `xs.items[xs.start]` is the head. `items` supports only indexes and slices with both bounds. `start`
@@ -48,6 +52,18 @@ FEW: Final = 32
 # Python's list comparison is correct for elements of these classes. It treats identical objects as
 # equal, which is wrong only for NaN.
 _COMPARED_BY_C = LEAVES - {float}
+
+
+class _TryLock:
+    """A lock that `del` takes atomically, or fails to take. That is much faster than a call."""
+
+    __slots__ = ("is_unlocked",)
+
+    def __init__(self) -> None:
+        self.is_unlocked = True
+
+
+_GAPS: Final = _TryLock()
 
 
 class List:
@@ -95,8 +111,9 @@ class List:
             and stop == len(items)
             and start != stop
             and (start <= 64 or start <= 64 + 2 * (stop - start))
+            and (items.append(item) or items[stop] is item)
         ):
-            items.append(item)
+            pass
         elif stop - start <= _SHORT or _may_copy(items, 1, stop - start, stop):
             items = items[start:stop]
             items.append(item)
@@ -125,7 +142,16 @@ class List:
         elif not start:
             return self._with_prefix([item])
         elif (slot := items[start - 1]) is GAP:
+            # This is `_fill_gap`, inlined.
+            try:
+                del _GAPS.is_unlocked
+            except AttributeError:
+                return self._with_prefix([item])
+            if items[start - 1] is not GAP:
+                _GAPS.is_unlocked = True
+                return self._with_prefix([item])
             items[start - 1] = item
+            _GAPS.is_unlocked = True
         elif slot is item:
             pass  # The caller is pushing back the item that it just popped.
         elif stop - start <= _SHORT and start > 2:
@@ -171,13 +197,15 @@ class List:
         if 4 * size < count:
             return other._with_prefix(items[start:stop])
         added = other.items[other.start : other.stop]
-        if items.__class__ is not list or stop != len(items) or start > 64 + 2 * size:
-            if size > _SHORT and size > 4 * count and not _may_copy(items, count, size, stop):
-                return view(patched_range(items, stop, added), start, stop + count)
-            items = items[start:stop]
-            start = 0
+        if items.__class__ is list and stop == len(items) and start <= 64 + 2 * size:
+            items += added
+            if len(items) == stop + count:
+                return view(items, start, stop + count)
+        if size > _SHORT and size > 4 * count and not _may_copy(items, count, size, stop):
+            return view(patched_range(items, stop, added), start, stop + count)
+        items = items[start:stop]
         items += added
-        return view(items, start, len(items))
+        return view(items, 0, size + count)
 
     def append_all(self, added: list[Any]) -> List:
         """Return this list followed by the items of `added`, taking ownership of `added`."""
@@ -201,9 +229,7 @@ class List:
         size = stop - start
         count = len(first)
         is_flat = items.__class__ is list
-        if is_flat and start >= count and items[start - 1] is GAP:
-            # All slots before that one are free too.
-            items[start - count : start] = first
+        if is_flat and start >= count and _fill_gap(items, start, first):
             return view(items, start - count, stop)
         if size > _SHORT and size > 4 * count:
             # A copy would not help a stack whose top is replaced again and again.
@@ -426,6 +452,22 @@ def view(items: Any, start: int, stop: int) -> List:
     new_list.start = start
     new_list.stop = stop
     return new_list
+
+
+def _fill_gap(items: list[Any], start: int, first: list[Any]) -> bool:
+    """Store `first` in the slots before `start` if they are free. Return whether they were."""
+    try:
+        del _GAPS.is_unlocked
+    except AttributeError:
+        return False
+    try:
+        if items[start - 1] is not GAP:
+            return False
+        # All slots before that one are free too.
+        items[start - len(first) : start] = first
+        return True
+    finally:
+        _GAPS.is_unlocked = True
 
 
 def _with_gap(first: list[Any], rest: list[Any]) -> List:

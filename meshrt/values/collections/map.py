@@ -108,7 +108,7 @@ class Map(PersistentDict):
         if len(self) != len(other):
             return None
         if len(self) <= CHUNK_SIZE and self.is_plain() and are_plain(self.values()):
-            # Copy first, because reading the other version may reroot the shared dict.
+            # Copy first, because the other version may need the same dict.
             return [] if self.copy_entries() == other.own_entries() else None
         matched = []
         for key, value in self.pairs():

@@ -2,27 +2,21 @@
 
 It is the base class of `Map` and `Set`, and an instance is also called a *table*.
 
-The technique is Baker's rerooting ("Shallow binding makes functional arrays fast", 1991). The
-newest version owns the dict. Every older version stores the one change that restores it from its
-successor. `put`, `delete` and `get` on the newest version therefore cost one dict operation, where
-a hash trie in Python would cost ten, and programs rarely use older versions. When an older version
-is read, it obtains the dict in one of two ways:
+The newest version owns the dict, and older versions can get it back
+(`meshrt.values.collections.dict_versions`). `put`, `delete` and `get` on the newest version
+therefore cost one dict operation, where a hash trie in Python would cost ten, and programs rarely
+use older versions.
 
-* It *reroots*: it undoes the changes along the path, and records their inverses so that the other
-  versions stay reachable.
-* If the path is long, or rerooting has already cost as much as a copy, it applies the changes to a
-  copy. Two versions that are used alternately are thus separated after O(size) work.
-
-The dict is also copied after a number of changes proportional to its size, so that a surviving old
+The dict is copied after a number of changes proportional to its size, so that a surviving old
 version retains at most O(size) changes. A small dict is copied on every change, which is cheaper.
 Every operation on the newest version takes amortized O(1).
 
 Undoing a deletion puts the key at the end of the dict. From the first deletion on, keys therefore
 get sequence numbers (`UndoLog.places`), and the dict is sorted before it is read in order.
 
-This module is not preemptible, because another process may share the dict. However, hashing and
-comparing some keys calls user code (`impl Hash`, `impl Eq`), which can run for a long time or
-block. Such keys are *computed*, and the dict stores a token for each
+This module is not preemptible, because a preempted update would force other processes to copy the
+dict. However, hashing and comparing some keys calls user code (`impl Hash`, `impl Eq`), which can
+run for a long time or block. Such keys are *computed*, and the dict stores a token for each
 (`meshrt.values.collections.custom_keys`). All other keys are *native*.
 
 Keys use Mesh equality, so NaN never matches a key. A NaN nested inside a key matches by identity,
@@ -33,10 +27,12 @@ is false. Checking every match for NaN would make `get` 2.2 times slower for tup
 from __future__ import annotations
 
 from itertools import chain, filterfalse, islice
+from sys import getrefcount
 
 from meshrt.values.collections.chunked import CHUNK_SIZE, build_dict
+from meshrt.values.collections.dict_versions import WRITER_REFERENCES, DictVersion
 from meshrt.values.collections.transient_map import TransientMap
-from meshrt.values.collections.undo_log import ABSENT, UndoLog, refill
+from meshrt.values.collections.undo_log import ABSENT, UndoLog
 from meshrt.values.native import are_plain
 from meshrt.values.preemption_marks import (
     preemptible,
@@ -51,7 +47,6 @@ if TYPE_CHECKING:
     from typing import Any, Self
 
     from meshrt.values.collections.custom_keys import KeyHandle
-    from meshrt.values.collections.undo_log import Change
 
 # Up to this size, copying the dict on every change is as fast as logging the change.
 _SMALL = 12
@@ -67,28 +62,14 @@ _LARGE_CHUNK = 1 << 16
 _new = object.__new__
 
 
-class PersistentDict:
+class PersistentDict(DictVersion):
     """One version of an ordered, immutable dict.
 
-    The constructor takes ownership of a dict whose keys are native and not NaN.
+    The constructor takes ownership of a dict whose keys are native and not NaN. Computed keys
+    appear in `entries` as tokens.
     """
 
-    __slots__ = ("_change", "_next", "_undo_log", "entries")
-
-    entries: dict[Any, Any] | None
-    """The dict, or None if another version owns it.
-
-    Generated code looks up native keys in it directly. No call may occur between reading the
-    attribute and the lookup, because another process could reroot the dict. Generated code also
-    mutates it if it is the only owner of a table that never had other versions.
-    """
-    _undo_log: UndoLog | None
-    _next: Any  # The next version towards the owner of the dict.
-    _change: Change
-
-    def __init__(self, entries: dict[Any, Any] | None = None) -> None:
-        self.entries = {} if entries is None else entries
-        self._undo_log = None
+    __slots__ = ()
 
     @classmethod
     @preemptible  # The table is not shared until it is complete.
@@ -130,9 +111,9 @@ class PersistentDict:
         bucket = undo_log.tokens.get(number)
         if bucket is not None:
             entries = self.entries or self.own_entries()
-            # This snapshot of the tokens stays valid even if the dict is rerooted during a
-            # comparison.
-            for token in [token for token in bucket if token in entries]:
+            tokens = [token for token in bucket if token in entries]
+            del entries  # Other processes may update the table during a comparison.
+            for token in tokens:
                 if token.key is key or token.key == key:
                     return number, token
         return number, None
@@ -156,8 +137,6 @@ class PersistentDict:
     @preemptible_in_callback
     def _put_computed(self, key: Any, value: Any) -> Self:
         number, token = self._find(key)
-        if token is not None:
-            return self._successor(token, value)
         if not len(self):
             first = self.__class__()
             first._undo_log = UndoLog({})
@@ -165,7 +144,7 @@ class PersistentDict:
             return first
         if self._undo_log is None or self._undo_log.tokens is None:
             return self.from_pairs([*self.pairs(), (key, value)])
-        return self._successor(self._token(key, number), value)
+        return _put(self, self._token(key, number) if token is None else token, value)
 
     @preemptible_in_callback
     def _put_computed_in_place(self, key: Any, value: Any) -> Self:
@@ -175,46 +154,8 @@ class PersistentDict:
         entries = self.entries or self.own_entries()
         if token is None:
             token = self._token(key, number)
-        self._undo_log.apply(entries, (token, value, None))
+        self._undo_log.apply(entries, token, value)
         return self
-
-    # ------------------------------------------------------------------ versions
-
-    def own_entries(self) -> dict[Any, Any]:
-        """Return this version's dict, rerooting it if necessary.
-
-        Computed keys appear as tokens. `entries or own_entries()` is faster than calling this
-        directly.
-        """
-        return self._reroot() if self.entries is None else self.entries
-
-    def _reroot(self) -> dict[Any, Any]:
-        path: list[Any] = [self]
-        version = self._next
-        while version.entries is None:
-            path.append(version)
-            version = version._next
-        entries: dict[Any, Any] = version.entries
-        undo_log: UndoLog = version._undo_log
-        undo_log.moves += len(path)
-        if undo_log.moves > 32 + len(entries):
-            undo_log.moves = 0
-            entries, copied_log = undo_log.copy_with_entries(entries)
-            for older in reversed(path):
-                copied_log.apply(entries, older._change)
-            self.entries = entries
-            self._undo_log = copied_log
-            del self._next, self._change
-            return entries
-        for older in reversed(path):
-            version._change = undo_log.apply(entries, older._change)
-            version._next = older
-            version.entries = None
-            older.entries = entries
-            older._undo_log = undo_log  # It differs if the dict has been copied since.
-            del older._next, older._change
-            version = older
-        return entries
 
     def _fresh(self, entries: dict[Any, Any]) -> Self:
         """Return an independent table for `entries`, a possibly modified copy of this table's
@@ -225,53 +166,12 @@ class PersistentDict:
         undo_log = self._undo_log
         table = self.__class__(entries)
         if undo_log is not None and undo_log.tokens is not None:
-            buckets = {
-                n: [t for t in bucket if t in entries] for n, bucket in undo_log.tokens.items()
-            }
+            tokens = undo_log.tokens.copy()  # Another thread may register a token.
+            buckets = {n: [t for t in bucket if t in entries] for n, bucket in tokens.items()}
             table._undo_log = UndoLog(
                 {number: bucket for number, bucket in buckets.items() if bucket}
             )
         return table
-
-    def _successor(self, key: Any, value: Any) -> Self:
-        """Apply one change and return the new version, which becomes the owner of the dict.
-
-        Pass a computed key as its token. A `value` of ABSENT deletes the key, which must exist.
-        """
-        entries = self.entries or self.own_entries()
-        newer = _new(self.__class__)
-        undo_log = self._undo_log
-        if undo_log is None:
-            if len(entries) <= _SMALL:
-                newer.entries = entries = entries.copy()
-                newer._undo_log = None
-                if value is ABSENT:
-                    del entries[key]
-                else:
-                    entries[key] = value
-                return newer
-            undo_log = self._undo_log = UndoLog()
-        if value is ABSENT:
-            undo_log.number(entries)
-        change_count = undo_log.changes - undo_log.left + 1
-        limit = 64 + 2 * len(entries)
-        if change_count > limit:
-            entries = self.copy_entries()
-            UndoLog().apply(entries, (key, value, None))
-            undo_log.changes = undo_log.left = 0
-            return self._fresh(entries)
-        undo_log.changes = limit
-        undo_log.left = limit - change_count
-        newer.entries = entries
-        newer._undo_log = undo_log
-        if undo_log.places is None:
-            self._change = (key, entries.get(key, ABSENT), None)
-            entries[key] = value
-        else:
-            self._change = undo_log.apply(entries, (key, value, None))
-        self._next = newer
-        self.entries = None
-        return newer
 
     # ------------------------------------------------------------------ transient updates in loops
 
@@ -296,26 +196,66 @@ class PersistentDict:
 
     @preemptible_passthrough
     def put(self, key: Any, value: Any) -> Self:
-        """Return this table with `key` set to `value`. An existing key retains its position."""
+        """Return this table with `key` set to `value`. An existing key retains its position.
+
+        This is the only persistent update. Other methods pass a token as `key`, or `ABSENT` as
+        `value` to delete a key that exists.
+        """
         if key.__class__ is float:
             key = distinct(key)
-        elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
+        elif (
+            OWN_EQUALITY and key.__class__ not in PLAIN and value is not ABSENT and is_computed(key)
+        ):
             return self._put_computed(key, value)
-        undo_log = self._undo_log
-        entries = self.entries
-        if entries is None or undo_log is None or undo_log.places is not None or not undo_log.left:
-            return self._successor(key, value)
-        # The common case of `_successor`, inlined.
-        undo_log.left -= 1
         newer = _new(self.__class__)
-        newer.entries = entries
-        newer._undo_log = undo_log
-        self._change = (key, entries.get(key, ABSENT), None)
-        # First, because Ctrl-C may interrupt the key's `__hash__`.
-        entries[key] = value
-        self._next = newer
-        self.entries = None
-        return newer
+        entries: Any = self.entries
+        owner: Any = self
+        if entries is None:
+            owner = self._claim()
+        elif self._undo_log is None and len(entries) <= _SMALL:
+            newer.entries = entries = entries.copy()
+            newer._undo_log = None
+            newer._is_idle = True
+            if value is ABSENT:
+                del entries[key]
+            else:
+                entries[key] = value
+            return newer
+        else:
+            try:
+                del self._is_idle
+            except AttributeError:
+                entries = None
+                owner = self._claim()
+        try:
+            newer.entries = entries = owner.entries
+            undo_log = owner._undo_log
+            if undo_log is None:
+                undo_log = owner._undo_log = UndoLog()
+            newer._undo_log = undo_log
+            if undo_log.left and undo_log.places is None and value is not ABSENT:
+                # The common case of the next branch, inlined.
+                undo_log.left -= 1
+                owner._link = (key, entries.get(key, ABSENT), None, newer)
+            elif undo_log.count_change(len(entries)):
+                if value is ABSENT and undo_log.places is None:
+                    undo_log.number(entries)
+                owner._link = undo_log.link(entries, key, value, newer)
+            else:
+                entries = undo_log.ordered_copy(entries)
+                UndoLog().apply(entries, key, value)
+                return self._fresh(entries)
+            owner.entries = None
+            owner = newer
+            if getrefcount(newer.entries) > WRITER_REFERENCES:
+                entries, undo_log = newer._leave_readers()
+            if undo_log.places is None:
+                entries[key] = value
+            else:
+                undo_log.apply(entries, key, value)
+            return newer
+        finally:
+            owner._is_idle = True
 
     @preemptible_passthrough
     def delete(self, key: Any) -> Self:
@@ -326,7 +266,7 @@ class PersistentDict:
                 return self
         elif key != key or key not in (self.entries or self.own_entries()):
             return self
-        return self._successor(key, ABSENT)
+        return _put(self, key, ABSENT)
 
     remove = delete
 
@@ -390,20 +330,6 @@ class PersistentDict:
 
     # ------------------------------------------------------------------ reading
 
-    def ordered_entries(self) -> dict[Any, Any]:
-        """Return the dict in insertion order, for reading only. Computed keys appear as tokens."""
-        entries = self.entries
-        if entries is None:
-            entries = self._reroot()
-        undo_log = self._undo_log
-        if undo_log is not None and not undo_log.sorted:
-            undo_log.sort(entries)
-        elif entries.__sizeof__() >> 10 > len(entries):
-            # Compact a nearly empty dict, because iteration takes time proportional to its peak
-            # size.
-            refill(entries, entries.copy())
-        return entries
-
     @preemptible_passthrough
     def get(self, key: Any, default: Any = None) -> Any:
         """Return the value for `key`, or `default` if the key is missing."""
@@ -443,7 +369,6 @@ class PersistentDict:
 
         Both tables must satisfy `is_plain`.
         """
-        # Copy first, because reading the other version may reroot the shared dict.
         keys = self.keys()
         is_in_other = other.own_entries().__contains__
         return list(filter(is_in_other, keys) if is_present else filterfalse(is_in_other, keys))
@@ -476,14 +401,19 @@ class PersistentDict:
         """
         start, count = 0, _FIRST_CHUNK
         while True:
-            entries = self.ordered_entries()
             stop = start + count
-            keys = self._unwrap_tokens(list(islice(entries, start, stop)))
+            # No variable refers to the dict, because an update between two chunks would copy it.
+            keys = self._unwrap_tokens(list(islice(self.ordered_entries(), start, stop)))
             if not keys:
                 return
             if pairs:
-                yield zip(keys, list(islice(entries.values(), start, stop)), strict=True)
+                values = list(islice(self.ordered_entries().values(), start, stop))
+                yield zip(keys, values, strict=True)
             else:
                 yield keys
             start = stop
             count = max(min(2 * count, _LARGE_CHUNK), start >> 3)
+
+
+# `Set` overrides `put`.
+_put = PersistentDict.put

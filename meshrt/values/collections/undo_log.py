@@ -1,15 +1,16 @@
-"""Reversible changes to the dict that the versions of a `PersistentDict` share."""
+"""Reversible changes to the dict that the versions of a `PersistentDict` share.
+
+A *change* consists of a key, its new value or `ABSENT` to delete it, and its former entry in
+`UndoLog.places` or None.
+"""
 
 from __future__ import annotations
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Final, TypeAlias
+    from typing import Any, Final
 
     from meshrt.values.collections.custom_keys import Tokens
-
-    Change: TypeAlias = tuple[Any, Any, Any]
-    """A key, its new value or `ABSENT` to delete it, and its former entry in `places` or None."""
 
 ABSENT: Final = type("Absent", (), {"__slots__": ()})()
 
@@ -25,7 +26,8 @@ class UndoLog:
             until the first deletion, while the dict's own order is sufficient.
         next: The next sequence number.
         sorted: Whether the dict is currently in insertion order.
-        tokens: The tokens of computed keys, or None if the dict has no such keys.
+        tokens: The tokens of computed keys, or None if the dict has no such keys. Copies of
+            the log share them, because a token is registered without the claim.
     """
 
     __slots__ = ("changes", "left", "moves", "next", "places", "sorted", "tokens")
@@ -39,58 +41,64 @@ class UndoLog:
         self.sorted = True
         self.tokens = tokens
 
+    def count_change(self, size: int) -> bool:
+        """Count a change to a dict of `size` keys. Return False if it must go to a copy instead."""
+        count = self.changes - self.left + 1
+        limit = 64 + 2 * size
+        if count > limit:
+            self.changes = self.left = 0
+            return False
+        self.changes = limit
+        self.left = limit - count
+        return True
+
     def number(self, entries: dict[Any, Any]) -> None:
-        """Assign sequence numbers to the keys, unless they already have them."""
-        if self.places is None:
-            self.places = dict(zip(entries, enumerate(entries), strict=True))
-            self.next = len(entries)
+        """Assign sequence numbers to the keys."""
+        self.next = len(entries)
+        self.places = dict(zip(entries, enumerate(entries), strict=True))
 
-    def sort(self, entries: dict[Any, Any]) -> None:
-        """Sort the dict into insertion order."""
-        places = self.places
-        assert places is not None
-        keys = sorted(entries, key=places.__getitem__)
-        refill(entries, {key: entries[key] for key in keys})
-        self.sorted = True
+    def ordered_copy(self, entries: dict[Any, Any]) -> dict[Any, Any]:
+        """Return a compact copy of the dict in insertion order."""
+        if self.sorted or self.places is None:
+            return entries.copy()
+        return {key: entries[key] for key in sorted(entries, key=self.places.__getitem__)}
 
-    def copy_with_entries(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
-        """Return a copy of the dict, to which the same changes apply, and a new log for it."""
-        new_log = UndoLog()
-        if self.tokens is not None:
-            new_log.tokens = {number: bucket[:] for number, bucket in self.tokens.items()}
-        if self.places is not None:
-            new_log.places = {key: self.places[key] for key in entries}
+    def copy_for(self, entries: dict[Any, Any]) -> UndoLog:
+        """Return a log for `entries`, a copy of the dict, to which the same changes apply."""
+        new_log = UndoLog(self.tokens)
+        new_log.changes = self.changes - self.left
+        new_log.moves = self.moves
+        if (places := self.places) is not None:
+            new_log.places = {key: places[key] for key in entries}
             new_log.next = self.next
             new_log.sorted = self.sorted
-        return entries.copy(), new_log
+        return new_log
 
-    def apply(self, entries: dict[Any, Any], change: Change) -> Change:
-        """Apply a change and return its inverse.
+    def link(
+        self, entries: dict[Any, Any], key: Any, value: Any, target: Any
+    ) -> tuple[Any, Any, Any, Any]:
+        """Return the change that will undo setting `key` to `value`, followed by `target`."""
+        before = entries.get(key, ABSENT)
+        if value is not ABSENT or before is ABSENT or self.places is None:
+            return key, before, None, target
+        place = self.places[key]
+        return place[1], before, place, target
+
+    def apply(self, entries: dict[Any, Any], key: Any, value: Any, place: Any = None) -> None:
+        """Apply a change, unless the dict already has it.
 
         The dict changes in the last step, so a stack overflow or Ctrl-C leaves it as it was. For
         that reason a deleted key stays in `places` until the dict is next copied.
         """
-        key, value, place = change
-        places = self.places
-        before = entries.get(key, ABSENT)
         if value is ABSENT:
-            place = None if places is None else places[key]
-            del entries[key]
-            return (key if place is None else place[1], before, place)
-        if before is ABSENT and places is not None:
+            if key in entries:
+                del entries[key]
+            return
+        if self.places is not None and key not in entries:
             if place is None:
                 place = (self.next, key)
                 self.next += 1
             else:
                 self.sorted = False
-            places[key] = place
+            self.places[key] = place
         entries[key] = value
-        return (key, before, None)
-
-
-def refill(entries: dict[Any, Any], content: dict[Any, Any]) -> None:
-    """Replace the content of `entries`. Ctrl-C cannot leave the dict empty."""
-    try:
-        entries.clear()
-    finally:
-        entries.update(content)
