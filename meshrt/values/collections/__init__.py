@@ -6,7 +6,8 @@ may be preempted, so moving a function between modules can change where a proces
     list, map, set, queue, range   the collection types
     iter                           iterators
     list_overlay                   the buffer that makes updates of a shared list cheap
-    persistent_dict, undo_log      the versioned dict under Map and Set
+    persistent_dict                the immutable dict under Map and Set
+    dict_versions, undo_log        the sharing of one dict between versions and threads
     custom_keys                    keys with a user-defined Hash or Eq
     transient_map                  a mutable view of a shared map or set, for loops
     unboxed                        operations on Python lists and dicts that replace Mesh

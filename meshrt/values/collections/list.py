@@ -111,9 +111,9 @@ class List:
             and stop == len(items)
             and start != stop
             and (start <= 64 or start <= 64 + 2 * (stop - start))
-            and (items.append(item) or items[stop] is item)
+            and (items.append(item) or items[stop] is item)  # type: ignore[func-returns-value]
         ):
-            pass
+            pass  # The item has landed in the free slot.
         elif stop - start <= _SHORT or _may_copy(items, 1, stop - start, stop):
             items = items[start:stop]
             items.append(item)

@@ -91,8 +91,7 @@ class UndoLog:
         that reason a deleted key stays in `places` until the dict is next copied.
         """
         if value is ABSENT:
-            if key in entries:
-                del entries[key]
+            entries.pop(key, None)
             return
         if self.places is not None and key not in entries:
             if place is None:
