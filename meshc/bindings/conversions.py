@@ -104,14 +104,10 @@ class InboundConversions(Conversions):
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
         if self.crosses_threads:
-            # The function's collections stay in the scheduler's thread. `copy_for_thread` does not
-            # look inside this `partial`, so a thread that passes the wrapper on does not read them.
             caller = self.runtime("in_process", "meshrt.python.inbound_calls")
-            value = f"{self.runtime('partial', 'functools')}({caller}, {convert}, {value})"
-            called = f"{function}({', '.join(arguments)})"
         else:
             caller = self.runtime("in_place", "meshrt.python.exception_mapping")
-            called = f"{caller}({', '.join([convert, function, *arguments])})"
+        called = f"{caller}({', '.join([convert, function, *arguments])})"
         wrapper = bind_early(function, value, f"lambda {', '.join(names)}: {called}")
         assert isinstance(self.f.module, BindingContext)
         hints = [hint(self.f.module, param, "given") for param in type_.params]

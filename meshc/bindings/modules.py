@@ -33,9 +33,8 @@ class Binding:
 
 def wrapper_sources(effects: Effects, inputs: Inputs) -> dict[str, str]:
     """Return the input of `meshrt.loading.loader.compile_wrappers` for a program."""
-    # The marker lets `meshrt.python.thread_copy` reach a Mesh closure through its wrapper.
     return {
-        binding.name: f"{ast.unparse(binding.source)}\n__mesh_bindings__ = True"
+        binding.name: ast.unparse(binding.source)
         for binding in bindings(effects, inputs, WRAPPER_ROOT)
     }
 

@@ -15,7 +15,6 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.cluster_calls import in_cluster, in_cluster_async
 from meshrt.python.convert import to_typed_name
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.timeouts import to_timeout
 from meshrt.values.structs.typed_names import Group
 
@@ -47,7 +46,7 @@ class GroupHandle(Generic[T]):
         await in_cluster_async(*self._publication(message, timeout))
 
     def _publication(self, message: T, timeout: int | timedelta) -> tuple[Any, ...]:
-        arguments = self.group, copy_for_thread(self.to_mesh(message)), to_timeout(timeout) / 1000
+        arguments = self.group, self.to_mesh(message), to_timeout(timeout) / 1000
         return lambda _result: None, Suspending(_publish), *arguments
 
     def __repr__(self) -> str:

@@ -27,7 +27,6 @@ from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import await_future, in_process
 from meshrt.python.marshalling import handle_of
 from meshrt.python.pid_handle import PidHandle
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.trio import by_trio
 
 
@@ -110,7 +109,7 @@ class _Post:
             else:
                 me.waiting = True
                 message = yield
-            self.put(copy_for_thread(content_of(message)))
+            self.put(content_of(message))
 
 
 def _end(process: Pid) -> None:

@@ -10,7 +10,6 @@ object with such a value is probably its copy. This is uncertain, so it only cau
 from __future__ import annotations
 
 from meshrt.python.errors import Mismatch
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.values.containers import container_of
 from meshrt.values.unknown_fields import EXTENDED_CLASSES
 
@@ -41,7 +40,7 @@ def sent_structs(arguments: tuple[Any, ...]) -> Sent | None:
             others.append(value)
     for value in others:
         if value.__class__ in sent:
-            sent[value.__class__][1].append(copy_for_thread(value))
+            sent[value.__class__][1].append(value)
     return sent
 
 

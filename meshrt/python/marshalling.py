@@ -44,9 +44,6 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# The marker lets `meshrt.python.thread_copy` reach a Mesh closure through its wrapper.
-__mesh_bindings__ = True
-
 MESSAGE = "Message"
 PYTHON_MESSAGE = "PythonMessage"
 
@@ -277,7 +274,10 @@ def _wrap(value: Any, arguments: tuple[Any, ...]) -> Any:
         if type_ in _NATIVE:
             setattr(record, alias, part)
     if not parts and hasattr(cls, "mesh_tag"):
-        cls.mesh_singleton = record
+        # Another thread may have created the record since the check above.
+        if cls.mesh_singleton is None:
+            cls.mesh_singleton = record
+        return cls.mesh_singleton
     return record
 
 

@@ -18,7 +18,6 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.python.convert import wrong
 from meshrt.python.errors import Mismatch
-from meshrt.python.thread_copy import copy_for_thread
 
 _AMBIGUOUS = ("DateTime", "Json", "Message")
 
@@ -53,7 +52,7 @@ class PidHandle:
             mesh_message = with_type(self.pid, mesh_message, self._type)
         is_in_scheduler = scheduler.token is not None and threading.get_ident() == scheduler.thread
         if self.pid.is_routed and not is_in_scheduler:
-            _deliver(self.pid, copy_for_thread(mesh_message))
+            _deliver(self.pid, mesh_message)
             return
         pid = self.pid
         send: Callable[[object], None] = pid.send
@@ -64,7 +63,6 @@ class PidHandle:
             return
         if self._token is None:
             return
-        mesh_message = copy_for_thread(mesh_message)
         with suppress(trio.RunFinishedError):
             self._token.run_sync_soon(scheduler.post, lambda: send(mesh_message))
 

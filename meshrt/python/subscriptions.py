@@ -34,7 +34,6 @@ from meshrt.python.errors import MessagesMissed, NotConnected, unit_advice
 from meshrt.python.exception_mapping import to_python_exception
 from meshrt.python.group_handle import GroupHandle
 from meshrt.python.inbound_calls import await_future
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.timeouts import to_timeout
 from meshrt.values.panic import Panic
 
@@ -242,7 +241,7 @@ def _start_relay(key: groups.Key, buffer: EventBuffer) -> None:
 
     def forward(message: object) -> None:
         IS_LOCAL.value = True
-        buffer.put(copy_for_thread(message))
+        buffer.put(message)
 
     process = spawn(relay, key, forward, buffer.notify)
     mark_passive(process)

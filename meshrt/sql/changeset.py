@@ -72,11 +72,6 @@ class Changeset:
         parts = (*maps, tuple(sorted(nulls)), tuple(sorted(booleans)))
         return dict(zip(("data", "changes", "errors", "nulls", "booleans"), parts, strict=True))
 
-    def mesh_copy(self, copy_part: Callable[[Map], Map]) -> Changeset:
-        """Return a changeset with copies of the maps, for another thread."""
-        data, changes, errors = map(copy_part, (self.data, self.changes, self.errors))
-        return Changeset(data, changes, errors, self.booleans)
-
     def mesh_display(self) -> str:
         return f"Changeset(changes: {display(self.changes)}, errors: {display(self.errors)})"
 

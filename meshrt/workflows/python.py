@@ -29,7 +29,6 @@ from meshrt.python.errors import (
     RunTimeout,
     WorkflowError,
 )
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.timeouts import to_timeout
 from meshrt.values import Ok, Variant, workflow_error, workflow_state
 from meshrt.values.structs import workflows as values
@@ -136,7 +135,7 @@ class _Handle(Generic[T_co]):
     def _signal(self, signal: SignalHandle[S], value: S, id: str | None) -> _Request[None]:
         if not isinstance(signal, SignalHandle):
             wrong(signal, "Signal")
-        arguments = signal.signal, copy_for_thread(signal.convert(value))
+        arguments = signal.signal, signal.convert(value)
         request_id = None if id is None else to_str(id)
         return _discard, Suspending(_change), api.signal, self.run, *arguments, request_id
 

@@ -7,17 +7,15 @@ import functools
 import importlib
 import inspect
 import pickle
-import threading
 from datetime import UTC, datetime
 from pathlib import Path
-from queue import SimpleQueue
 from types import SimpleNamespace
 from typing import Any, get_type_hints
 
 import pytest
 
 import meshc.importer
-from meshrt.python import Inbox, MeshError, MeshPanic, Mismatch, receive, send, start
+from meshrt.python import MeshError, MeshPanic, Mismatch
 
 
 @pytest.fixture(scope="module")
@@ -106,117 +104,6 @@ def test_blocking_call_from_the_scheduler_thread_is_rejected(kinds: Any, mesh: A
         MeshPanic, match="RuntimeError: this thread runs the Mesh processes and cannot"
     ):
         kinds.divided_here()
-
-
-def test_collections_are_not_shared_between_threads(kinds: Any, mesh: Any) -> None:
-    """A process keeps updating a map after it has returned the map to Python in a struct."""
-    entries = {str(n): n for n in range(100)}
-    book = kinds.Book.start(entries)
-    page = book.page()
-    book.write("0", 1)
-    assert book.page().entries["0"] == 1
-    # If the returned map shared its dict, the next version would take ownership of the dict.
-    assert page.mesh_value.entries.entries == entries
-
-
-def first_page(backlog: Any) -> Any:
-    """Return the Mesh map that the record will read when Python first uses its field."""
-    return backlog.mesh_value.pages.front()
-
-
-def as_message(ledger: Any) -> Any:
-    inbox = Inbox()
-    ledger.as_message(inbox.pid)
-    return first_page(inbox.get())
-
-
-# The versions of a small map do not share their dict.
-PAGE = dict.fromkeys(range(100), 0)
-WAYS_TO_A_THREAD = {
-    "struct": lambda ledger: first_page(ledger.in_struct()),
-    "result": lambda ledger: first_page(ledger.in_result()),
-    "set": lambda ledger: first_page(ledger.in_set().pop()),
-    "argument": lambda ledger: ledger.as_argument(),
-    "generic argument": lambda ledger: first_page(ledger.as_generic_argument()),
-    "callback": lambda ledger: first_page(ledger.from_callback()),
-    "message": as_message,
-}
-
-
-@pytest.mark.parametrize("way", WAYS_TO_A_THREAD)
-def test_map_in_a_queue_is_not_shared_with_a_thread(kinds: Any, mesh: Any, way: str) -> None:
-    ledger = kinds.Ledger.start(PAGE)
-    page = WAYS_TO_A_THREAD[way](ledger)
-    ledger.write(-1)
-    # If the map shared its dict, the next version would have taken ownership of the dict.
-    assert page.entries == PAGE
-
-
-def test_map_from_a_thread_is_not_shared_with_a_process(kinds: Any, mesh: Any) -> None:
-    ledger = kinds.Ledger.start(PAGE)
-    backlog = ledger.in_struct()
-    ledger.adopt(backlog)
-    ledger.write(-1)
-    assert first_page(backlog).entries == PAGE
-
-
-def closure_as_message(ledger: Any) -> Any:
-    inbox = Inbox()
-    ledger.closure_as_message(inbox.pid)
-    return inbox.get()[0]()
-
-
-CLOSURES_TO_A_THREAD = {
-    "result": lambda ledger: ledger.in_closure().read(),
-    "loop variable": lambda ledger: ledger.in_loop_closure()[0].read(),
-    "argument": lambda ledger: ledger.closure_as_argument(),
-    "message": closure_as_message,
-}
-
-
-@pytest.mark.parametrize("way", CLOSURES_TO_A_THREAD)
-def test_captured_map_is_not_shared_with_a_thread(kinds: Any, mesh: Any, way: str) -> None:
-    ledger = kinds.Ledger.start(PAGE)
-    page = CLOSURES_TO_A_THREAD[way](ledger)
-    ledger.write(-1)
-    assert page.entries == PAGE
-
-
-def test_captured_map_from_a_thread_is_not_shared_with_a_process(kinds: Any, mesh: Any) -> None:
-    ledger = kinds.Ledger.start({})
-    view, read = kinds.view(PAGE), kinds.reader(PAGE)
-    for original, in_process in (
-        (view.read(), ledger.read_view(view)),
-        (view.read(), ledger.read_with(view.read)),
-        (read(), ledger.read_view(kinds.View(read))),
-        (read(), ledger.read_with(read)),
-    ):
-        assert in_process == original
-        assert in_process is not original
-
-
-def test_closure_that_runs_in_a_process_is_not_copied_by_a_thread(kinds: Any, mesh: Any) -> None:
-    """Its map belongs to the scheduler's thread, so the caller must not even read it."""
-    read = kinds.Ledger.start(PAGE).reader()
-    assert kinds.returned_later(read) is read
-
-
-def test_concurrent_calls_of_a_callback_do_not_share_its_map(kinds: Any, mesh: Any) -> None:
-    both_calls = threading.Barrier(2)
-    first, second = kinds.in_two_jobs(kinds.identity_after(both_calls, PAGE))
-    assert first != second
-
-
-def test_generic_values_and_messages_from_a_thread_are_copied(kinds: Any, mesh: Any) -> None:
-    backlog = kinds.Backlog([{0: 0}])
-    assert first_page(kinds.returned_later(backlog)) is not first_page(backlog)
-    messages: SimpleQueue[Any] = SimpleQueue()
-
-    async def forward() -> None:
-        messages.put(await receive())
-
-    send(start(forward), backlog)
-    assert first_page(messages.get()) is not first_page(backlog)
 
 
 @pytest.mark.external

@@ -104,9 +104,10 @@ class _Call:
         """
         expression = expression_of(self.node)
         uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
-        # A worker, or the thread that replaces it, has its own copy of the arguments.
-        is_shared = self.crosses_threads and not self.is_in_worker
-        conversions = Conversions(self.f, self.function, crosses_threads=is_shared, sent=self.sent)
+        is_in_thread = self.crosses_threads and not self.is_in_worker
+        conversions = Conversions(
+            self.f, self.function, crosses_threads=is_in_thread, sent=self.sent
+        )
         substitutions: dict[str, str] = {}
         for name, type_ in zip(self.node.parameters or (), self.signature.params, strict=True):
             if name not in uses:

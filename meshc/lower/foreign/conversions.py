@@ -10,7 +10,6 @@ from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.foreign.descriptors import class_of, declaration_of, descriptor
 from meshc.lower.foreign.names import resolve_dotted
 from meshc.types.environment.declarations import StructInfo
-from meshc.types.foreign.marshalling import CONVERTIBLE
 from meshc.types.terms.term import (
     TCon,
     TFun,
@@ -51,29 +50,6 @@ class Conversions:
         """Import a name from the runtime and return its global name."""
         return self.f.runtime(module, name)
 
-    def copied(self, type_: Type, value: str) -> str:
-        """Return source that copies a Mesh value if threads would otherwise share its collections.
-
-        A conversion creates new collections, but a record refers to its struct or variant.
-        """
-        if not (self.crosses_threads and self._has_unconverted_part(type_)):
-            return value
-        return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"
-
-    def _has_unconverted_part(self, type_: Type) -> bool:
-        type_ = prune(type_)
-        if isinstance(type_, TVar):
-            return True
-        if isinstance(type_, TFun):
-            # Its wrapper copies the arguments and the result.
-            return False
-        if isinstance(type_, TCon):
-            if type_.module is not None:
-                return class_of(self.f.module, type_) is None
-            if type_.built_in == "Result" or type_.built_in not in CONVERTIBLE:
-                return True
-        return any(map(self._has_unconverted_part, children(type_)))
-
     def special_descriptor(self, type_: Type) -> str | None:
         """Return the source of a descriptor that is not a constant, or else None."""
         return self.f.dictionary_scope.descriptors.get(type_)
@@ -95,7 +71,7 @@ class Conversions:
         if isinstance(type_, TFun):
             return self.callback(type_, value)
         if isinstance(type_, TVar):
-            return self.marshalled("to_python", type_, self.copied(type_, value))
+            return self.marshalled("to_python", type_, value)
         if type_.built_in in (*_CLASSES, "Python") or class_of(self.f.module, type_):
             return value
         match type_.built_in:
@@ -126,7 +102,7 @@ class Conversions:
                 return f"{self.runtime(f'from_{type_.name.lower()}')}({value})"
             case "Pid":
                 return self._address(without_instance(type_), value)
-        return self.marshalled("to_python", type_, self.copied(type_, value))
+        return self.marshalled("to_python", type_, value)
 
     def _dict_of(self, type_: TCon, value: str) -> str:
         key, item = self.f.names.claim("key"), self.f.names.claim("item")
@@ -207,11 +183,11 @@ class Conversions:
     # ------------------------------------------------------------------ from Python to Mesh
 
     def received(self, type_: Type, value: str) -> str:
-        """Return `from_python` for a complete argument or result, with a copy if it needs one."""
+        """Return `from_python` for a complete argument or result, which may not lose fields."""
         converted = self.from_python(type_, value)
         if self.sent and may_hold_struct(self.f.module, type_):
             converted = f"{self.runtime('without_loss', LOST_FIELDS)}({self.sent}, {converted})"
-        return self.copied(type_, converted)
+        return converted
 
     def from_python(self, type_: Type, value: str) -> str:
         """Return source that checks the Python variable `value` and converts it to Mesh."""

@@ -33,10 +33,6 @@ class TypedMessage:
         self.content = content
         self.type = type_
 
-    def mesh_copy(self, copy_part: Callable[[Any], Any]) -> TypedMessage:
-        """Return a copy for another thread."""
-        return TypedMessage(copy_part(self.content), self.type)
-
 
 def python_actor(entry: F) -> F:
     """Mark an entry point for `spawn_entry` whose mailbox is read only by Python code."""

@@ -12,7 +12,6 @@ from meshrt.process.core.test_mode import TEST_MODE
 from meshrt.python.awaitables import awaited
 from meshrt.python.name_lookup import run_setup
 from meshrt.python.thread import CallSite, in_thread
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.python.workers.protocol import Target
 from meshrt.python.workers.shared_state import stays_in_node
 from meshrt.system.run_mode import RUN_MODE
@@ -85,11 +84,10 @@ def _in_node(
 ) -> Generator[Any, Any, Any]:
     call = site.names[site.target.call]
     convert = site.names[site.target.convert]
-    copies = copy_for_thread(arguments)
 
     def run() -> Any:
         if needs_setup:
             run_setup()
-        return convert(awaited(call(*copies)))
+        return convert(awaited(call(*arguments)))
 
     return in_thread(me, site, run)

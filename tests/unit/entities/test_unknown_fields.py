@@ -17,7 +17,6 @@ from meshrt.entities.rules.protocol import OK, REFUSED, Request
 from meshrt.entities.rules.turn import Behaviour, Handler, State, Turn
 from meshrt.multicore import serialization as multicore
 from meshrt.python.marshalling import to_mesh, to_python
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.terms import codec as terms
 from meshrt.terms.codec import ATOM, MAX_ARRAY, PID, TermCodec, UnknownType, Unsendable
 from meshrt.terms.digest import content_digest, is_same_content
@@ -156,7 +155,6 @@ def mutate_in_python(cart: Any) -> Any:
     "duplicate",
     [
         copy.copy,
-        copy_for_thread,
         replace_in_python,
         mutate_in_python,
         lambda cart: update(cart, plan=cart.plan),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Callable
 from typing import Any
 
@@ -13,13 +12,11 @@ from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.serialization import NotPortable, decode, encode
 from meshrt.observe.value_preview import preview
 from meshrt.process.core.sendable import sendable
-from meshrt.python.thread_copy import copy_for_thread
 from meshrt.terms.codec import TermCodec
 from meshrt.testing.diff import difference
 from meshrt.testing.exact_printer import format_exactly
 from meshrt.testing.snapshots import take_snapshot
 from meshrt.values import List, Map, Ok, Panic, Queue, Set, Some, Struct, equal
-from meshrt.values.collections.iter import Iter
 from meshrt.values.containers import container_of
 from meshrt.values.printer import format_value
 from tests.support.library_values import VALUES
@@ -57,42 +54,10 @@ def nested(value: Any) -> list[Any]:
     return [value, *(hold(value) for hold, _ in HOLDERS.values())]
 
 
-def collections_in(value: Any) -> set[int]:
-    """Return the identities of the reachable collections, without the table of containers."""
-    module = type(value).__module__
-    if not isinstance(value, tuple | list | dict) and not module.startswith("meshrt."):
-        return collections_in(value.content) if isinstance(value, Box) else set()
-    identities = {id(value)} if module.startswith("meshrt.values.collections.") else set()
-    if isinstance(value, Iter) or type(value) is type(VALUES["Range"]):
-        return set()
-    return identities.union(*map(collections_in, gc.get_referents(value)))
-
-
 def test_every_generic_library_type_is_in_the_table() -> None:
     generic = {name for name, type_ in LIBRARY_TYPES.items() if type_.parameters} - WITHOUT_PARTS
     assert generic <= HOLDERS.keys()
     assert [name for name in generic if container_of(VALUES[name].__class__) is None] == []
-
-
-@each_type
-def test_copy_for_a_thread_is_equal_and_shares_no_collection(name: str) -> None:
-    for value in nested(VALUES[name]):
-        copy = copy_for_thread(value)
-        assert equal(copy, value)
-        assert not collections_in(copy) & collections_in(value)
-
-
-def test_copy_for_a_thread_visits_a_repeated_part_once() -> None:
-    tree: Any = List.of(1)
-    for _ in range(3):
-        tree = (tree, tree)
-    copy = copy_for_thread(tree)
-    assert copy[0] is copy[1] is not tree[0]
-
-
-def test_copy_for_a_thread_keeps_python_objects_and_structs_without_collections() -> None:
-    box = Box(Some([1]))
-    assert copy_for_thread(box) is box
 
 
 @each_type
