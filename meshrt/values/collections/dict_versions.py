@@ -91,8 +91,7 @@ class DictVersion:
         try:
             entries, undo_log = owner.entries, owner._undo_log or UndoLog()
             if not undo_log.sorted or entries.__sizeof__() >> 10 > len(entries):
-                entries = undo_log.ordered_copy(entries)
-                undo_log = undo_log.copy_for(entries)
+                entries, undo_log = undo_log.copy(undo_log.ordered_copy(entries))
                 undo_log.sorted = True
                 owner._replace(entries, undo_log)
             return entries  # type: ignore[no-any-return]
@@ -196,21 +195,7 @@ class DictVersion:
                     version = link[3]
             elif shared is version.entries:  # Otherwise the log may belong to another dict.
                 break
-        entries = _copy_during_write(shared)
-        undo_log = UndoLog() if undo_log is None else undo_log.copy_for(entries)
+        entries, undo_log = (undo_log or UndoLog()).copy(shared)
         for key, value, place, _ in reversed(links):
             undo_log.apply(entries, key, value, place)
         return entries, undo_log
-
-
-def _copy_during_write(entries: dict[Any, Any]) -> dict[Any, Any]:
-    """Copy a dict that may still receive the one write whose check has already passed.
-
-    `dict.copy` is not atomic, because it may call the `__eq__` of keys.
-    """
-    size = len(entries)
-    try:
-        copy = entries.copy()
-    except RuntimeError:
-        return entries.copy()
-    return copy if len(entries) == size else entries.copy()

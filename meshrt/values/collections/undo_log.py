@@ -63,16 +63,19 @@ class UndoLog:
             return entries.copy()
         return {key: entries[key] for key in sorted(entries, key=self.places.__getitem__)}
 
-    def copy_for(self, entries: dict[Any, Any]) -> UndoLog:
-        """Return a log for `entries`, a copy of the dict, to which the same changes apply."""
+    def copy(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
+        """Return a copy of the dict, to which the same changes apply, and a new log for it."""
+        # First, because numbers that another thread assigns later may lack a key of the copy.
+        places = self.places
+        entries = _copy_during_write(entries)
         new_log = UndoLog(self.tokens)
         new_log.changes = self.changes - self.left
         new_log.moves = self.moves
-        if (places := self.places) is not None:
+        if places is not None:
             new_log.places = {key: places[key] for key in entries}
             new_log.next = self.next
             new_log.sorted = self.sorted
-        return new_log
+        return entries, new_log
 
     def link(
         self, entries: dict[Any, Any], key: Any, value: Any, target: Any
@@ -101,3 +104,16 @@ class UndoLog:
                 self.sorted = False
             self.places[key] = place
         entries[key] = value
+
+
+def _copy_during_write(entries: dict[Any, Any]) -> dict[Any, Any]:
+    """Copy a dict that may still receive the one write whose check has already passed.
+
+    `dict.copy` is not atomic, because it may call the `__eq__` of keys.
+    """
+    size = len(entries)
+    try:
+        copy = entries.copy()
+    except RuntimeError:
+        return entries.copy()
+    return copy if len(entries) == size else entries.copy()

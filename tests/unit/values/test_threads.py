@@ -15,6 +15,7 @@ import pytest
 
 from meshrt.values import Atom, List, Map
 from meshrt.values.collections import dict_versions
+from meshrt.values.collections.undo_log import ABSENT, UndoLog
 from tests.support.shared_collections import HISTORIES, ComputedKey, NativeKey, computed_keys
 from tests.support.tiers import examples, slow
 
@@ -220,7 +221,21 @@ def test_copy_survives_a_write_during_a_comparison_of_keys() -> None:
     for number in range(10, 20):
         del entries[number]
     writes.append(99)
-    assert len(dict_versions._copy_during_write(entries)) == 3
+    assert len(UndoLog().copy(entries)[0]) == 3
+
+
+def test_copy_survives_the_numbering_of_keys_after_a_write() -> None:
+    def prepare() -> tuple[Action, Action]:
+        entries, undo_log = dict(PAIRS), UndoLog()
+
+        def write_and_number() -> None:
+            undo_log.apply(entries, 13, ABSENT)
+            undo_log.number(entries)
+
+        return partial(undo_log.copy, entries), write_and_number
+
+    for (entries, undo_log), _ in each_interruption(prepare):
+        assert undo_log.places is None or undo_log.places.keys() == entries.keys()
 
 
 def test_computed_key_can_be_added_while_another_thread_lists_the_tokens() -> None:
