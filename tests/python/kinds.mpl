@@ -16,6 +16,18 @@ pub struct Page do
   entries :: Map<String, Int>
 end
 
+service Book do
+  fn init(entries :: Map<String, Int>) -> Map<String, Int> = entries
+
+  call Page() :: Page do |entries|
+    (entries, Page { entries: entries })
+  end
+
+  cast Write(name :: String, n :: Int) do |entries|
+    Map.put(entries, name, n)
+  end
+end
+
 let whom = "you"
 
 pub fn greeting() -> String = "Hi, ${whom}"
