@@ -104,30 +104,32 @@ class DictVersion:
         The caller holds the claim, and must set `_is_idle` on the final owner of the dict.
         """
         waits = 0
-        while True:
-            owner: DictVersion = self
-            while owner.entries is None and (link := owner._link):
-                owner = link[3]
-            try:
-                del owner._is_idle
-            except AttributeError:
-                pass
-            else:
-                if owner is self or self._reroot(owner):
-                    return self
+        while not self._try_claim():
             if waits == _MAX_WAITS:
                 private = _new(self.__class__)
                 private.entries, private._undo_log = self._copy()
                 return private
             waits += 1
             sleep(0)  # Releases the GIL, so that the holder of the claim can finish.
+        return self
 
-    def _reroot(self, owner: Any) -> bool:
-        """Make this version an owner, and move the caller's claim from `owner` to it.
+    def _try_claim(self) -> bool:
+        """Take the claim and make this version an owner. Return False if another thread interferes.
 
-        Return False and release the claim if this version no longer leads to `owner`.
+        No call lies between taking the claim and the `try`, so Ctrl-C or a stack overflow cannot
+        lose the claim.
         """
+        owner: Any = self
+        while owner.entries is None and (link := owner._link):
+            owner = link[3]
         try:
+            del owner._is_idle
+        except AttributeError:
+            return False
+        if owner is self:
+            return True
+        try:
+            # The links may have changed before the claim was taken.
             path = []
             version: Any = self
             while version.entries is None and (link := version._link):
@@ -139,7 +141,8 @@ class DictVersion:
             undo_log.moves += len(path)
             if undo_log.moves > 32 + len(entries):
                 undo_log.moves = 0
-                self._replace(*self._copy())
+                entries, undo_log = self._copy()
+                self._replace(entries, undo_log)
                 return True
             while path:
                 older = path.pop()

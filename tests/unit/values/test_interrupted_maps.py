@@ -46,4 +46,6 @@ def test_an_interrupt_does_not_damage_an_older_version(key: Callable[[int], Any]
         if not is_interrupted(change_and_read, table, point):
             break
         assert table.pairs() == pairs
+        # After a lost claim, every read would work on a new copy.
+        assert table.ordered_entries() is table.entries
     assert point > 20
