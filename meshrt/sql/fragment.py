@@ -74,27 +74,42 @@ def join(separator: str, texts: Iterable[Text]) -> Text:
 
 # Literals, quoted identifiers, words and comments are matched so that they can be skipped.
 _TOKEN = re.compile(
-    r"""[eE]'(?:[^'\\]|\\.|'')*' | '(?:[^']|'')*' | "(?:[^"]|"")*" | [^\W\d][\w$]*
-      | \$(?P<tag>(?:[^\W\d]\w*)?)\$ .*? \$(?P=tag)\$
+    r"""[eE]'(?:[^'\\]|\\.|'')*' | '(?:[^']|'')*' | "(?:[^"]|"")*" | `[^`]*`
+      | (?P<word>[^\W\d][\w$]*) | \$(?P<tag>(?:[^\W\d]\w*)?)\$ .*? \$(?P=tag)\$
       | --[^\n]*\n | (?P<last_comment>--.*) | /\*.*?\*/ | (?P<open_comment>/\*)
-      | (?P<mark>\?\?) | (?P<next>\?) | \$(?P<number>[1-9][0-9]{0,8})""",
+      | (?P<open_quote>['"]) | [()]
+      | (?P<mark>\?\?) | [$?](?P<number>[1-9][0-9]{0,8}) | (?P<next>\?)""",
     re.VERBOSE | re.DOTALL,
 )
 
 
-def terminate_comment(sql: str) -> str:
-    """Return raw SQL that is safe to append to, by terminating a trailing `--` comment.
+def self_contained(sql: str) -> str:
+    """Return raw SQL that cannot affect the SQL around it, by terminating a trailing `--` comment.
 
-    Panics if a `/*` comment is not closed.
+    Panics if a `/*` comment, a quote or a parenthesis has no partner.
     """
-    if "--" in sql or "/*" in sql:
-        for token in _TOKEN.finditer(sql):
-            if token.lastgroup == "open_comment":
-                # SQLite would treat the rest of the statement as part of the comment.
-                raise Panic(f"Query: a comment is not closed in `{sql}`")
-            if token.lastgroup == "last_comment":
-                return sql + "\n"
-    return sql
+    return sql + "\n" if any(token["last_comment"] for token in _outer_tokens(sql)) else sql
+
+
+def outer_words(sql: str) -> list[str]:
+    """Return the words of raw SQL that are outside of all parentheses, in lower case."""
+    return [token["word"].lower() for token in _outer_tokens(sql) if token["word"]]
+
+
+def _outer_tokens(sql: str) -> list[re.Match[str]]:
+    tokens, depth = [], 0
+    for token in _TOKEN.finditer(sql):
+        if token["open_comment"] or token["open_quote"]:
+            kind = "comment" if token["open_comment"] else "quote"
+            raise Panic(f"Query: a {kind} is not closed in `{sql}`")
+        depth += (token[0] == "(") - (token[0] == ")")
+        if depth < 0:
+            break
+        if depth == 0:
+            tokens.append(token)
+    if depth:
+        raise Panic(f"Query: the parentheses are not balanced in `{sql}`")
+    return tokens
 
 
 def raw(sql: str, parameters: Sequence[str]) -> Text:
@@ -103,7 +118,7 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
     `?` is the next parameter, `$2` is the second, and `??` is a literal question mark. Panics if
     the number of parameters does not match the placeholders.
     """
-    text = terminate_comment(sql)
+    text = self_contained(sql)
     template: list[str | int] = []
     done = count = 0
     for token in _TOKEN.finditer(text):

@@ -5,16 +5,19 @@ Each function returns a new query, and `Repo` runs it.
 
 from __future__ import annotations
 
+from itertools import takewhile
+
 from meshrt.library.functions import mesh
 from meshrt.sql.comparison import OPERATORS, comparison_parameter, with_operator
 from meshrt.sql.fragment import (
     ByDialect,
     identifier,
     join,
+    outer_words,
     parameter,
     quote_table_name,
     raw,
-    terminate_comment,
+    self_contained,
 )
 from meshrt.sql.query import Query
 from meshrt.sql.unquoted import checked_alias
@@ -154,13 +157,14 @@ def where_raw(query: Query, sql: str, parameters: List) -> Query:
     """Add a condition in raw SQL.
 
     `?` is the next parameter, `$2` is the second parameter, and `??` is a literal question mark.
-    The SQL is inserted after `AND` unchanged, so enclose a condition that contains `OR` in
-    parentheses. Panics if the number of parameters does not match the placeholders.
+    The condition is enclosed in parentheses, so an `OR` in it does not affect the other conditions.
+    Panics if the number of parameters does not match the placeholders, or if a parenthesis, quote
+    or comment is not closed.
 
     Example: "${Query.from("t") |> Query.where_raw("lower(a) = ?", ["x"])}" \
-        == "SELECT * FROM \\"t\\" WHERE lower(a) = $1 -- [\\"x\\"]"
+        == "SELECT * FROM \\"t\\" WHERE (lower(a) = $1) -- [\\"x\\"]"
     """
-    return query.adding("conditions", *raw(sql, [*parameters]))
+    return query.adding("conditions", "(", *raw(sql, [*parameters]), ")")
 
 
 @mesh("Query.where_sub", "(Query, Atom, Query) -> Query")
@@ -196,7 +200,7 @@ def select_raw(query: Query, columns: List) -> Query:
         == "SELECT count(*) AS n FROM \\"t\\""
     """
     return query.with_changes(
-        columns=(*query.columns, *((terminate_comment(column),) for column in columns))
+        columns=(*query.columns, *((self_contained(column),) for column in columns))
     )
 
 
@@ -300,7 +304,7 @@ def join_(query: Query, type_: Atom, table: str, on: str) -> Query:
         == "SELECT * FROM \\"t\\" LEFT JOIN \\"u\\" ON u.id = t.uid"
     """
     return query.adding(
-        "joins", f"{_kind(type_)} JOIN {quote_table_name(table)} ON {terminate_comment(on)}"
+        "joins", f"{_kind(type_)} JOIN {quote_table_name(table)} ON {self_contained(on)}"
     )
 
 
@@ -314,7 +318,7 @@ def join_as(query: Query, type_: Atom, table: str, alias: str, on: str) -> Query
         == "SELECT * FROM \\"t\\" INNER JOIN \\"users\\" u ON u.id = t.uid"
     """
     joined = f"{quote_table_name(table)} {checked_alias(alias)}"
-    return query.adding("joins", f"{_kind(type_)} JOIN {joined} ON {terminate_comment(on)}")
+    return query.adding("joins", f"{_kind(type_)} JOIN {joined} ON {self_contained(on)}")
 
 
 def _kind(type_: Atom) -> str:
@@ -346,7 +350,7 @@ def group_by_raw(query: Query, sql: str) -> Query:
     Example: "${Query.from("t") |> Query.select_count() |> Query.group_by_raw("lower(a)")}" \
         == "SELECT count(*) FROM \\"t\\" GROUP BY lower(a)"
     """
-    return query.adding("groups", terminate_comment(sql))
+    return query.adding("groups", self_contained(sql))
 
 
 @mesh("Query.having", "(Query, String, String) -> Query")
@@ -359,7 +363,7 @@ def having(query: Query, clause: str, value: str) -> Query:
         == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [\\"5\\"]"
     """
     return query.adding(
-        "group_conditions", f"{terminate_comment(clause)} ", *comparison_parameter(value)
+        "group_conditions", f"{self_contained(clause)} ", *comparison_parameter(value)
     )
 
 
@@ -381,7 +385,7 @@ def order_by_raw(query: Query, sql: str) -> Query:
     Example: "${Query.from("t") |> Query.order_by_raw("lower(a)")}" \
         == "SELECT * FROM \\"t\\" ORDER BY lower(a)"
     """
-    return query.adding("orders", terminate_comment(sql))
+    return query.adding("orders", self_contained(sql))
 
 
 @mesh("Query.limit", "(Query, Int) -> Query")
@@ -402,11 +406,24 @@ def offset(query: Query, count: int) -> Query:
     return query.with_changes(offset=count)
 
 
+# The keywords after which an OR no longer belongs to the conditions of the query.
+_CLAUSES = ("where", "join", "group", "having", "window", "order", "select")
+
+
 @mesh("Query.fragment", "(Query, String, List<String>) -> Query")
 def fragment(query: Query, sql: str, parameters: List) -> Query:
     """Insert raw SQL after the grouping clauses, with parameters as in `Query.where_raw`.
 
+    Panics if the SQL continues the last condition with an `OR`, which would cancel the conditions
+    before it.
+
     Example: "${Query.from("t") |> Query.fragment("WINDOW w AS (ORDER BY a)", [])}" \
         == "SELECT * FROM \\"t\\" WINDOW w AS (ORDER BY a)"
     """
+    words = outer_words(sql)
+    if "or" in takewhile(lambda word: word not in _CLAUSES, words):
+        raise Panic(
+            f"Query.fragment: the OR in `{sql}` would cancel the conditions of the query; "
+            "use Query.where_raw"
+        )
     return query.adding("fragments", *raw(sql, [*parameters]))

@@ -143,5 +143,5 @@ def test_failed_transaction_is_rolled_back(pool: Any) -> None:
 
 def test_placeholders_are_renumbered_for_sqlite() -> None:
     select = query.where_raw(where("eq", "a", "x"), "b = $1 OR c = $1", List.of("y"))
-    sql = 'SELECT * FROM "beds" WHERE "a" = ?1 AND b = ?2 OR c = ?2'
+    sql = 'SELECT * FROM "beds" WHERE "a" = ?1 AND (b = ?2 OR c = ?2)'
     assert render(select.text(), "sqlite") == (sql, ["x", "y"])
