@@ -357,6 +357,9 @@ class Lowerer:
             return value
         if plan == ("body",):
             return self.py.attribute(value, "body")
+        if plan[0] == "sql":
+            convert = self.runtime("meshrt.sql.parameters", "to_parameter")
+            return self.py.call(convert, [value, *map(self._plan, plan[1:])])
         if plan == ("json",):
             name, values = self.runtime("meshrt.json.validate", "string_to_json"), [value]
         else:

@@ -33,7 +33,8 @@ from meshc.types.environment.refs import (
 from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
 
 Coercion = tuple["str | int | Coercion | None", ...]
-"""An implicit conversion: a plan of `meshrt.json.coercion`, or `("body",)` for an HttpResponse."""
+"""An implicit conversion: a plan of `meshrt.json.coercion`, `("body",)` for an HttpResponse, or
+`("sql", type name, …)` for an SQL value."""
 
 
 @dataclass(slots=True, eq=False)

@@ -48,8 +48,10 @@ class LibraryFunction:
     # Not a dataclass, because importing `dataclasses` would add 8 ms to every program's startup.
     __slots__ = (
         "_documentation",
+        "binds",
         "blocking",
         "choices",
+        "compares",
         "function",
         "literals",
         "name",
@@ -81,7 +83,11 @@ class LibraryFunction:
         literals: tuple[LiteralCheck, ...] = (),
         reads: bool = False,
         total: bool = False,
+        binds: tuple[int, ...] = (),
+        compares: tuple[int, ...] = (),
     ) -> None:
+        self.binds = binds
+        self.compares = compares
         self.total = total
         self.reads = reads
         self.parks = parks
@@ -183,6 +189,8 @@ def mesh(
     literals: tuple[LiteralCheck, ...] = (),
     reads: bool = False,
     total: bool = False,
+    binds: tuple[int, ...] = (),
+    compares: tuple[int, ...] = (),
 ) -> Callable[[F], F]:
     """Return a decorator that registers a standard library function.
 
@@ -208,6 +216,9 @@ def mesh(
             inlines a function with `parks` only if it is also `total`. Inlining removes its stack
             frame, so the code that it calls must be marked with `parks` too. The option has no
             effect without `parks`.
+        binds: The negative indexes of the arguments that are SQL values, or lists or maps of them.
+            The compiler converts typed values there to Strings (`meshrt.sql.parameters`).
+        compares: Like `binds`, for values that are compared with a column and cannot be Options.
     """
 
     def register(function: F) -> F:
@@ -227,6 +238,8 @@ def mesh(
             literals,
             reads,
             total,
+            binds,
+            compares,
         )
         if parks:
             PARKS.add(function.__code__)

@@ -10,6 +10,7 @@ execute                        execution of statements through a pool
 rows                           result rows
 row_decoding                   run-time support of `deriving(Row)`
 timestamps                     the text forms of timestamps
+parameters                     conversion of typed values to parameters
 fragment                       parameterized SQL fragments
 unquoted                       validation of aliases and of function and type names
 expression, comparison, query  the query builder

@@ -1,16 +1,9 @@
-"""Comparisons with the same semantics in PostgreSQL and SQLite.
-
-Parameters are bound as strings. SQLite converts a string when comparing it with a column, but not
-with an expression: `count(*) > '5'` is always false, because strings sort after all numbers.
-"""
+"""Comparisons with the same semantics in PostgreSQL and SQLite."""
 
 from __future__ import annotations
 
-import re
-
 from meshrt.sql.fragment import ByDialect, Text, parameter
 
-_NUMBER = re.compile(r"[+-]?[0-9]+(\.[0-9]+)?")
 _GLOB_CHARACTERS = str.maketrans({"*": "[*]", "?": "[?]", "[": "[[]"})
 
 OPERATORS = {
@@ -24,14 +17,6 @@ OPERATORS = {
     "ilike": "ILIKE",
 }
 """The SQL operator for each operator name of `Query.where_op`."""
-
-
-def comparison_parameter(value: str) -> Text:
-    """Return a parameter to compare with a non-column expression, cast in SQLite if numeric."""
-    text = parameter(value)
-    if _NUMBER.fullmatch(value) is None:
-        return text
-    return (ByDialect(text, ("CAST(", *text, " AS NUMERIC)")),)
 
 
 def with_operator(name: str, value: str) -> Text:

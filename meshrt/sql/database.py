@@ -1,7 +1,9 @@
 """The interfaces of database connections and pools.
 
 Statements use the placeholders `$1`, `$2` and so on in both dialects. Parameters and results are
-strings. All methods are generators that a process runs with `yield from`, so only that process
+strings, including those of `meshrt.values.sql_strings`.
+
+All methods are generators that a process runs with `yield from`, so only that process
 blocks. They return `Err(message)` on failure instead of raising.
 """
 

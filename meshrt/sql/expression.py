@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from meshrt.sql.comparison import comparison_parameter
 from meshrt.sql.fragment import ByDialect, SqlValue, Text, identifier, join, parameter
 from meshrt.sql.unquoted import checked_function, checked_type
 
@@ -14,18 +13,12 @@ if TYPE_CHECKING:
 
 
 class Expression(SqlValue):
-    """An SQL expression.
+    """An SQL expression."""
 
-    `value` is set only if the expression is a single parameter, and `is_column` only if it is a
-    single column reference.
-    """
+    __slots__ = ("pieces",)
 
-    __slots__ = ("is_column", "pieces", "value")
-
-    def __init__(self, *pieces: Any, value: str | None = None, is_column: bool = False) -> None:
+    def __init__(self, *pieces: Any) -> None:
         self.pieces: Text = pieces
-        self.value = value
-        self.is_column = is_column
 
     def text(self) -> Text:
         return self.pieces
@@ -35,12 +28,12 @@ def column(path: str) -> Expression:
     """Return a column reference such as `a`, `t.a` or `t.*`. Each part except `*` is quoted."""
     names = path.split(".")
     quoted = ".".join(name if name == "*" else identifier(name) for name in names)
-    return Expression(quoted, is_column=True)
+    return Expression(quoted)
 
 
 def value(text: str) -> Expression:
     """Return a bound parameter."""
-    return Expression(*parameter(text), value=text)
+    return Expression(*parameter(text))
 
 
 def call(name: str, arguments: Iterable[Expression]) -> Expression:
@@ -52,17 +45,6 @@ def call(name: str, arguments: Iterable[Expression]) -> Expression:
 def operation(left: Expression, operator: str, right: Expression) -> Expression:
     """Return a parenthesized binary operation."""
     return Expression("(", *left.pieces, f" {operator} ", *right.pieces, ")")
-
-
-def comparison(left: Expression, operator: str, right: Expression) -> Expression:
-    """Return a comparison, in which a single parameter takes the type of the other operand."""
-    return Expression("(", *_side(left, right), f" {operator} ", *_side(right, left), ")")
-
-
-def _side(side: Expression, other: Expression) -> Text:
-    if side.value is None or other.is_column or other.value is not None:
-        return side.pieces
-    return comparison_parameter(side.value)
 
 
 def case(

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.values import Panic, inspect
-from meshrt.values.sql_strings import NULL
+from meshrt.values.sql_strings import NULL, Typed
 
 if TYPE_CHECKING:
     from meshrt.sql.database import Dialect
@@ -163,6 +163,8 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
 
 
 def _format_value(value: str) -> str:
+    if isinstance(value, Typed):
+        return str(value)
     return "NULL" if value is NULL else inspect(value)
 
 

@@ -24,9 +24,11 @@ def column(path: str) -> Expression:
     return expression.column(path)
 
 
-@mesh("Expr.value", "(String) -> Expr")
+@mesh("Expr.value", "(String) -> Expr", binds=(-1,))
 def value(text: str) -> Expression:
-    """Create a bound parameter. The database infers its type from the context.
+    """Create a bound parameter, of any type that `Sql.value` accepts.
+
+    A String takes its type from the context.
 
     Example: "${Expr.value("x")}" == "$1 -- [\\"x\\"]"
     """
@@ -102,7 +104,7 @@ def eq(left: Expression, right: Expression) -> Expression:
 
     Example: "${Expr.eq(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" = \\"b\\")"
     """
-    return expression.comparison(left, "=", right)
+    return expression.operation(left, "=", right)
 
 
 @mesh("Expr.neq", "(Expr, Expr) -> Expr")
@@ -111,7 +113,7 @@ def neq(left: Expression, right: Expression) -> Expression:
 
     Example: "${Expr.neq(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" != \\"b\\")"
     """
-    return expression.comparison(left, "!=", right)
+    return expression.operation(left, "!=", right)
 
 
 @mesh("Expr.lt", "(Expr, Expr) -> Expr")
@@ -120,7 +122,7 @@ def lt(left: Expression, right: Expression) -> Expression:
 
     Example: "${Expr.lt(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" < \\"b\\")"
     """
-    return expression.comparison(left, "<", right)
+    return expression.operation(left, "<", right)
 
 
 @mesh("Expr.lte", "(Expr, Expr) -> Expr")
@@ -129,7 +131,7 @@ def lte(left: Expression, right: Expression) -> Expression:
 
     Example: "${Expr.lte(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" <= \\"b\\")"
     """
-    return expression.comparison(left, "<=", right)
+    return expression.operation(left, "<=", right)
 
 
 @mesh("Expr.gt", "(Expr, Expr) -> Expr")
@@ -138,7 +140,7 @@ def gt(left: Expression, right: Expression) -> Expression:
 
     Example: "${Expr.gt(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" > \\"b\\")"
     """
-    return expression.comparison(left, ">", right)
+    return expression.operation(left, ">", right)
 
 
 @mesh("Expr.gte", "(Expr, Expr) -> Expr")
@@ -147,7 +149,7 @@ def gte(left: Expression, right: Expression) -> Expression:
 
     Example: "${Expr.gte(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" >= \\"b\\")"
     """
-    return expression.comparison(left, ">=", right)
+    return expression.operation(left, ">=", right)
 
 
 @mesh("Expr.case_when", "(List<Expr>, List<Expr>, Expr) -> Expr")

@@ -1,4 +1,4 @@
-"""`Pg`: connections to PostgreSQL servers. Values are Strings; see `Sql` for NULL and bytes."""
+"""`Pg`: connections to PostgreSQL servers. See `Sql` for the types of values."""
 
 from __future__ import annotations
 
@@ -45,12 +45,18 @@ def close(conn: Handle) -> None:
     conn.close()
 
 
-@mesh("Pg.execute", "(PgConn, String, List<String>) -> Result<Int, String>", suspends=True)
+@mesh(
+    "Pg.execute",
+    "(PgConn, String, List<String>) -> Result<Int, String>",
+    suspends=True,
+    binds=(-1,),
+)
 def execute(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run one statement and return the number of rows inserted, updated or deleted.
 
-    `params` provides the values for `$1`, `$2` and so on. A server error is an `Err` with five
-    tab-separated fields: SQLSTATE, constraint, table, column and message.
+    `params` provides the values for `$1`, `$2` and so on, of any type that `Sql.value` accepts. A
+    server error is an `Err` with five tab-separated fields: SQLSTATE, constraint, table, column and
+    message.
 
     Example: Pg.execute(db()?, "CREATE TABLE tea (name TEXT)", [])? == 0
     """
@@ -61,6 +67,7 @@ def execute(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any,
     "Pg.query",
     "(PgConn, String, List<String>) -> Result<List<Map<String, String>>, String>",
     suspends=True,
+    binds=(-1,),
 )
 def query(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run one query and return all rows, each as a map from column names to strings.
@@ -77,6 +84,7 @@ def query(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, A
     "(PgConn, String, List<String>, (Map<String, String>) -> Result<T, String>)"
     " -> Result<List<Result<T, String>>, String>",
     suspends=True,
+    binds=(-2,),
 )
 @preemptible_in_callback
 def query_as(

@@ -66,7 +66,12 @@ def checkin(me: Process, pool: Pool, conn: Handle) -> Generator[Any, Any, None]:
     yield from pool.checkin(me, conn)
 
 
-@mesh("Pool.execute", "(PoolHandle, String, List<String>) -> Result<Int, String>", suspends=True)
+@mesh(
+    "Pool.execute",
+    "(PoolHandle, String, List<String>) -> Result<Int, String>",
+    suspends=True,
+    binds=(-1,),
+)
 def execute(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run a statement like `Pg.execute`, on a connection from the pool.
 
@@ -79,6 +84,7 @@ def execute(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, A
     "Pool.query",
     "(PoolHandle, String, List<String>) -> Result<List<Map<String, String>>, String>",
     suspends=True,
+    binds=(-1,),
 )
 def query(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run a query like `Pg.query`, on a connection from the pool.
@@ -93,6 +99,7 @@ def query(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any
     "(PoolHandle, String, List<String>, (Map<String, String>) -> Result<T, String>)"
     " -> Result<List<Result<T, String>>, String>",
     suspends=True,
+    binds=(-2,),
 )
 @preemptible_in_callback
 def query_as(

@@ -8,7 +8,7 @@ from __future__ import annotations
 from itertools import takewhile
 
 from meshrt.library.functions import mesh
-from meshrt.sql.comparison import OPERATORS, comparison_parameter, with_operator
+from meshrt.sql.comparison import OPERATORS, with_operator
 from meshrt.sql.fragment import (
     ByDialect,
     identifier,
@@ -43,9 +43,11 @@ def from_(table: str) -> Query:
 # ---------------------------------------------------------------- conditions
 
 
-@mesh("Query.where", "(Query, Atom, String) -> Query")
+@mesh("Query.where", "(Query, Atom, String) -> Query", compares=(-1,))
 def where(query: Query, field: Atom, value: str) -> Query:
     """Add the condition `field = value`. All conditions of a query are combined with `AND`.
+
+    In all conditions, a value can be a String, Int, Float, Decimal, Bool, DateTime or Bytes.
 
     Example: "${Query.from("t") |> Query.where(:a, "x")}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" = $1 -- [\\"x\\"]"
@@ -53,21 +55,26 @@ def where(query: Query, field: Atom, value: str) -> Query:
     return query.adding("conditions", identifier(field.name), " = ", *parameter(value))
 
 
-@mesh("Query.where_op", "(Query, Atom, Atom, String) -> Query", choices=tuple(OPERATORS))
+@mesh(
+    "Query.where_op",
+    "(Query, Atom, Atom, String) -> Query",
+    choices=tuple(OPERATORS),
+    compares=(-1,),
+)
 def where_op(query: Query, field: Atom, operator: Atom, value: str) -> Query:
     """Add a condition that compares a column with a value.
 
     The operator is `:eq`, `:neq`, `:lt`, `:lte`, `:gt`, `:gte`, `:like` or the case-insensitive
     `:ilike`.
 
-    Example: "${Query.from("t") |> Query.where_op(:a, :gte, "3")}" \
-        == "SELECT * FROM \\"t\\" WHERE \\"a\\" >= $1 -- [\\"3\\"]"
+    Example: "${Query.from("t") |> Query.where_op(:a, :gte, 3)}" \
+        == "SELECT * FROM \\"t\\" WHERE \\"a\\" >= $1 -- [3]"
     """
     condition = with_operator(_require_choice(operator, OPERATORS, "operator"), value)
     return query.adding("conditions", identifier(field.name), " ", *condition)
 
 
-@mesh("Query.where_in", "(Query, Atom, List<String>) -> Query")
+@mesh("Query.where_in", "(Query, Atom, List<String>) -> Query", compares=(-1,))
 def where_in(query: Query, field: Atom, values: List) -> Query:
     """Add the condition `field IN (values)`. An empty list matches no rows.
 
@@ -80,7 +87,7 @@ def where_in(query: Query, field: Atom, values: List) -> Query:
     return query.adding("conditions", identifier(field.name), " IN (", *listing, ")")
 
 
-@mesh("Query.where_not_in", "(Query, Atom, List<String>) -> Query")
+@mesh("Query.where_not_in", "(Query, Atom, List<String>) -> Query", compares=(-1,))
 def where_not_in(query: Query, field: Atom, values: List) -> Query:
     """Add the condition `field NOT IN (values)`. An empty list matches all rows.
 
@@ -113,18 +120,18 @@ def where_not_null(query: Query, field: Atom) -> Query:
     return query.adding("conditions", identifier(field.name), " IS NOT NULL")
 
 
-@mesh("Query.where_between", "(Query, Atom, String, String) -> Query")
+@mesh("Query.where_between", "(Query, Atom, String, String) -> Query", compares=(-2, -1))
 def where_between(query: Query, field: Atom, low: str, high: str) -> Query:
     """Add the condition `field BETWEEN low AND high`, which includes both bounds.
 
-    Example: "${Query.from("t") |> Query.where_between(:a, "1", "3")}" \
-        == "SELECT * FROM \\"t\\" WHERE \\"a\\" BETWEEN $1 AND $2 -- [\\"1\\", \\"3\\"]"
+    Example: "${Query.from("t") |> Query.where_between(:a, 1, 3)}" \
+        == "SELECT * FROM \\"t\\" WHERE \\"a\\" BETWEEN $1 AND $2 -- [1, 3]"
     """
     limits = join(" AND ", (parameter(low), parameter(high)))
     return query.adding("conditions", identifier(field.name), " BETWEEN ", *limits)
 
 
-@mesh("Query.where_or", "(Query, List<Atom>, List<String>) -> Query")
+@mesh("Query.where_or", "(Query, List<Atom>, List<String>) -> Query", compares=(-1,))
 def where_or(query: Query, fields: List, values: List) -> Query:
     """Add a condition that at least one of `fields` equals the corresponding element of `values`.
 
@@ -152,7 +159,7 @@ def where_expr(query: Query, condition: Expression) -> Query:
     return query.adding("conditions", *condition.pieces)
 
 
-@mesh("Query.where_raw", "(Query, String, List<String>) -> Query")
+@mesh("Query.where_raw", "(Query, String, List<String>) -> Query", binds=(-1,))
 def where_raw(query: Query, sql: str, parameters: List) -> Query:
     """Add a condition in raw SQL.
 
@@ -353,29 +360,30 @@ def group_by_raw(query: Query, sql: str) -> Query:
     return query.adding("groups", self_contained(sql))
 
 
-@mesh("Query.having", "(Query, String, String) -> Query")
+@mesh("Query.having", "(Query, String, String) -> Query", compares=(-1,))
 def having(query: Query, clause: str, value: str) -> Query:
     """Add a `HAVING` condition.
 
     `clause` is raw SQL that ends in an operator, and `value` is its right operand.
 
-    Example: "${Query.from("t") |> Query.group_by(:a) |> Query.having("count(*) >", "5")}" \
-        == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [\\"5\\"]"
+    Example: "${Query.from("t") |> Query.group_by(:a) |> Query.having("count(*) >", 5)}" \
+        == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [5]"
     """
-    return query.adding(
-        "group_conditions", f"{self_contained(clause)} ", *comparison_parameter(value)
-    )
+    return query.adding("group_conditions", f"{self_contained(clause)} ", *parameter(value))
 
 
 @mesh("Query.order_by", "(Query, Atom, Atom) -> Query", choices=("asc", "desc"))
 def order_by(query: Query, field: Atom, direction: Atom) -> Query:
     """Add a column to the `ORDER BY` clause, with the direction `:asc` or `:desc`.
 
+    NULL counts as the largest value in both databases.
+
     Example: "${Query.from("t") |> Query.order_by(:a, :desc)}" \
         == "SELECT * FROM \\"t\\" ORDER BY \\"a\\" DESC"
     """
     order = _require_choice(direction, ("asc", "desc"), "direction").upper()
-    return query.adding("orders", f"{identifier(field.name)} {order}")
+    nulls = ByDialect((), (" NULLS LAST" if order == "ASC" else " NULLS FIRST",))
+    return query.adding("orders", f"{identifier(field.name)} {order}", nulls)
 
 
 @mesh("Query.order_by_raw", "(Query, String) -> Query")
@@ -410,7 +418,7 @@ def offset(query: Query, count: int) -> Query:
 _CLAUSES = ("where", "join", "group", "having", "window", "order", "select")
 
 
-@mesh("Query.fragment", "(Query, String, List<String>) -> Query")
+@mesh("Query.fragment", "(Query, String, List<String>) -> Query", binds=(-1,))
 def fragment(query: Query, sql: str, parameters: List) -> Query:
     """Insert raw SQL after the grouping clauses, with parameters as in `Query.where_raw`.
 

@@ -8,9 +8,10 @@ from __future__ import annotations
 from meshrt.library.functions import mesh
 from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
-from meshrt.sql.fragment import identifier, parameter, quote_table_name
+from meshrt.sql.fragment import ByDialect, Text, identifier, parameter, quote_table_name
 from meshrt.values import Err, Ok
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.sql_strings import Typed
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -52,11 +53,12 @@ def one(me: Process, pool: Pool, query: Query) -> Running:
     "Repo.get",
     "(PoolHandle, String, String) -> Result<Map<String, String>, String>",
     suspends=True,
+    compares=(-1,),
 )
 def get(me: Process, pool: Pool, table: str, id: str) -> Running:
     """Return the row with the given `id`, or `Err("not found")`.
 
-    Example: Repo.get(garden()?, "beds", "1")? == %{"id" => "1", "crop" => "leek", "width" => "20"}
+    Example: Repo.get(garden()?, "beds", 1)? == %{"id" => "1", "crop" => "leek", "width" => "20"}
     """
     return (yield from get_by(me, pool, table, "id", id))
 
@@ -65,6 +67,7 @@ def get(me: Process, pool: Pool, table: str, id: str) -> Running:
     "Repo.get_by",
     "(PoolHandle, String, String, String) -> Result<Map<String, String>, String>",
     suspends=True,
+    compares=(-1,),
 )
 def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Running:
     """Return the first row in which `field` equals `value`, or `Err("not found")`.
@@ -130,9 +133,12 @@ def preload(me: Process, pool: Pool, rows: List, associations: List, metadata: L
     "Repo.insert",
     "(PoolHandle, String, Map<String, String>) -> Result<Map<String, String>, String>",
     suspends=True,
+    binds=(-1,),
 )
 def insert(me: Process, pool: Pool, table: str, fields: Map) -> Running:
     """Insert a row and return it as stored, including generated and default values.
+
+    The fields can have any type that `Sql.value` accepts.
 
     Example: Map.get(Repo.insert(garden()?, "beds", %{"crop" => "rice"})?, "id") == "3"
     """
@@ -164,13 +170,15 @@ def _insert(me: Process, pool: Pool, table: str, fields: dml.Fields, name: str) 
     "Repo.update",
     "(PoolHandle, String, String, Map<String, String>) -> Result<Map<String, String>, String>",
     suspends=True,
+    binds=(-1,),
+    compares=(-2,),
 )
 def update(me: Process, pool: Pool, table: str, id: str, fields: Map) -> Running:
     """Update the row with the given `id`, and return the updated row.
 
     Returns `Err` if the row does not exist or `fields` is empty.
 
-    Example: Map.get(Repo.update(garden()?, "beds", "1", %{"crop" => "rice"})?, "crop") == "rice"
+    Example: Map.get(Repo.update(garden()?, "beds", 1, %{"crop" => "rice"})?, "crop") == "rice"
     """
     if not fields:
         return Err("update: no fields provided")
@@ -183,6 +191,7 @@ def update(me: Process, pool: Pool, table: str, id: str, fields: Map) -> Running
     "Repo.update_where",
     "(PoolHandle, String, Map<String, String>, Query) -> Result<Map<String, String>, String>",
     suspends=True,
+    binds=(-2,),
 )
 def update_where(me: Process, pool: Pool, table: str, fields: Map, query: Query) -> Running:
     """Update all rows that match the conditions of a query, and return the first updated row.
@@ -190,7 +199,7 @@ def update_where(me: Process, pool: Pool, table: str, fields: Map, query: Query)
     Returns `Err` if no row matches. It also returns `Err` for a query without conditions, or with a
     limit, offset, join, HAVING or fragment.
 
-    Example: Map.get(Repo.update_where(garden()?, "beds", %{"width" => "9"}, \
+    Example: Map.get(Repo.update_where(garden()?, "beds", %{"width" => 9}, \
         Query.from("beds") |> Query.where(:crop, "leek"))?, "width") == "9"
     """
     return (yield from _update_where(me, pool, table, _values(fields), query, "update_where"))
@@ -205,7 +214,7 @@ def update_where_expr(me: Process, pool: Pool, table: str, exprs: Map, query: Qu
     """Update rows like `Repo.update_where`, with SQL expressions as values.
 
     Example: Map.get(Repo.update_where_expr(garden()?, "beds", \
-        %{"width" => Expr.add(Expr.column("width"), Expr.value("1"))}, \
+        %{"width" => Expr.add(Expr.column("width"), Expr.value(1))}, \
         Query.from("beds") |> Query.where(:crop, "leek"))?, "width") == "21"
     """
     fields = _expressions(exprs)
@@ -240,11 +249,12 @@ def _where_error(query: Query, name: str) -> Err | None:
     "Repo.delete",
     "(PoolHandle, String, String) -> Result<Map<String, String>, String>",
     suspends=True,
+    compares=(-1,),
 )
 def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
     """Delete the row with the given `id` and return it, or `Err` if it does not exist.
 
-    Example: Map.get(Repo.delete(garden()?, "beds", "1")?, "crop") == "leek"
+    Example: Map.get(Repo.delete(garden()?, "beds", 1)?, "crop") == "leek"
     """
     statement = (*dml.delete(table, by_column("id", id)), RETURNING)
     missing = "delete: no row returned (id not found)"
@@ -258,7 +268,7 @@ def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
     A query without conditions, or with a limit, offset, join, HAVING or fragment, is an `Err`.
 
     Example: Repo.delete_where(garden()?, "beds",
-        Query.from("beds") |> Query.where_op(:width, :gt, "9"))? \
+        Query.from("beds") |> Query.where_op(:width, :gt, 9))? \
         == 2
     """
     if error := _where_error(query, "delete_where"):
@@ -288,6 +298,7 @@ def delete_where_returning(me: Process, pool: Pool, table: str, query: Query) ->
     "(PoolHandle, String, Map<String, String>, List<String>, List<String>) "
     "-> Result<Map<String, String>, String>",
     suspends=True,
+    binds=(-3,),
 )
 def insert_or_update(
     me: Process, pool: Pool, table: str, fields: Map, targets: List, updates: List
@@ -298,7 +309,7 @@ def insert_or_update(
     columns in `updates` are changed. Returns the resulting row.
 
     Example: Map.get(Repo.insert_or_update(garden()?, "beds", \
-        %{"crop" => "leek", "width" => "9"}, ["crop"], ["width"])?, "id") == "1"
+        %{"crop" => "leek", "width" => 9}, ["crop"], ["width"])?, "id") == "1"
     """
     new = [(name, (f"EXCLUDED.{identifier(name)}",)) for name in updates]
     return (yield from _upsert(me, pool, table, fields, targets, new, "insert_or_update"))
@@ -309,6 +320,7 @@ def insert_or_update(
     "(PoolHandle, String, Map<String, String>, List<String>, Map<String, Expr>) "
     "-> Result<Map<String, String>, String>",
     suspends=True,
+    binds=(-3,),
 )
 def insert_or_update_expr(
     me: Process, pool: Pool, table: str, fields: Map, targets: List, exprs: Map
@@ -318,7 +330,7 @@ def insert_or_update_expr(
     `Expr.excluded` refers to the values that were proposed for insertion.
 
     Example: Map.get(Repo.insert_or_update_expr(garden()?, "beds", \
-        %{"crop" => "leek", "width" => "9"}, ["crop"], %{"width" => Expr.excluded("width")})?, \
+        %{"crop" => "leek", "width" => 9}, ["crop"], %{"width" => Expr.excluded("width")})?, \
         "width") == "9"
     """
     new = _expressions(exprs)
@@ -339,7 +351,14 @@ def _upsert(
 
 
 def _values(fields: Map) -> dml.Fields:
-    return [(name, parameter(value)) for name, value in fields.pairs()]
+    return [(name, _stored(value)) for name, value in fields.pairs()]
+
+
+def _stored(value: str) -> Text:
+    if not isinstance(value, Typed):
+        return parameter(value)
+    # PostgreSQL would round a Float for an integer or numeric column. It parses text exactly.
+    return (ByDialect(parameter(str(value)), parameter(value)),)
 
 
 def _expressions(fields: Map) -> dml.Fields:
@@ -353,6 +372,7 @@ def _expressions(fields: Map) -> dml.Fields:
     "Repo.query_raw",
     "(PoolHandle, String, List<String>) -> Result<List<Map<String, String>>, String>",
     suspends=True,
+    binds=(-1,),
 )
 def query_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
     """Run a raw SQL query and return its rows.
@@ -364,7 +384,10 @@ def query_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
 
 
 @mesh(
-    "Repo.execute_raw", "(PoolHandle, String, List<String>) -> Result<Int, String>", suspends=True
+    "Repo.execute_raw",
+    "(PoolHandle, String, List<String>) -> Result<Int, String>",
+    suspends=True,
+    binds=(-1,),
 )
 def execute_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
     """Run a raw SQL statement and return the number of affected rows.
@@ -423,6 +446,7 @@ def insert_changeset(me: Process, pool: Pool, table: str, changeset: Changeset) 
     "Repo.update_changeset",
     "(PoolHandle, String, String, Changeset) -> Result<Map<String, String>, Changeset>",
     suspends=True,
+    compares=(-2,),
 )
 def update_changeset(me: Process, pool: Pool, table: str, id: str, changeset: Changeset) -> Running:
     """Apply a changeset to the row with the given `id`, and return the updated row.
@@ -430,7 +454,7 @@ def update_changeset(me: Process, pool: Pool, table: str, id: str, changeset: Ch
     Errors are the same as for `Repo.insert_changeset`. A missing row adds the error `not found`
     under `_base`.
 
-    Example: Repo.update_changeset(garden()?, "beds", "1", \
+    Example: Repo.update_changeset(garden()?, "beds", 1, \
         Changeset.cast(%{}, %{"crop" => "rice"}, [:crop])) \
         == Ok(%{"id" => "1", "crop" => "rice", "width" => "20"})
     """

@@ -1,7 +1,7 @@
-"""`Sql`: NULL, binary data and timestamps in PostgreSQL and SQLite parameters and rows.
+"""`Sql`: typed values in PostgreSQL and SQLite parameters and rows.
 
-Parameters and column values are Strings. The special Strings for NULL and for binary data retain
-their meaning as long as the program does not modify them.
+Parameters and column values are Strings. The special Strings for NULL, binary data and typed values
+retain their meaning as long as the program does not modify them.
 """
 
 from __future__ import annotations
@@ -14,6 +14,19 @@ from meshrt.values.sql_strings import NULL, Blob
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.calendar.civil import Instant
+
+
+@mesh("Sql.value", "(String) -> String", binds=(-1,))
+def value(value: str) -> str:
+    """Return the parameter for a typed value, to put it into a `List<String>` or a map.
+
+    The value is a String, Int, Float, Decimal, Bool, DateTime or Bytes, or an Option of one. The
+    functions that take parameters apply this conversion themselves to their arguments, and to the
+    items of a list or map that is written in the call.
+
+    Example: [Sql.value(7), Sql.value(true), "tea"] == ["7", "true", "tea"]
+    """
+    return value
 
 
 @mesh("Sql.null", "() -> String")

@@ -1,4 +1,4 @@
-"""`Sqlite`: connections to SQLite databases. Values are Strings; see `Sql` for NULL and bytes."""
+"""`Sqlite`: connections to SQLite databases. See `Sql` for the types of values."""
 
 from __future__ import annotations
 
@@ -74,12 +74,14 @@ def execute_now(db: Database, sql: str, params: List) -> Variant:
     "(SqliteConn, String, List<String>) -> Result<Int, String>",
     suspends=True,
     blocking=execute_now,
+    binds=(-1,),
 )
 def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run one statement and return the number of rows inserted, updated or deleted.
 
-    `params` provides a value for each `?`. An `Err` contains SQLite's message. Multiple statements
-    are an error.
+    `params` provides a value for each `?`, of any type that `Sql.value` accepts. An `Err` contains
+    SQLite's message. Multiple statements are an error, and so is a parameter that cannot be
+    compared with its operand.
 
     Example: Sqlite.execute(Sqlite.open(":memory:")?, "CREATE TABLE tea (name TEXT)", [])? == 0
     """
@@ -99,12 +101,13 @@ def query_now(db: Database, sql: str, params: List) -> Variant:
     "(SqliteConn, String, List<String>) -> Result<List<Map<String, String>>, String>",
     suspends=True,
     blocking=query_now,
+    binds=(-1,),
 )
 def query(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
     """Run one query and return all rows, each as a map from column names to strings.
 
-    `params` provides a value for each `?`. Parameters are bound as TEXT, so write `CAST(? AS
-    INTEGER)` to compare one with a number that is not a column.
+    `params` provides a value for each `?`. Parameters and errors are the same as for
+    `Sqlite.execute`.
 
     Example: Sqlite.query(Sqlite.open(":memory:")?, "SELECT ? AS a", ["x"])? == [%{"a" => "x"}]
     """

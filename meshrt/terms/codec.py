@@ -15,7 +15,7 @@ RANGE     ``{-7: [start, stop]}``
 ATOM      ``{-8: "ok"}``
 PID       ``{-9: ["app@host:4000", creation, number]}``
 DECIMAL   ``{-10: "1.50"}``
-SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data, text]}``: see `sql_strings`
+SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data or type, text]}``: see `sql_strings`
 INSTANT   ``{-12: microseconds}``: a DateTime with sub-millisecond precision
 ========  ===========================================================================
 
@@ -77,7 +77,7 @@ from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
 from meshrt.values.preemption_marks import preemptible, preemptible_passthrough
-from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
+from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString, Typed
 from meshrt.values.structs import (  # noqa: F401 - registers the types for decoding
     bootstrap_status,
     continuity,
@@ -723,6 +723,8 @@ def _encode_map(value: Map) -> dict[int, Any]:
 def _encode_sql_string(text: SqlString) -> dict[int, Any]:
     if isinstance(text, Blob):
         return {SQL: [text.data, str(text)]}
+    if isinstance(text, Typed):
+        return {SQL: [text.type_name, str(text)]}
     return {SQL: None if text is NULL else ""}
 
 
@@ -734,6 +736,8 @@ def _sql_string(pairs: list[tuple[Any, Any]]) -> str:
             return EMPTY
         case (bytes(data), str(text)):
             return Blob(data, text)
+        case (str(type_name), str(text)) if type_name in Typed.TYPE_NAMES:
+            return Typed(text, type_name)
     raise ProtocolError("malformed SQL value")
 
 

@@ -1,4 +1,4 @@
-"""Special Strings that represent SQL's NULL, empty text and binary data.
+"""Special Strings that represent SQL's NULL, empty text, binary data and typed parameters.
 
 Rows are `Map<String, String>` and parameters are `List<String>`, so these values have to be
 Strings. They behave like ordinary Strings, except that the database drivers and `deriving(Row)`
@@ -57,3 +57,21 @@ class Blob(SqlString):
 
     def __reduce__(self) -> tuple[type[Blob], tuple[bytes, str]]:
         return Blob, (self.data, str(self))
+
+
+class Typed(SqlString):
+    """The text of a parameter whose type, `type_name`, is one of `TYPE_NAMES`."""
+
+    __slots__ = ("type_name",)
+
+    TYPE_NAMES = ("Int", "Float", "Decimal", "Bool")
+
+    type_name: str
+
+    def __new__(cls, text: str, type_name: str) -> Typed:
+        typed = super().__new__(cls, text)
+        typed.type_name = type_name
+        return typed
+
+    def __reduce__(self) -> tuple[type[Typed], tuple[str, str]]:
+        return Typed, (str(self), self.type_name)

@@ -19,5 +19,6 @@ preload_columns             the column types of `Repo.preload` rows
 dynamic_dispatch            methods that several types or interfaces have
 signature_uses              polymorphic uses within a recursive group
 stdlib_signatures           the types of standard library functions
+sql_values                  the conversion of typed values to SQL parameters
 bytes_like                  the "String or Bytes" constraint
 """

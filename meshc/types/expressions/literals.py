@@ -8,6 +8,7 @@ from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
+from meshc.types.constraints.sql_values import as_sql_value
 from meshc.types.constraints.traits import require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import is_bound_constant
@@ -136,7 +137,7 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
     values: list[tuple[tree.Expr, Type]] = []
     for key, value in node.entries:
         keys.append((key, infer(cx, env, key, key_hint)))
-        values.append((value, infer(cx, env, value, value_hint)))
+        values.append((value, _item(cx, env, value, value_hint)))
     constant = (tree.Int, tree.Float, tree.String, tree.Bool)
     check_keys(cx, ((key.value, key.span) for key, _ in keys if isinstance(key, constant)))
     check_keys(cx, ((key.name, key.span) for key, _ in keys if isinstance(key, tree.Atom)))
@@ -155,7 +156,11 @@ def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
 def _common_type(
     cx: Context, env: Env, items: tuple[tree.Expr, ...], item_kind: str, hint: Type | None
 ) -> Type:
-    return _unify_items(cx, [(item, infer(cx, env, item, hint)) for item in items], item_kind)
+    return _unify_items(cx, [(item, _item(cx, env, item, hint)) for item in items], item_kind)
+
+
+def _item(cx: Context, env: Env, node: tree.Expr, hint: Type | None) -> Type:
+    return as_sql_value(cx, node, infer(cx, env, node, hint), hint)
 
 
 def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], item_kind: str) -> Type:

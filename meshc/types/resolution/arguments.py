@@ -18,6 +18,7 @@ from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.sql_values import as_sql_value, sql_hint
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.constraints.tuples import ComponentBound
 from meshc.types.constraints.type_arguments import TypeArguments
@@ -148,7 +149,7 @@ def _keyword_map(
 
 def _keyword_value(cx: Context, env: Env, node: tree.Expr, hint: Type | None) -> Type:
     """Infer a keyword argument, and convert it to `hint`, because the map has no node."""
-    type_ = infer(cx, env, node, hint)
+    type_ = as_sql_value(cx, node, infer(cx, env, node, hint), hint)
     if hint is not None and not fits(hint, type_) and not coerce(cx, hint, type_, node.span, node):
         return hint
     return type_
@@ -370,7 +371,8 @@ def check_argument(
     """Check the argument at index `at` against the type of its parameter."""
     if isinstance(argument.node, tree.Closure) and runs_callbacks_in_process(cx, callee):
         env = env.in_new_process()
-    actual = infer_argument(cx, env, argument, parameter)
+    hint = sql_hint(cx, callee, at - len(cx.operands.get(callee, ())), parameter)
+    actual = as_sql_value(cx, argument.node, infer_argument(cx, env, argument, hint), hint)
     is_timeout = _is_timeout(cx, callee, at)
     if is_timeout and argument.node is not None and is_infinity(argument.node):
         # Lowering turns an atom of this type into the largest Int.

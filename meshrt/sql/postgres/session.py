@@ -28,7 +28,7 @@ from meshrt.sql.wait_queue import WaitQueue
 from meshrt.system.tracing_switch import is_tracing
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.values.sql_strings import NULL, Blob
+from meshrt.values.sql_strings import NULL, Blob, Typed
 
 # Timeouts in seconds: for a read during a statement, for a read after a cancellation, and for
 # sending the cancel request.
@@ -56,6 +56,9 @@ _PROBE: Final = (
 )
 _EXACT_FLOATS: Final = b"SET extra_float_digits = 3"
 _RESETS: Final = (b"RESET", b"DISCARD ALL")
+
+_OIDS: Final = {"Bool": 16, "Int": 20, "Float": 701, "Decimal": 1700}
+_INTEGER: Final = 23
 
 Result = pq.abc.PGresult
 
@@ -214,6 +217,9 @@ class PostgresSession:
                 elif "\0" in text:
                     return _NULL_BYTE
                 else:
+                    if isinstance(text, Typed):
+                        types = types or [0] * len(parameters)
+                        types[len(values)] = _type_of(text)
                     values.append(None if text is NULL else text.encode())
             connection = self._connection
             for setting in self._wrong_settings():
@@ -225,15 +231,15 @@ class PostgresSession:
                 if setting is _EXACT_FLOATS:
                     # A rollback would undo it.
                     self._floats_in_doubt = connection.transaction_status != _IDLE
-            name = self._plans.names.get(sql)
-            if name is None or types or connection.transaction_status != _IDLE:
+            name = self._plans.names.get(_plan_key(sql, types))
+            if name is None or connection.transaction_status != _IDLE:
                 return (yield from self._run_unprepared(me, sql, values, types))
             self._submit(sql, connection.send_query_prepared, name, values)
             self._await_response(me)
             result: Result | Err = yield
             state = _state(result)
             if state.startswith(STALE_PLAN_ERRORS):
-                result = yield from self._run_unprepared(me, sql, values, None)
+                result = yield from self._run_unprepared(me, sql, values, types)
                 if _state(result) != state:
                     self._plans.forget()
             return result
@@ -267,16 +273,17 @@ class PostgresSession:
     ) -> Generator[Any, Any, Result | Err]:
         """Run a statement unprepared. If it is used often, also prepare it for later.
 
-        `types` has the OID of each binary parameter, and 0 for each string.
+        `types` has the OID of each typed or binary parameter, and 0 for each String.
         """
         if "\0" in sql:
             return Err("send query: SQL contains null byte")
         connection = self._connection
-        if not self.pooled and connection.transaction_status == _IDLE and self._plans.due(sql):
-            last = yield from self._prepare(me, sql)
+        is_idle = connection.transaction_status == _IDLE
+        if not self.pooled and is_idle and self._plans.due(_plan_key(sql, types)):
+            last = yield from self._prepare(me, sql, types)
             if isinstance(last, Err):
                 return last
-        formats = types and [int(oid != 0) for oid in types]
+        formats = types and [int(oid == BYTEA) for oid in types]
         self._submit(sql, connection.send_query_params, sql.encode(), values, types, formats)
         self._await_response(me)
         result: Result | Err = yield
@@ -291,7 +298,9 @@ class PostgresSession:
         """Queue the program's statement, which `send(*arguments)` passes to libpq."""
         send(*arguments)
 
-    def _prepare(self, me: Process, sql: str) -> Generator[Any, Any, Result | Err]:
+    def _prepare(
+        self, me: Process, sql: str, types: list[int] | None
+    ) -> Generator[Any, Any, Result | Err]:
         """Try to prepare `sql`, and return the server's last response."""
         connection = self._connection
         plans = self._plans
@@ -303,7 +312,7 @@ class PostgresSession:
             if isinstance(cleared, Err):
                 return cleared
         name = plans.new_name()
-        connection.send_prepare(name, sql.encode())
+        connection.send_prepare(name, sql.encode(), types)
         self._await_response(me)
         prepared: Result | Err = yield
         if isinstance(prepared, Err) or prepared.status != _COMMAND:
@@ -312,7 +321,9 @@ class PostgresSession:
         self._await_response(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
-            plans.record_prepared(sql, name, map(result.param_type, range(result.nparams)))
+            plans.record_prepared(
+                _plan_key(sql, types), name, map(result.param_type, range(result.nparams))
+            )
         return result
 
     def _await_response(self, me: Process) -> None:
@@ -468,6 +479,17 @@ class PostgresSession:
             self._resume_waiter(Err(f"read query: {reason}"))
         elif was_in_flight:
             self._settle()
+
+
+def _type_of(parameter: Typed) -> int:
+    """Return the OID of a parameter. A small Int is an `integer`, as the same literal would be."""
+    if parameter.type_name == "Int" and -(2**31) <= int(parameter) < 2**31:
+        return _INTEGER
+    return _OIDS[parameter.type_name]
+
+
+def _plan_key(sql: str, types: list[int] | None) -> str:
+    return f"{sql}\0{types}" if types else sql
 
 
 def _state(result: Result | Err) -> bytes:

@@ -4,6 +4,5 @@ statements       the statements that such a pool accepts
 session          the restrictions and the deadline of a connection
 pool             the pool, which repeats queries that fail for a transient reason
 sqlite           connections to a SQLite file, or to copies of an in-memory database
-parameter_types  the comparison of parameters with computed values in SQLite
 postgres         connections to a primary PostgreSQL server
 """

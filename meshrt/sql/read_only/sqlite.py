@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.sql.read_only.parameter_types import with_typed_comparisons
 from meshrt.sql.sqlite.database import Database
 from meshrt.sql.sqlite.session import SqliteSession, start_session
 from meshrt.values import Err, Ok, Variant
@@ -83,9 +82,6 @@ class _ReadOnlyDatabase(Database):
 
     def execute(self, sql: str, parameters: Sequence[str]) -> Variant:
         return self._within_deadline(super().execute, sql, parameters)  # type: ignore[no-any-return]
-
-    def _execute(self, sql: str, values: list[Any]) -> sqlite3.Cursor:
-        return super()._execute(with_typed_comparisons(sql, values), values)
 
     def _within_deadline(self, run: Callable[..., Any], *arguments: Any) -> Any:
         self._due = monotonic() + self._timeout

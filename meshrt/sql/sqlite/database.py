@@ -13,12 +13,14 @@ from math import inf
 from time import monotonic, thread_time
 from typing import Any, Final
 
-from meshrt.sql.sqlite.numbers import InexactNumber, exact_numbers
+from meshrt.sql.sqlite.binding import Binder
+from meshrt.sql.sqlite.numbers import InexactNumber
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
 from meshrt.system.os_strings import to_os
 from meshrt.system.redaction import hide_passwords
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.sql_strings import NULL, Blob
+from meshrt.values.sql_strings import Blob
 
 # The busy timeout: how long a statement waits for another connection's lock, in milliseconds.
 _BUSY_TIMEOUT_MS: Final = 5_000
@@ -72,6 +74,7 @@ class Database:
         self._connection.set_progress_handler(self._has_timed_out, _INSTRUCTIONS)
         if strict:
             self._connection.execute("PRAGMA foreign_keys = ON").close()
+        self._binder = Binder(self._connection, strict)
         self._aborted = False
         self._waits_for_locks = True
         self._until = inf
@@ -222,19 +225,14 @@ class Database:
         connection = self._connection
         was_open = connection.in_transaction
         try:
-            values = _bind_values(parameters)
-            exact_numbers(connection, scanned.text, values)
-            return self._execute(scanned.text, values)
-        except InexactNumber as error:
+            return connection.execute(*self._binder.bind(scanned, parameters))
+        except (InexactNumber, ParameterTypeError) as error:
             raise _StatementError(str(error)) from None
         except UnicodeEncodeError:
             raise _StatementError("the statement or a parameter is not valid Unicode") from None
         except sqlite3.Error:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
-
-    def _execute(self, sql: str, values: list[Any]) -> sqlite3.Cursor:
-        return self._connection.execute(sql, values)
 
     def _rows(self, scanned: Statement, parameters: Sequence[str]) -> Table:
         cursor = self._run(scanned, parameters)
@@ -274,11 +272,3 @@ def _decode_text(text: bytes) -> str:
             "a string in the result is not valid UTF-8: "
             "select CAST(column AS BLOB) to read its bytes"
         ) from None
-
-
-def _bind_values(parameters: Sequence[str]) -> list[Any]:
-    """Return the values to bind."""
-    return [
-        None if text is NULL else text.data if isinstance(text, Blob) else text
-        for text in parameters
-    ]

@@ -1,25 +1,25 @@
 """Exact storage of numeric parameters in SQLite.
 
-Parameters are strings, which SQLite converts when they meet a column of numeric affinity
+SQLite converts a String parameter when it meets a column of numeric affinity
 (https://sqlite.org/datatype3.html). That conversion can change a value without an error:
 
 * It is not correctly rounded. `0.390514` becomes a float adjacent to the correct value.
 * It rounds a Decimal that has more digits than a float.
 
 Binding every number as a float would damage those that go into text columns, and SQLite does not
-report which column a parameter belongs to. So for the few parameters that the conversion would
-change, this module searches the statement for the column.
+report which column a parameter belongs to. So for a Float, a Decimal and the few Strings that
+the conversion would change, this module searches the statement for the column.
 """
 
 from __future__ import annotations
 
 import re
 import sqlite3
-from collections.abc import Sequence
 from decimal import Decimal
 from math import isinf
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
+from meshrt.sql.sqlite.schema import Storage, Tables, storage_of
 from meshrt.sql.sqlite.statement_scanner import tokens
 from meshrt.values.number import parse_int
 
@@ -33,6 +33,10 @@ _LINKS: Final = frozenset(("=", "<", ">", "!", "is", "not", "in", "between"))
 # A parameter that is a whole item of a list.
 _BARE_PARAMETER: Final = [[before, "?", after] for before in "(," for after in ",)"]
 
+_AFTER_ASSIGNMENT: Final = ([], [";"], [","], ["where"], ["from"], ["returning"], ["on"])
+
+_KEEP_TEXT: Final = (Storage.ANY, Storage.TEXT)
+
 
 class InexactNumber(Exception):
     """A column would round a parameter."""
@@ -40,39 +44,39 @@ class InexactNumber(Exception):
 
 def as_number(value: object) -> int | float | None:
     """Return the number that a parameter spells, or None."""
-    if type(value) is not str or not _NUMBER.fullmatch(value):
+    if not isinstance(value, str) or not _NUMBER.fullmatch(value := value.strip(" \t\n\r")):
         return None
     integer = parse_int(value)
     return float(value) if integer is None else integer
 
 
-def exact_numbers(connection: sqlite3.Connection, sql: str, values: list[Any]) -> None:
-    """Replace each string in `values` that SQLite would convert inexactly with the correct float.
+def exact_number(
+    connection: sqlite3.Connection, text: str, is_typed: bool, uses: Uses, position: int
+) -> str | float:
+    """Return the value to bind for the parameter `text`, which is a Float or Decimal if `is_typed`.
 
-    Raises `InexactNumber` if the statement would store a number in a NUMERIC or INTEGER column that
-    neither a float nor a 64-bit integer can hold. Costs a query for each parameter with a fraction.
+    A String becomes a float only if SQLite would convert it inexactly, which costs a query to find
+    out. Raises `InexactNumber` if the statement would store a number in a NUMERIC or INTEGER column
+    that neither a float nor a 64-bit integer can hold.
     """
-    uses = None
-    for index, text in enumerate(values):
-        if not isinstance(number := as_number(text), float):
-            continue
-        fits = _fits(text, number)
-        if fits and _cast_to_real(connection, text) == number:
-            continue
-        uses = uses or _Uses(connection, sql)
-        column_uses = uses.of(index + 1)
-        for column, affinity, stored in column_uses:
-            if (
-                stored
-                and not fits
-                and (affinity == "NUMERIC" or (affinity == "REAL" and isinf(number)))
-            ):
-                raise InexactNumber(
-                    f"SQLite would round the value for column {column}, which holds 15 to 17 "
-                    "digits: round it first, or declare the column as TEXT"
-                )
-        if column_uses and all(affinity != "TEXT" for _, affinity, _ in column_uses):
-            values[index] = number
+    number = as_number(text)
+    if number is None or (isinstance(number, int) and not is_typed):
+        return text
+    number = float(number)
+    fits = _fits(text, number)
+    storages = {use.storage for use in uses.of(position)}
+    if is_typed and Storage.TEXT not in storages and (fits or text in ("inf", "-inf")):
+        return number
+    if isinstance(as_number(text), int) or (fits and _cast_to_real(connection, text) == number):
+        return text
+    for column, storage, is_stored in uses.of(position):
+        rounds = storage not in _KEEP_TEXT and (storage is not Storage.REAL or isinf(number))
+        if is_stored and rounds and not fits:
+            raise InexactNumber(
+                f"SQLite would round the value for column {column}, which holds 15 to 17 "
+                "digits: round it first, or declare the column as TEXT"
+            )
+    return number if storages and storages.isdisjoint(_KEEP_TEXT) else text
 
 
 def _fits(text: str, number: float) -> bool:
@@ -86,55 +90,56 @@ def _cast_to_real(connection: sqlite3.Connection, text: str) -> Any:
     return connection.execute("SELECT CAST(? AS REAL)", (text,)).fetchall()[0][0]
 
 
-def _affinity(declared: str) -> str:
-    """Return the affinity of a declared type. REAL and NUMERIC convert strings, and TEXT does
-    not.
-    """
-    declared = declared.upper()
-    if "INT" in declared:
-        return "NUMERIC"
-    if declared in ("", "ANY") or re.search("CHAR|CLOB|TEXT|BLOB", declared):
-        return "TEXT"
-    return "REAL" if re.search("REAL|FLOA|DOUB", declared) else "NUMERIC"
+class Use(NamedTuple):
+    """A column that a parameter is compared with or stored in. An unrecognized one has `ANY`."""
+
+    column: str
+    storage: Storage
+    is_stored: bool
 
 
-class _Uses:
+class Uses:
     """The columns that the parameters of a statement meet.
 
     It recognizes `INSERT … VALUES (?)`, `column = ?` and other comparisons, `column IN (?, ?)`,
     `column BETWEEN ? AND ?` and `CAST(? AS type)`.
+
+    Attributes:
+        columns: The storage of each column name, in all tables that the statement may use.
+        has_comparison: False only for an INSERT of lone parameters.
     """
 
-    def __init__(self, connection: sqlite3.Connection, sql: str) -> None:
-        self._connection = connection
+    def __init__(self, tables: Tables, sql: str) -> None:
+        self.sql = sql
         self._words, self._places = tokens(sql)
-        self._tables: dict[str, dict[str, str]] = {}
+        self._tables = tables
         self._inserted = self._insert_targets()
         self._assignments = self._assigned_places()
         self._list_starts: dict[int, int] = {}
         for at in range(2, len(self._words)):
             if self._words[at - 2 : at] == ["?", ","]:
                 self._list_starts[at] = self._list_starts.get(at - 2, at - 2)
-        pairs = zip(self._words, self._words[1:], strict=False)
-        sources = ("from", "join", "update", "into", ",", ".")
-        self._names = {name for before, name in pairs if before in sources and name != "?"}
+        self.columns: dict[str, set[Storage]] = {}
+        for table in tables.keys() & self._words:
+            for name, storage in tables[table].items():
+                self.columns.setdefault(name, set()).add(storage)
+        self.has_comparison = self._words.count("?") > len(self._inserted)
 
-    def of(self, number: int) -> list[tuple[str, str, bool]]:
-        """Return the column, its affinity and whether it stores the value, for each use of a
-        parameter. An unrecognized use counts as TEXT."""
+    def of(self, number: int) -> list[Use]:
+        """Return each use of a parameter."""
         return [self._use(at) for at in self._places.get(number, ())]
 
-    def _use(self, at: int) -> tuple[str, str, bool]:
+    def _use(self, at: int) -> Use:
         words = self._words
         if at in self._inserted:
-            return (*self._inserted[at], True)
+            return Use(*self._inserted[at], True)
         if words[at - 2 : at] == ["cast", "("] and words[at + 1 : at + 2] == ["as"]:
-            return "", _affinity("".join(words[at + 2 : at + 3])), False
+            return Use("", storage_of("".join(words[at + 2 : at + 3])), False)
         name = "" if words[at + 1 : at + 2] == ["|"] else self._column_before(at)
-        affinities = {self._columns(table).get(name) for table in self._names} - {None}
-        if not affinities or "TEXT" in affinities:
-            return name, "TEXT", False
-        return name, "REAL" if "REAL" in affinities else "NUMERIC", at in self._assignments
+        storages = self.columns.get(name, {Storage.ANY})
+        # If several tables have the name, assume the column that changes the parameter least.
+        storage = next(storage for storage in Storage if storage in storages)
+        return Use(name, storage, at in self._assignments)
 
     def _column_before(self, at: int) -> str:
         """Return the name on the left of the operator whose right operand is at `at`."""
@@ -150,17 +155,17 @@ class _Uses:
         return words[at - 1] if 0 < at < start else ""
 
     def _assigned_places(self) -> set[int]:
-        """Return the positions of the right sides in SET clauses."""
+        """Return the positions of the lone right sides in SET clauses."""
         positions, setting = set(), False
         for at, word in enumerate(self._words):
             if word in ("set", "where", "returning"):
                 setting = word == "set"
             if setting and word in ("set", ",") and self._words[at + 2 : at + 3] == ["="]:
                 positions.add(at + 3)
-        return positions
+        return {at for at in positions if self._words[at + 1 : at + 2] in _AFTER_ASSIGNMENT}
 
-    def _insert_targets(self) -> dict[int, tuple[str, str]]:
-        """Return the column and its affinity for the position of each lone parameter in VALUES."""
+    def _insert_targets(self) -> dict[int, tuple[str, Storage]]:
+        """Return the column and its storage for the position of each lone parameter in VALUES."""
         words = self._words
         if "into" not in words or "values" not in words[words.index("into") :]:
             return {}
@@ -169,7 +174,7 @@ class _Uses:
         head = words[start:stop]
         if not head or "select" in head:
             return {}
-        columns = self._columns(head[2] if head[1:2] == ["."] and head[2:] else head[0])
+        columns = self._tables.get(head[2] if head[1:2] == ["."] and head[2:] else head[0], {})
         names = head[head.index("(") + 1 :: 2] if "(" in head else list(columns)
         targets, depth, position = {}, 0, 0
         for at in range(stop + 1, len(words)):
@@ -182,14 +187,5 @@ class _Uses:
             elif depth == 1 and word == ",":
                 position += 1
             elif depth == 1 and position < len(names) and words[at - 1 : at + 2] in _BARE_PARAMETER:
-                targets[at] = names[position], columns.get(names[position], "TEXT")
+                targets[at] = names[position], columns.get(names[position], Storage.ANY)
         return targets
-
-    def _columns(self, table: str) -> dict[str, str]:
-        """Return the affinities of a table's columns, or nothing if there is no such table."""
-        if table not in self._tables:
-            rows: Sequence[Any] = self._connection.execute(
-                "SELECT name, type FROM pragma_table_info(?)", (table,)
-            ).fetchall()
-            self._tables[table] = {name.lower(): _affinity(type_) for name, type_ in rows}
-        return self._tables[table]

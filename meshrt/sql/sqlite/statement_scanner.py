@@ -74,19 +74,21 @@ class Statement:
     """A statement that is ready for `sqlite3`.
 
     Attributes:
+        keyword: The first word, in lower case.
         parameters: The number of parameters.
         selects: Whether it is a read-only query.
         calls: Whether it calls a function.
         is_single: Whether it was the only statement in the input.
     """
 
-    __slots__ = ("calls", "is_single", "parameters", "selects", "text")
+    __slots__ = ("calls", "is_single", "keyword", "parameters", "selects", "text")
 
     def __init__(
-        self, text: str, parameters: int, selects: bool, calls: bool, is_single: bool
+        self, text: str, keyword: str, parameters: int, selects: bool, calls: bool, is_single: bool
     ) -> None:
         self.is_single = is_single
         self.text = text
+        self.keyword = keyword
         self.parameters = parameters
         self.selects = selects
         self.calls = calls
@@ -142,7 +144,7 @@ def _read(sql: str, strict: bool) -> Statement:
         pieces.append(text)
     selects = first in ("select", "with") and not changes
     is_single = all(token.lastgroup in ("comment", "end") for token in tokens)
-    return Statement("".join(pieces), highest, selects, calls, is_single)
+    return Statement("".join(pieces), first, highest, selects, calls, is_single)
 
 
 _read_cached: Final = lru_cache(500)(_read)

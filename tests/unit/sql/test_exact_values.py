@@ -19,7 +19,7 @@ from meshrt.std import datetime as dates
 from meshrt.std import repo
 from meshrt.terms.codec import TermCodec
 from meshrt.values import Err, List, Ok, float_text
-from meshrt.values.sql_strings import EMPTY, NULL, Blob
+from meshrt.values.sql_strings import EMPTY, NULL, Blob, Typed
 from tests.unit.sql.pools import SqlitePool, finished, row
 
 TABLE = "CREATE TABLE t (r REAL, n NUMERIC(30, 2), s TEXT, i INTEGER)"
@@ -133,9 +133,9 @@ def test_number_outside_the_float_range_is_an_error() -> None:
     assert isinstance(decode_row("1" + "0" * 400, row_float), Err)
 
 
-def test_null_and_blobs_survive_serialization() -> None:
+def test_null_blobs_and_typed_parameters_survive_serialization() -> None:
     codec = TermCodec(lambda _: None, lambda _: None)
-    values = {"empty": EMPTY, "null": NULL, "blob": Blob(b"a", "a")}
+    values = {"empty": EMPTY, "null": NULL, "blob": Blob(b"a", "a"), "typed": Typed("7", "Int")}
     for copy in (
         codec.decode(codec.pack(List.of(row(**values))))[0].values(),
         codec.decode(codec.pack(List.of(*values.values()))),
@@ -143,7 +143,8 @@ def test_null_and_blobs_survive_serialization() -> None:
         [codec.decode(codec.pack(Ok(value)))._0 for value in values.values()],
         pickle.loads(serialization.encode([*values.values()])),
     ):
-        empty, null, blob = copy
+        empty, null, blob, typed = copy
+        assert (typed, typed.type_name) == ("7", "Int")
         assert (empty is EMPTY, null is NULL, blob, blob.data) == (True, True, "a", b"a")
 
 

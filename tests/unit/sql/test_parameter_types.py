@@ -1,15 +1,23 @@
-"""A parameter of a read-only SQLite query compares like a literal of the other operand's type."""
+"""A parameter of a SQLite statement compares like a literal of the other operand's type."""
 
 from __future__ import annotations
 
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from meshrt.sql.read_only.parameter_types import with_typed_comparisons
+from meshrt.sql.parameters import to_parameter
+from meshrt.sql.sqlite.binding import Binder
+from meshrt.sql.sqlite.database import Database
+from meshrt.sql.sqlite.parameter_types import ParameterTypeError
+from meshrt.sql.sqlite.statement_scanner import statement
+from meshrt.values import Ok
+from meshrt.values.decimal import parsed_decimal
+from tests.unit.sql.pools import SqlitePool
 
 
 @pytest.fixture(scope="module")
@@ -18,13 +26,16 @@ def database() -> Iterator[sqlite3.Connection]:
         connection.executescript("""
             CREATE TABLE t (key TEXT PRIMARY KEY, n INTEGER);
             CREATE INDEX by_n ON t (n);
-            INSERT INTO t VALUES ('007', 2), ('7', 7), ('10', 10), ('8', NULL)""")
+            INSERT INTO t VALUES ('007', 2), ('7', 7), ('10', 10), ('8', NULL);
+            CREATE VIEW doubled AS SELECT key, n * 2 AS twice FROM t;
+            CREATE TABLE untyped AS SELECT n + 0 AS v FROM t;
+            CREATE INDEX by_v ON untyped (v);
+            CREATE INDEX by_lower ON t (lower(key))""")
         yield connection
 
 
 def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
-    values: list[Any] = list(parameters)
-    return database.execute(with_typed_comparisons(sql, values), values).fetchall()
+    return database.execute(*Binder(database, True).bind(statement(sql), parameters)).fetchall()
 
 
 @pytest.mark.parametrize(
@@ -50,6 +61,21 @@ def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
         "WITH u (n) AS (SELECT n + 0 FROM t) SELECT * FROM u WHERE n = ?",
         "SELECT sum(n) OVER (ORDER BY n) > ? FROM t",
         "SELECT CASE n + 0 WHEN 2 THEN 1 WHEN ? THEN 2 END FROM t",
+        "SELECT key FROM t WHERE coalesce(n, ?) < 8",
+        "SELECT key FROM t WHERE max(n, ?) = 10",
+        "SELECT key FROM t WHERE nullif(n + 0, ?) IS NULL",
+        "SELECT key FROM t WHERE n * 2 > CASE WHEN n > 5 THEN ? ELSE ? END",
+        "SELECT key FROM t ORDER BY ifnull(n, ?), key",
+        "SELECT count(DISTINCT coalesce(n, ?)) FROM t",
+        "SELECT ? IN (SELECT n + 0 FROM t ORDER BY n)",
+        "SELECT key FROM t WHERE n + 0 IN (SELECT 2 UNION SELECT ?)",
+        "SELECT key FROM t WHERE (n + 0, 1) IN (VALUES (?, 1))",
+        "WITH p AS (SELECT ? AS most) SELECT key FROM t, p WHERE n * 2 < most",
+        "WITH p (most) AS (VALUES (?)) SELECT key FROM t, p WHERE n * 2 < most",
+        "SELECT key FROM doubled WHERE twice < ?",
+        "SELECT * FROM untyped WHERE v = ?",
+        "SELECT * FROM untyped WHERE v IN (?, 3)",
+        "SELECT value FROM json_each('[2, 70]') WHERE value < ?",
         "SELECT * FROM (SELECT n + 0 AS filter FROM t) WHERE ? = filter ORDER BY 1",
     ],
 )
@@ -100,6 +126,8 @@ def test_parameter_stays_text_beside_text(
         "SELECT * FROM t WHERE key IN (?, '1') ORDER BY n DESC, key DESC",
         "SELECT * FROM t WHERE (n, key) < (?, '1')",
         "SELECT * FROM (SELECT t.n AS m FROM t) WHERE ? = m",
+        "SELECT * FROM t WHERE lower(key) = ?",
+        "SELECT * FROM untyped WHERE v IN (?, 3)",
     ],
 )
 def test_comparison_with_a_column_uses_its_index(database: sqlite3.Connection, sql: str) -> None:
@@ -123,3 +151,90 @@ def test_boolean_is_a_number_beside_a_number_and_can_use_an_index(text: str) -> 
         for column in ("key", "done"):
             plan = rows(database, f"EXPLAIN QUERY PLAN SELECT * FROM t WHERE {column} = ?", text)
             assert plan[0][-1].startswith("SEARCH")
+
+
+def test_result_stays_text_beside_text(database: sqlite3.Connection) -> None:
+    sql = "SELECT key FROM t WHERE coalesce(nullif(key, '8'), ?) = '007' ORDER BY key"
+    assert rows(database, sql, "007") == [("007",), ("8",)]
+
+
+@pytest.mark.parametrize(
+    ("condition", "parameter", "message"),
+    [
+        ("n < ?", "1,000", "is not a number"),
+        ("n * 2 BETWEEN 0 AND ?", "", "is not a number"),
+        ("lower(key) > ?", to_parameter(7, "Int"), "is not a String"),
+        ("coalesce(json_extract(key, '$'), ?) < json_extract(key, '$')", "7", "cannot tell"),
+        ("coalesce(key, ?) < 5", "7", "cannot tell"),
+    ],
+)
+def test_comparison_without_a_certain_meaning_is_rejected(
+    database: sqlite3.Connection, condition: str, parameter: str, message: str
+) -> None:
+    with pytest.raises(ParameterTypeError, match=message):
+        rows(database, f"SELECT * FROM t WHERE {condition}", parameter)
+
+
+def selected(database: Database, sql: str, *parameters: str) -> Any:
+    found = database.select(sql, parameters)
+    return found[1] if isinstance(found, tuple) else found
+
+
+@pytest.mark.parametrize("strict", [False, True])
+def test_writes_compare_parameters_like_queries(strict: bool) -> None:
+    database = Database(":memory:", strict)
+    database.execute("CREATE TABLE t (n INTEGER, s TEXT, v)", [])
+    database.execute("INSERT INTO t (n) VALUES (1), (200), (300)", [])
+    update = "UPDATE t SET v = ?1, s = ?1, n = max(n, ?2) WHERE n + 0 > ?3"
+    assert database.execute(update, ["007", "250", "100"]) == Ok(2)
+    assert database.execute("DELETE FROM t WHERE n * 2 < ?", ["100"]) == Ok(1)
+    assert selected(database, "SELECT * FROM t") == [(250, "007", "007"), (300, "007", "007")]
+
+
+def test_boolean_column_stores_a_number_but_a_key_is_not_a_boolean() -> None:
+    database = SqlitePool("CREATE TABLE t (id INTEGER PRIMARY KEY, done BOOLEAN, s TEXT)").database
+    database.execute("INSERT INTO t VALUES (1, ?1, ?2)", ["true", "true"])
+    assert selected(database, "SELECT * FROM t WHERE done AND ?", "true") == [(1, 1, "true")]
+    database.execute("UPDATE t SET done = coalesce(?, done)", ["false"])
+    assert selected(database, "SELECT done FROM t") == [(0,)]
+    assert selected(database, "SELECT * FROM t WHERE id = ?", "true") == []
+
+
+@pytest.mark.parametrize(
+    ("value", "type_name", "text"),
+    [
+        (0.1 + 0.2, "Float", "0.30000000000000004"),
+        (parsed_decimal("1.50"), "Decimal", "1.50"),
+        (True, "Bool", "true"),
+    ],
+)
+def test_typed_value_is_exact_in_a_text_column(value: Any, type_name: str, text: str) -> None:
+    database, parameter = (
+        SqlitePool("CREATE TABLE t (s TEXT)").database,
+        to_parameter(value, type_name),
+    )
+    database.execute("INSERT INTO t VALUES (?)", [parameter])
+    assert selected(database, "SELECT s FROM t WHERE s = ?", parameter) == [(text,)]
+
+
+def test_typed_decimal_is_not_rounded_silently() -> None:
+    database = SqlitePool("CREATE TABLE t (n NUMERIC)").database
+    long = to_parameter(parsed_decimal("12345678901234567.89"), "Decimal")
+    assert "would round" in selected(database, "INSERT INTO t VALUES (?)", long)._0
+
+
+def test_changes_of_the_schema_take_effect(tmp_path: Path) -> None:
+    first, second = (Database(str(tmp_path / "db")) for _ in range(2))
+    typed, untyped = "CREATE TABLE t (v INTEGER)", "CREATE TABLE t AS SELECT 70 + 0 AS v"
+
+    def small_rows(database: Database, *statements: str) -> Any:
+        for sql in statements:
+            assert isinstance(database.execute(sql, []), Ok)
+        return selected(first, "SELECT v FROM t WHERE v < ?", "7")
+
+    assert small_rows(first, typed, "CREATE VIEW broken AS SELECT * FROM missing") == []
+    assert small_rows(second, "DROP TABLE t", untyped) == []
+    assert small_rows(first, "BEGIN", "SAVEPOINT s", "DROP TABLE t", typed) == []
+    assert small_rows(first, "ROLLBACK TO s") == []
+    first.close()
+    second.close()

@@ -68,7 +68,7 @@ def test_column_order_is_preserved_and_duplicate_names_are_numbered(database: Da
 
 def test_parameters_are_bound_as_text_and_must_all_be_present(database: Database) -> None:
     sql = "SELECT typeof(?) AS a, ? = 1 AS b"
-    assert shown(database, sql, "1", "1") == "[%{a => text, b => 0}]"
+    assert shown(database, sql, "1", "1") == "[%{a => text, b => 1}]"
     assert shown(database, sql, "1") == "Err(the statement has 2 parameter(s), 1 given)"
     assert shown(database, "SELECT ?2 AS a, :x AS b", "1", "2", "3") == "[%{a => 2, b => 3}]"
 

@@ -42,6 +42,8 @@ CONDITIONS = [
     (where("ilike", "crop", r"LEEK\_%"), "2"),
     (query.where_in(BEDS, Atom("width"), List.of()), ""),
     (query.where_not_in(BEDS, Atom("width"), List.of()), "1 2 3 4"),
+    (query.order_by(BEDS, Atom("crop"), Atom("asc")), "1 3 2 4"),
+    (query.order_by(BEDS, Atom("crop"), Atom("desc")), "4 2 3 1"),
     (query.offset(BEDS, 2), "3 4"),
     (query.offset(query.limit(BEDS, 1), 2), "3"),
     (query.where_raw(BEDS, "width = $2 OR id = $1 OR width = $2", List.of("1", "3")), "1 3"),
