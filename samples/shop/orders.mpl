@@ -13,11 +13,11 @@ end deriving(Json)
 # of the last order of the previous page. Unlike an offset, it is not affected by new orders.
 pub fn newest(min_cents :: Int, cursor :: (Int, String)?, limit :: Int) -> List<Order> ! String do
   let first_page = Query.from("placed_order")
-    |> Query.where_op(:cents, :gte, "${min_cents}")
+    |> Query.where_op(:cents, :gte, min_cents)
     |> Query.order_by_raw("placed_ms DESC, key DESC")
     |> Query.limit(limit)
   let query = case cursor do
-    Some((ms, id)) -> Query.where_raw(first_page, "(placed_ms, key) < (?, ?)", ["${ms}", id])
+    Some((ms, id)) -> Query.where_raw(first_page, "(placed_ms, key) < (?, ?)", [ms, id])
     None -> first_page
   end
   Result.all(Repo.all(Entity.database(), query)?.map(decode))

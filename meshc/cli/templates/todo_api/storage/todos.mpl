@@ -29,7 +29,7 @@ fn one(db :: PoolHandle, id :: Int, sql :: String, values :: List<String>) -> To
 end
 
 pub fn find_todo(db :: PoolHandle, id :: Int) -> Todo ! TodoError do
-  one(db, id, "SELECT * FROM todos WHERE id = $1", ["${id}"])
+  one(db, id, "SELECT * FROM todos WHERE id = $1", [Sql.value(id)])
 end
 
 pub fn add_todo(db :: PoolHandle, title :: String, due :: String) -> Todo ! TodoError do
@@ -39,28 +39,28 @@ pub fn add_todo(db :: PoolHandle, title :: String, due :: String) -> Todo ! Todo
 end
 
 pub fn rename_todo(db :: PoolHandle, id :: Int, title :: String) -> Todo ! TodoError do
-  one(db, id, "UPDATE todos SET title = $1 WHERE id = $2 RETURNING *", [title, "${id}"])
+  one(db, id, "UPDATE todos SET title = $1 WHERE id = $2 RETURNING *", [title, Sql.value(id)])
 end
 
 pub fn toggle_todo(db :: PoolHandle, id :: Int) -> Todo ! TodoError do
-  one(db, id, "UPDATE todos SET done = NOT done WHERE id = $1 RETURNING *", ["${id}"])
+  one(db, id, "UPDATE todos SET done = NOT done WHERE id = $1 RETURNING *", [Sql.value(id)])
 end
 
 # Also deletes the todo's tags.
 pub fn delete_todo(db :: PoolHandle, id :: Int) -> Int ! TodoError do
-  let todo = one(db, id, "DELETE FROM todos WHERE id = $1 RETURNING *", ["${id}"])?
+  let todo = one(db, id, "DELETE FROM todos WHERE id = $1 RETURNING *", [Sql.value(id)])?
   Ok(todo.id)
 end
 
 pub fn tag_todo(db :: PoolHandle, id :: Int, name :: String) -> List<String> ! TodoError do
   let sql = "INSERT INTO tags (todo_id, name) SELECT id, $2 FROM todos WHERE id = $1 ON CONFLICT DO NOTHING"
-  let _ = Pool.execute(db, sql, ["${id}", name])?
+  let _ = Pool.execute(db, sql, [id, name])?
   let _ = find_todo(db, id)?
   Ok(tags_of(db, id)?)
 end
 
 pub fn tags_of(db :: PoolHandle, id :: Int) -> List<String> ! String do
-  let rows = Pool.query(db, "SELECT name FROM tags WHERE todo_id = $1 ORDER BY name", ["${id}"])?
+  let rows = Pool.query(db, "SELECT name FROM tags WHERE todo_id = $1 ORDER BY name", [id])?
   Ok(List.map(rows, fn row -> Map.get(row, "name") end))
 end
 
