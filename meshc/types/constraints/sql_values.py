@@ -35,15 +35,13 @@ def as_sql_value(cx: Context, node: tree.Expr | None, type_: Type, hint: Type | 
     marker = hint.args[-1] if isinstance(hint, TCon) and hint.args else hint
     if node is None or (marker is not _BOUND and marker is not _COMPARED):
         return type_
-    names, part, result = [], prune(type_), STRING
+    names: list[str] = []
+    part, result = prune(type_), STRING
     if isinstance(hint, TCon) and hint.args:
         if not isinstance(part, TCon) or part.built_in != hint.name:
             return type_
-        names, part, result = (
-            [hint.name],
-            prune(part.args[-1]),
-            TCon(hint.name, (*part.args[:-1], STRING)),
-        )
+        result = TCon(hint.name, (*part.args[:-1], STRING))
+        names, part = [hint.name], prune(part.args[-1])
     if marker is _BOUND and isinstance(part, TCon) and part.built_in == "Option":
         if isinstance(prune(part.args[0]), TVar):
             cx.unify(part.args[0], STRING, node.span)

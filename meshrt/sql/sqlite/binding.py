@@ -8,7 +8,7 @@ from functools import lru_cache, partial
 from typing import Any, Final
 
 from meshrt.sql.sqlite.numbers import Uses, as_number, exact_number
-from meshrt.sql.sqlite.parameter_types import BOOLEANS, Kind, Rewriter, kind_of
+from meshrt.sql.sqlite.parameter_types import BOOLEANS, MISMATCH, Kind, Rewriter, kind_of
 from meshrt.sql.sqlite.schema import Storage, Tables, read_tables
 from meshrt.sql.sqlite.statement_scanner import MAX_CACHED_LENGTH, Statement
 from meshrt.values.sql_strings import NULL, Blob, Typed
@@ -22,6 +22,7 @@ class Binder:
     def __init__(self, connection: sqlite3.Connection, strict: bool) -> None:
         self._connection = connection
         self._strict = strict
+        connection.create_function(MISMATCH, 0, _fail)
         self._tables: Tables = {}
         # The `schema_version` of `_tables`, or None if they must be read again.
         self._version: int | None = None
@@ -36,7 +37,8 @@ class Binder:
         Raises `InexactNumber`, `ParameterTypeError` and `sqlite3.Error`.
         """
         sql, keyword = statement.text, statement.keyword
-        if parameters or keyword in ("begin", "savepoint"):
+        is_missing = self._version is None and bool(parameters)
+        if is_missing or keyword in ("begin", "savepoint") or any(map(_needs_schema, parameters)):
             self._refresh()
         if keyword in _DEFINITIONS or (keyword == "rollback" and self._is_uncommitted):
             self._version = None
@@ -45,7 +47,7 @@ class Binder:
         is_cached = len(sql) <= MAX_CACHED_LENGTH
         uses = self._cached_uses(sql) if is_cached else Uses(self._tables, sql)
         values = [self._value(text, uses, number) for number, text in enumerate(parameters, 1)]
-        if not uses.has_comparison:
+        if uses.is_plain and BOOLEANS.keys().isdisjoint(parameters):
             return sql, values
         rewrite = self._cached_rewrite if is_cached else _rewrite
         sql, indexes = rewrite(uses, tuple(map(kind_of, values)), self._strict)
@@ -79,5 +81,26 @@ class Binder:
         return exact_number(self._connection, str(text), is_typed, uses, number)
 
 
+def error_message(error: Exception) -> str:
+    """Return the message for an error of a statement."""
+    # `sqlite3` drops the exception of a function, and the connection has only this one.
+    if str(error) == "user-defined function raised exception":
+        return (
+            "a parameter has the wrong type: it is a String that is compared with a number and is "
+            "not a number, or a number that is compared with text"
+        )
+    return str(error)
+
+
+def _fail() -> None:
+    raise ValueError
+
+
+def _needs_schema(text: str) -> bool:
+    """Return whether an outdated schema could change the value that a parameter has."""
+    is_int = isinstance(text, Typed) and text.type_name == "Int"
+    return not is_int and (text in BOOLEANS or as_number(text) is not None)
+
+
 def _rewrite(uses: Uses, kinds: tuple[Kind, ...], strict: bool) -> tuple[str, list[int]]:
-    return Rewriter(uses.sql, kinds, uses.columns, strict).rewrite()
+    return Rewriter(uses.sql, kinds, uses.column_storages, strict).rewrite()

@@ -13,7 +13,7 @@ from math import inf
 from time import monotonic, thread_time
 from typing import Any, Final
 
-from meshrt.sql.sqlite.binding import Binder
+from meshrt.sql.sqlite.binding import Binder, error_message
 from meshrt.sql.sqlite.numbers import InexactNumber
 from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
@@ -136,7 +136,7 @@ class Database:
             self._wait_for_locks(True)
             return self._rows(scanned, parameters)
         except (sqlite3.Error, _StatementError) as error:
-            return Err(str(error))
+            return Err(error_message(error))
 
     def select_inline(self, sql: str, parameters: Sequence[str]) -> Table | Variant | None:
         """Try to run a short query inline, in the scheduler's thread.
@@ -161,9 +161,9 @@ class Database:
         except sqlite3.Error as error:
             if getattr(error, "sqlite_errorcode", 0) & 0xFF in _NOT_INLINE:
                 return None
-            return Err(str(error))
+            return Err(error_message(error))
         except _StatementError as error:
-            return Err(str(error))
+            return Err(error_message(error))
 
     def execute(self, sql: str, parameters: Sequence[str]) -> Variant:
         """Run a statement and return `Ok(number of affected rows)` or `Err`."""
@@ -186,7 +186,7 @@ class Database:
                 return Ok(0)
             return Ok(connection.execute("SELECT changes()").fetchone()[0])
         except (sqlite3.Error, _StatementError) as error:
-            return Err(str(error))
+            return Err(error_message(error))
 
     def _begin(self) -> Variant:
         """Begin a transaction and acquire the write lock immediately.

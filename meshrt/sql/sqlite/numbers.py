@@ -33,7 +33,15 @@ _LINKS: Final = frozenset(("=", "<", ">", "!", "is", "not", "in", "between"))
 # A parameter that is a whole item of a list.
 _BARE_PARAMETER: Final = [[before, "?", after] for before in "(," for after in ",)"]
 
-_AFTER_ASSIGNMENT: Final = ([], [";"], [","], ["where"], ["from"], ["returning"], ["on"])
+_AFTER_ASSIGNMENT: Final[tuple[list[str], ...]] = (
+    [],
+    [";"],
+    [","],
+    ["where"],
+    ["from"],
+    ["returning"],
+    ["on"],
+)
 
 _KEEP_TEXT: Final = (Storage.ANY, Storage.TEXT)
 
@@ -105,8 +113,9 @@ class Uses:
     `column BETWEEN ? AND ?` and `CAST(? AS type)`.
 
     Attributes:
-        columns: The storage of each column name, in all tables that the statement may use.
-        has_comparison: False only for an INSERT of lone parameters.
+        column_storages: The storage of each column name, in all tables that the statement may use.
+        is_plain: Whether the parameters are only inserted, or only listed in `column IN (?, ?)`.
+            Such statements can be very long, and need no further analysis.
     """
 
     def __init__(self, tables: Tables, sql: str) -> None:
@@ -119,15 +128,23 @@ class Uses:
         for at in range(2, len(self._words)):
             if self._words[at - 2 : at] == ["?", ","]:
                 self._list_starts[at] = self._list_starts.get(at - 2, at - 2)
-        self.columns: dict[str, set[Storage]] = {}
-        for table in tables.keys() & self._words:
-            for name, storage in tables[table].items():
-                self.columns.setdefault(name, set()).add(storage)
-        self.has_comparison = self._words.count("?") > len(self._inserted)
+        self.column_storages: dict[str, set[Storage]] = {}
+        for word in dict.fromkeys(self._words):
+            for name, storage in tables.get(word, {}).items():
+                self.column_storages.setdefault(name, set()).add(storage)
+        self.is_plain = self._words.count("?") == len(self._inserted) + self._searched_count()
 
     def of(self, number: int) -> list[Use]:
         """Return each use of a parameter."""
         return [self._use(at) for at in self._places.get(number, ())]
+
+    def _searched_count(self) -> int:
+        """Return the number of parameters of `SELECT * FROM table WHERE column IN (?, …)`, or 0."""
+        match self._words:
+            case ["select", "*", "from", _, "where", name, "in", "(", *items, ")"]:
+                is_typed = Storage.ANY not in self.column_storages.get(name, {Storage.ANY})
+                return items.count("?") if is_typed and {*items} == {"?", ","} else 0
+        return 0
 
     def _use(self, at: int) -> Use:
         words = self._words
@@ -136,7 +153,7 @@ class Uses:
         if words[at - 2 : at] == ["cast", "("] and words[at + 1 : at + 2] == ["as"]:
             return Use("", storage_of("".join(words[at + 2 : at + 3])), False)
         name = "" if words[at + 1 : at + 2] == ["|"] else self._column_before(at)
-        storages = self.columns.get(name, {Storage.ANY})
+        storages = self.column_storages.get(name, {Storage.ANY})
         # If several tables have the name, assume the column that changes the parameter least.
         storage = next(storage for storage in Storage if storage in storages)
         return Use(name, storage, at in self._assignments)

@@ -123,8 +123,9 @@ def comparisons(nodes: list[Node]) -> Iterator[Comparison]:
             rights.append(operand_at(nodes, start + len(right) + 1))
         elif node.word == "in" and [part.word for part in right] != ["("]:
             continue
+        firsts = items(left) or [left]
         for right in listed or rights:
-            firsts, seconds = items(left) or [left], items(right) or [right]
+            seconds = items(right) or [right]
             if len(firsts) > len(seconds) == 1 and (rows := result_rows(right)):
                 pairs = [pair for row in rows for pair in zip(firsts, row, strict=False)]
             else:
@@ -151,7 +152,9 @@ def conditions(nodes: list[Node]) -> Iterator[Operand]:
     words = ["", *(node.word for node in nodes), ""]
     for at, before in enumerate(words[:-2]):
         is_logical = before in ("where", "having", "on", "when", "and", "or", "not")
-        if is_logical or before in _SEPARATORS or not before:
+        if before == "iif":
+            yield from filter(None, items(nodes[at : at + 1])[:1])
+        elif is_logical or before in _SEPARATORS or not before:
             operand = operand_at(nodes, at)
             after = words[at + len(operand) + 1]
             if operand and after in (_AFTER_CONDITION if is_logical else ("and", "or")):

@@ -32,6 +32,9 @@ from meshrt.sql.sqlite.statement_scanner import numbered_tokens
 
 BOOLEANS: Final = {"true": 1, "false": 0}
 
+MISMATCH: Final = "mesh_type_mismatch"
+"""The SQL function that fails a statement when it compares text with a number."""
+
 _ORDERINGS: Final = frozenset(("<", "<=", ">", ">=", "between"))
 
 _NUMBER_WORDS: Final = (
@@ -73,7 +76,7 @@ _CONVERTIBLE: Final = (Kind.INTEGER, Kind.NUMERAL, Kind.BOOLEAN)
 
 
 class ParameterTypeError(Exception):
-    """A comparison has no meaningful result for a parameter, or its result would be a guess."""
+    """The type of a String parameter would be a guess."""
 
 
 def kind_of(value: object) -> Kind:
@@ -127,7 +130,7 @@ class Rewriter:
         # Inner comparisons come first, because they decide whether the copy of an operand is NULL.
         for comparisons in reversed(compared):
             self._convert_operands(comparisons)
-        sql = "".join(self._output) if self._numbers else self._sql
+        sql = "".join(self._output) if self._output != self._tokens else self._sql
         return sql, [int(placeholder[1:]) - 1 for placeholder in self._numbers]
 
     def _number(self, placeholder: str) -> str:
@@ -142,8 +145,8 @@ class Rewriter:
     def _convert_booleans(self, nodes: list[Node], comparisons: list[Comparison]) -> None:
         """Convert the booleans that are a condition, or the new value of a BOOLEAN column."""
         # AND also occurs in BETWEEN, and WHEN also in `CASE value WHEN`.
-        compared = {each.right[0].start for each in comparisons}
-        values = [each for each in operands.conditions(nodes) if each[0].start not in compared]
+        starts = {each.right[0].start for each in comparisons}
+        values = [each for each in operands.conditions(nodes) if each[0].start not in starts]
         for name, value in operands.assignments(nodes) if self._strict else ():
             if self._columns.get(name) == {Storage.BOOLEAN}:
                 values.append(value)
@@ -163,7 +166,12 @@ class Rewriter:
                 if (kind := self._kind(parameter)) is None:
                     continue
                 at, text = parameter[0].start, parameter[0].word
-                self._check(text, operator, other)
+                if self._is_mismatch(kind, operator, other):
+                    # The statement may never get here, as in `?1 = '' OR cents < ?1`.
+                    value = "".join(output[other[0].start : other[-1].stop])
+                    types = "'integer', 'real'" if kind is Kind.TEXT else "'text'"
+                    branch = f"WHEN typeof({value}) IN ({types}) THEN {MISMATCH}()"
+                    branches.setdefault(at, []).append(branch)
                 converts = operator != "nullif" and (other is left or not is_item)
                 if kind not in _CONVERTIBLE or (converts and self._is_converted_by(other, kind)):
                     continue
@@ -187,20 +195,14 @@ class Rewriter:
             output[start] = f" ({search} AND {output[start]}"
             output[last] += ") "
 
-    def _check(self, placeholder: str, operator: str, other: Operand) -> None:
-        """Reject a comparison of text with a number, in which SQLite would ignore the values."""
-        kind, position = self._kinds[placeholder], placeholder[1:]
-        if kind is Kind.TEXT and operator in _ORDERINGS and self._types(other) == {"number"}:
-            raise ParameterTypeError(
-                f"parameter {position} is compared with a number, but is not a number"
-            )
+    def _is_mismatch(self, kind: Kind, operator: str, other: Operand) -> bool:
+        """Return whether text may be compared with a number, so that SQLite ignores the values."""
+        if kind is Kind.TEXT:
+            return operator in _ORDERINGS and self._types(other) == {"number"}
         is_computed = kind is Kind.NUMBER and not self._is_converted_by(other, kind)
-        if is_computed and self._types(other) == {"text"}:
-            raise ParameterTypeError(
-                f"parameter {position} is compared with text, but is not a String"
-            )
+        return is_computed and self._types(other) == {"text"}
 
-    def _is_converted_by(self, other: Operand, kind: Kind, seen: tuple[str, ...] = ()) -> bool:
+    def _is_converted_by(self, other: Operand, kind: Kind, path: tuple[str, ...] = ()) -> bool:
         """Return whether `other` is a column that itself gives a parameter the right type."""
         name = column_name(other)
         storages = self._columns.get(name, set())
@@ -208,8 +210,8 @@ class Rewriter:
             return False
         if kind is Kind.BOOLEAN and not storages <= {Storage.TEXT, Storage.KEY}:
             return False
-        values = () if name in seen else self._aliases.get(name, ())
-        return all(self._is_converted_by(value, kind, (*seen, name)) for value in values)
+        values = () if name in path else self._aliases.get(name, ())
+        return all(self._is_converted_by(value, kind, (*path, name)) for value in values)
 
     # Parameters that are one of several results.
 
@@ -218,10 +220,11 @@ class Rewriter:
             (each, []) for nodes in self._sequences for each in operands.orderings(nodes)
         ]
         for _, left, right, *_ in comparisons:
-            groups += [(left, right), (right, left)]
+            pairs = ((left, right), (right, left))
+            groups += [pair for pair in pairs if self._may_hold_parameter(pair[0])]
         types: dict[int, set[str]] = {}
         for operand, other in groups:
-            for result in () if self._kind(operand) else self._results(operand):
+            for result in self._results(operand):
                 kind = self._kind(result)
                 if kind in _CONVERTIBLE and not self._is_converted_by(other, kind):
                     found = self._types(operand) | self._types(other)
@@ -235,6 +238,10 @@ class Rewriter:
                     "Int, Float, Decimal or Bool, or write CAST(… AS TEXT) around its placeholder"
                 )
 
+    def _may_hold_parameter(self, operand: Operand) -> bool:
+        name = column_name(operand)
+        return name in self._aliases if name else self._kind(operand) is None
+
     def _results(self, operand: Operand, seen: set[str] | None = None) -> Iterator[Operand]:
         """Yield the operands whose value `operand` can have unchanged."""
         seen = set() if seen is None else seen
@@ -247,6 +254,8 @@ class Rewriter:
             seen.add(name)
         elif words[-2:-1] == ["collate"] or words[:1] == ["distinct"]:
             parts = [operand[1:] if words[0] == "distinct" else operand[:-2]]
+        elif words[:1] == ["+"] and len(words) == 2:
+            parts = [operand[1:]]
         elif words == ["("]:
             parts = items(operand) or [row[0] for row in result_rows(operand) if row]
         elif words == ["case"]:

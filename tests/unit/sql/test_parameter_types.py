@@ -13,7 +13,6 @@ import pytest
 from meshrt.sql.parameters import to_parameter
 from meshrt.sql.sqlite.binding import Binder
 from meshrt.sql.sqlite.database import Database
-from meshrt.sql.sqlite.parameter_types import ParameterTypeError
 from meshrt.sql.sqlite.statement_scanner import statement
 from meshrt.values import Ok
 from meshrt.values.decimal import parsed_decimal
@@ -63,6 +62,7 @@ def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
         "SELECT CASE n + 0 WHEN 2 THEN 1 WHEN ? THEN 2 END FROM t",
         "SELECT key FROM t WHERE coalesce(n, ?) < 8",
         "SELECT key FROM t WHERE max(n, ?) = 10",
+        "SELECT key FROM t WHERE n * 2 < +?",
         "SELECT key FROM t WHERE nullif(n + 0, ?) IS NULL",
         "SELECT key FROM t WHERE n * 2 > CASE WHEN n > 5 THEN ? ELSE ? END",
         "SELECT key FROM t ORDER BY ifnull(n, ?), key",
@@ -74,6 +74,7 @@ def rows(database: sqlite3.Connection, sql: str, *parameters: str) -> list[Any]:
         "WITH p (most) AS (VALUES (?)) SELECT key FROM t, p WHERE n * 2 < most",
         "SELECT key FROM doubled WHERE twice < ?",
         "SELECT * FROM untyped WHERE v = ?",
+        "SELECT * FROM untyped WHERE v IN (?, ?)",
         "SELECT * FROM untyped WHERE v IN (?, 3)",
         "SELECT value FROM json_each('[2, 70]') WHERE value < ?",
         "SELECT * FROM (SELECT n + 0 AS filter FROM t) WHERE ? = filter ORDER BY 1",
@@ -143,7 +144,12 @@ def test_boolean_is_a_number_beside_a_number_and_can_use_an_index(text: str) -> 
             INSERT INTO t VALUES ('true', 0), ('false', 1), ('1', NULL), ('0', 1)""")
         for condition in (
             *("done = ?", "NOT ?=t.done", "done <> ?", "done IS ?", "done IN (?)"),
-            *("(key < 'g') = ?", "(done, 1) = (?, 1)", "CASE WHEN done = ? THEN 1 END"),
+            *(
+                "(key < 'g') = ?",
+                "(done, 1) = (?, 1)",
+                "CASE WHEN done = ? THEN 1 END",
+                "iif(?, 1, done)",
+            ),
         ):
             sql = f"SELECT key FROM t WHERE {condition} ORDER BY key"
             assert rows(database, sql, text) == rows(database, sql.replace("?", f" {text} ")), sql
@@ -161,18 +167,25 @@ def test_result_stays_text_beside_text(database: sqlite3.Connection) -> None:
 @pytest.mark.parametrize(
     ("condition", "parameter", "message"),
     [
-        ("n < ?", "1,000", "is not a number"),
-        ("n * 2 BETWEEN 0 AND ?", "", "is not a number"),
-        ("lower(key) > ?", to_parameter(7, "Int"), "is not a String"),
+        ("n < ?", "1,000", "has the wrong type"),
+        ("n * 2 BETWEEN 0 AND ?", "", "has the wrong type"),
+        ("lower(key) > ?", to_parameter(7, "Int"), "has the wrong type"),
         ("coalesce(json_extract(key, '$'), ?) < json_extract(key, '$')", "7", "cannot tell"),
         ("coalesce(key, ?) < 5", "7", "cannot tell"),
     ],
 )
 def test_comparison_without_a_certain_meaning_is_rejected(
-    database: sqlite3.Connection, condition: str, parameter: str, message: str
+    condition: str, parameter: str, message: str
 ) -> None:
-    with pytest.raises(ParameterTypeError, match=message):
-        rows(database, f"SELECT * FROM t WHERE {condition}", parameter)
+    rows = "INSERT INTO t VALUES ('1', NULL), ('2', 2)"
+    database = SqlitePool("CREATE TABLE t (key TEXT, n INTEGER)", rows).database
+    result: Any = database.execute(f"DELETE FROM t WHERE key = '1' OR {condition}", [parameter])
+    assert message in result._0
+    assert selected(database, "SELECT count(*) FROM t") == [(2,)]
+
+
+def test_comparison_that_is_not_evaluated_is_accepted(database: sqlite3.Connection) -> None:
+    assert rows(database, "SELECT count(*) FROM t WHERE ?1 = '' OR n < ?1", "") == [(4,)]
 
 
 def selected(database: Database, sql: str, *parameters: str) -> Any:
