@@ -72,13 +72,10 @@ class Query(SqlValue):
 
     def body(self) -> Text:
         """Return the clauses between the select list and ORDER BY."""
-        having = self.group_conditions
-        if len(having) > 1 or self.fragments:
-            having = tuple(("(", *condition, ")") for condition in having)
         return (
             *self.source_clauses(),
             *_clause(" GROUP BY ", ", ", self.groups),
-            *_clause(" HAVING ", " AND ", having),
+            *_clause(" HAVING ", " AND ", self.group_conditions),
             *_clause(" ", " ", self.fragments),
         )
 

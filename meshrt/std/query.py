@@ -364,12 +364,16 @@ def group_by_raw(query: Query, sql: str) -> Query:
 def having(query: Query, clause: str, value: str) -> Query:
     """Add a `HAVING` condition.
 
-    `clause` is raw SQL that ends in an operator, and `value` is its right operand.
+    `clause` is raw SQL that ends in an operator, and `value` is its right operand. An `OR` in it
+    does not affect the other conditions.
 
     Example: "${Query.from("t") |> Query.group_by(:a) |> Query.having("count(*) >", 5)}" \
         == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [5]"
     """
-    return query.adding("group_conditions", f"{self_contained(clause)} ", *parameter(value))
+    condition = (f"{self_contained(clause)} ", *parameter(value))
+    if "or" in outer_words(clause):
+        return query.adding("group_conditions", "(", *condition, ")")
+    return query.adding("group_conditions", *condition)
 
 
 @mesh("Query.order_by", "(Query, Atom, Atom) -> Query", choices=("asc", "desc"))

@@ -71,7 +71,7 @@ def test_or_in_a_raw_condition_does_not_cancel_other_conditions() -> None:
 
 def test_or_in_having_does_not_cancel_other_conditions() -> None:
     groups = query.having(query.having(T, "min(a) >", "1"), "b OR max(a) <", "9")
-    assert render(groups.text())[0].endswith("HAVING (min(a) > $1) AND (b OR max(a) < $2)")
+    assert render(groups.text())[0].endswith("HAVING min(a) > $1 AND (b OR max(a) < $2)")
 
 
 def test_fragment_cannot_continue_a_condition_with_or() -> None:
