@@ -36,9 +36,7 @@ class DataBound(Obligation):
         if isinstance(type_, TCon) and type_.built_in in _DATA:
             return
         at = self.span or span or Span(0, 0)
-        failure = cx.unify(STRING, type_, at)
-        if failure is not None:
-            cx.mismatch(failure, STRING, type_, at)
+        cx.expect(STRING, type_, at)
 
 
 def default_to_string(

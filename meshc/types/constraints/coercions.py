@@ -16,9 +16,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.tree import Span
+from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.json_mixes import (
     has_only_valid_json,
     infer_as_text,
@@ -109,6 +111,23 @@ def coerce(
     return None
 
 
+def expect_coercible(
+    cx: Context,
+    expected: Type,
+    actual: Type,
+    span: Span,
+    label: str = "",
+    labels: Sequence[Label] = (),
+    helps: Sequence[str] | None = None,
+    *,
+    node: tree.Node | None = None,
+) -> None:
+    """Convert a value with `coerce`, and report a failure with `Context.mismatch`."""
+    failure = coerce(cx, expected, actual, span, node)
+    if failure is not None:
+        cx.mismatch(failure, expected, actual, span, label, labels, helps)
+
+
 def _keeps_open(
     cx: Context, expected: Type, actual: Type, span: Span, node: tree.Node | None
 ) -> bool:
@@ -189,6 +208,27 @@ def join(
             return inconvertible.failure or failure, first
         first = common
     return None, widen(first, second) if cx.has_services else first
+
+
+def join_item(
+    cx: Context,
+    first: Type,
+    second: Type,
+    node: tree.Node,
+    spans: tuple[Span, Span],
+    noun: str,
+    helps: Sequence[str] | None = None,
+) -> Type:
+    """Return the `join` of a branch or element with the earlier ones, and report a failure.
+
+    `spans` locate the first value and `node`, and `noun` names them in the labels.
+    """
+    failure, common = join(cx, first, second, spans[1], node, spans[0])
+    if failure is not None:
+        labels = [type_label(spans[0], f"the first {noun} has type {{}}", common)]
+        label = f"this {noun} has type {{found}}"
+        cx.mismatch(failure, common, second, spans[1], label, labels, helps)
+    return common
 
 
 def _should_keep_json(cx: Context, failure: Failure, node: tree.Node | None) -> bool:

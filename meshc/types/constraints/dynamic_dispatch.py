@@ -155,9 +155,7 @@ def apply_common_type(cx: Context, ref: DynamicMethodRef, use: TFun, span: Span)
     # Operands and results that always have the receiver's type, as in `a.sub(b)`.
     for at, part in enumerate(children(use)):
         if all(children(type_)[at] == type_.params[0] != ERROR for type_ in signatures):
-            failure = cx.unify(use.params[0], part, span)
-            if failure is not None:
-                cx.mismatch(failure, use.params[0], part, span)
+            cx.expect(use.params[0], part, span)
 
 
 def results_of_methods(cx: Context, name: str, arity: int) -> list[Type]:

@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.traits import require
@@ -85,19 +85,15 @@ class ItemBound(Obligation):
             )
             cx.unify(self.item, ERROR, at)
             return
-        failure = coerce(cx, self.item, item, at)
-        if failure is not None:
-            text = "its items have type {found}, expected {expected}"
-            cx.mismatch(failure, self.item, item, at, text, self.labels(), [])
+        text = "its items have type {found}, expected {expected}"
+        expect_coercible(cx, self.item, item, at, text, self.labels(), [])
 
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, ItemBound):
                 bound.is_written |= self.is_written
                 at = self.span or span or Span(0, 0)
-                failure = cx.unify(bound.item, self.item, at)
-                if failure is not None:
-                    text = "the items must have type {found} here, but {expected} elsewhere"
-                    cx.mismatch(failure, bound.item, self.item, at, text, (), [])
+                text = "the items must have type {found} here, but {expected} elsewhere"
+                cx.expect(bound.item, self.item, at, text, helps=[])
                 return
         super().attach(cx, variable, span)

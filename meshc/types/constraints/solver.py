@@ -369,6 +369,19 @@ class Context:
             self._settle(triggered, span)
         return failure
 
+    def expect(
+        self,
+        expected: Type,
+        actual: Type,
+        span: Span,
+        label: str = "",
+        helps: Iterable[str] | None = None,
+    ) -> None:
+        """Unify two types, and report a failure with `mismatch`."""
+        failure = self.unify(expected, actual, span)
+        if failure is not None:
+            self.mismatch(failure, expected, actual, span, label, helps=helps)
+
     def widen(self, type_: Type, other: Type, span: Span, *, mixes: bool = True) -> Type:
         """Return `service_pids.widen(type_, other)`, and share the instances that it drops."""
         widened = service_pids.widen(type_, other, mixes=mixes)

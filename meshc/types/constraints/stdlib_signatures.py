@@ -309,9 +309,7 @@ class CallbackBound(Obligation):
         count = len(type_.params) if isinstance(type_, TFun) else -1
         for option in self.options:
             if isinstance(option, TFun) and len(option.params) == count:
-                failure = cx.unify(option, type_, at)
-                if failure is not None:
-                    cx.mismatch(failure, option, type_, at)
+                cx.expect(option, type_, at)
                 return
         expected_text = " or ".join(map(show, self.options))
         cx.error(

@@ -231,9 +231,7 @@ class TraitBound(Obligation):
             cx.unify(other, mine, span)
         for name, type_ in self.associated.items():
             earlier_type = bound.associated.setdefault(name, type_)
-            failure = cx.unify(earlier_type, type_, span)
-            if failure is not None:
-                cx.mismatch(failure, earlier_type, type_, span)
+            cx.expect(earlier_type, type_, span)
 
 
 def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBound:

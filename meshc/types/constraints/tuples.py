@@ -12,7 +12,7 @@ from collections.abc import Callable, Hashable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -89,10 +89,8 @@ class ComponentBound(Obligation):
                     return
                 if bound.component is not None and bound.at == self.at:
                     at = self.span or span or Span(0, 0)
-                    failure = cx.unify(bound.component, self.component, at)
-                    if failure is not None:
-                        text = "the component must have type {found} here, but {expected} elsewhere"
-                        cx.mismatch(failure, bound.component, self.component, at, text, (), [])
+                    text = "the component must have type {found} here, but {expected} elsewhere"
+                    cx.expect(bound.component, self.component, at, text, helps=[])
                     return
         super().attach(cx, variable, span)
 
@@ -107,10 +105,8 @@ class ComponentBound(Obligation):
                     cx.mismatch(failure, component, item, at, text, self.labels(), advice)
                     return
         elif 0 <= self.at < len(items):
-            failure = coerce(cx, component, items[self.at], at)
-            if failure is not None:
-                text = f"component {self.at} has type {{found}}, expected {{expected}}"
-                cx.mismatch(failure, component, items[self.at], at, text, self.labels(), [])
+            text = f"component {self.at} has type {{found}}, expected {{expected}}"
+            expect_coercible(cx, component, items[self.at], at, text, self.labels(), [])
         else:
             size = f"{len(items)} component{'' if len(items) == 1 else 's'}"
             too_short = f"expected a tuple of length {self.at + 1} or more, found {show(tuple_)}"

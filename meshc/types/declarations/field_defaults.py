@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import strongly_connected_components
@@ -45,10 +45,8 @@ def _check_default(cx: Context, info: StructInfo, name: str) -> None:
     mapping: dict[TVar, Type] = {variable: cx.fresh() for variable in info.variables}
     expected = substitute(info.fields[name], mapping)
     actual = infer(cx, Env(None, Frame("module", UNIT, level=cx.level)), value, expected)
-    failure = coerce(cx, expected, actual, value.span, value)
-    if failure is not None:
-        label = f"field `{name}` has type {{expected}}, this has type {{found}}"
-        cx.mismatch(failure, expected, actual, value.span, label)
+    label = f"field `{name}` has type {{expected}}, this has type {{found}}"
+    expect_coercible(cx, expected, actual, value.span, label, node=value)
     cx.settle_open()
     cx.level = 0
     if cx.errors > errors:

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import join
-from meshc.types.constraints.errors import Origin, type_label
+from meshc.types.constraints.coercions import join_item
+from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import check_catch_all
@@ -95,17 +95,8 @@ class _Join:
             return
         if prune(type_) == UNIT and drop_lists(self._cx, self._first):
             self.type = UNIT
-        first = tail_span(self._first)
-        failure, self.type = join(self._cx, self.type, type_, span, block, first)
-        if failure is not None:
-            self._cx.mismatch(
-                failure,
-                self.type,
-                type_,
-                span,
-                f"this {self._branch_noun} has type {{found}}",
-                [type_label(first, f"the first {self._branch_noun} has type {{}}", self.type)],
-            )
+        spans = tail_span(self._first), span
+        self.type = join_item(self._cx, self.type, type_, block, spans, self._branch_noun)
 
 
 @rule(tree.If)
@@ -188,11 +179,9 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
     for inner, arm in scopes_of_arms(cx, env, node.arms, message):
         branches.add(inner, arm.body)
     if node.timeout is not None:
-        timeout_type = infer(cx, env, node.timeout)
-        failure = cx.unify(INT, timeout_type, node.timeout.span)
-        if failure is not None:
-            label = "this timeout has type {found}"
-            cx.mismatch(failure, INT, timeout_type, node.timeout.span, label)
+        cx.expect(
+            INT, infer(cx, env, node.timeout), node.timeout.span, "this timeout has type {found}"
+        )
     if node.after_body is not None:
         branches.add(env, node.after_body)
     if not node.arms and node.after_body is None:

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import type_label
+from meshc.types.constraints.coercions import coerce, expect_coercible, join_item
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
@@ -170,16 +169,7 @@ def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], item_kind: st
     first, type_ = items[0]
     type_ = as_component(type_, cx.level)
     for item, actual in items[1:]:
-        failure, type_ = join(cx, type_, actual, item.span, item, first.span)
-        if failure is not None:
-            cx.mismatch(
-                failure,
-                type_,
-                actual,
-                item.span,
-                f"this {item_kind} has type {{found}}",
-                [type_label(first.span, f"the first {item_kind} has type {{}}", type_)],
-            )
+        type_ = join_item(cx, type_, actual, item, (first.span, item.span), item_kind)
     return type_
 
 
@@ -215,9 +205,7 @@ def _resume_index(
             _not_indexable(cx, node, object_type, result)
             return
         item = column_type(cx, item, node.span)
-        failure = coerce(cx, result, item, node.span, node)
-        if failure is not None:
-            cx.mismatch(failure, result, item, node.span)
+        expect_coercible(cx, result, item, node.span, node=node)
         # Looking up a key does not store it, so any text will do.
         key = STRING if (prune(key_type), prune(index)) == (JSON, STRING) else key_type
         failure = coerce(cx, key, index, node.index.span, node.index)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
@@ -121,10 +121,8 @@ def _iterate(cx: Context, node: tree.For, iterable: Type, items: Sequence[Type])
         _not_iterable(cx, node, iterable, expected_text)
         element = ERROR
     for item in items:
-        failure = coerce(cx, item, element, span)
-        if failure is not None:
-            label = "its items have type {found}, but the loop uses them as {expected}"
-            cx.mismatch(failure, item, element, span, label, helps=[])
+        label = "its items have type {found}, but the loop uses them as {expected}"
+        expect_coercible(cx, item, element, span, label, helps=[])
 
 
 def _not_iterable(cx: Context, node: tree.For, iterable: Type, expected_text: str) -> None:

@@ -88,8 +88,8 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         expect_bool(cx, node.right, right, f"operand of `{op}`")
         return BOOL
     if op == "..":
-        _expect_int(cx, node.left, left)
-        _expect_int(cx, node.right, right)
+        cx.expect(INT, left, node.left.span, "this range bound has type {found}")
+        cx.expect(INT, right, node.right.span, "this range bound has type {found}")
         return RANGE
     if op == "::":
         return _cons_type(cx, node, left, right)
@@ -201,15 +201,7 @@ def _error_span(node: tree.Binary) -> tree.Span:
 
 def expect_bool(cx: Context, node: tree.Expr, actual: Type, role: str) -> None:
     """Require the condition, guard or operand `node` to be a Bool."""
-    failure = cx.unify(BOOL, actual, node.span)
-    if failure is not None:
-        cx.mismatch(failure, BOOL, actual, node.span, f"this {role} has type {{found}}")
-
-
-def _expect_int(cx: Context, node: tree.Expr, actual: Type) -> None:
-    failure = cx.unify(INT, actual, node.span)
-    if failure is not None:
-        cx.mismatch(failure, INT, actual, node.span, "this range bound has type {found}")
+    cx.expect(BOOL, actual, node.span, f"this {role} has type {{found}}")
 
 
 @rule(tree.Unary)

@@ -126,7 +126,5 @@ def check_option(cx: Context, env: Env, keyword: tree.FieldInit) -> None:
     expected, help_ = _OPTIONS.get(keyword.name) or (cx.fresh(), "")
     actual = infer(cx, env, value, expected)
     if not (keyword.name == "timeout" and is_infinity(value)):
-        failure = cx.unify(expected, actual, value.span)
-        if failure is not None:
-            label = "this has type {found}"
-            cx.mismatch(failure, expected, actual, value.span, label, helps=[help_])
+        label = "this has type {found}"
+        cx.expect(expected, actual, value.span, label, helps=[help_])

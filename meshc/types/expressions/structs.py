@@ -5,7 +5,7 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.fields import (
     WRITE,
     FieldBound,
@@ -90,21 +90,12 @@ def _check_field(
     actual = infer(cx, env, field.value, expected)
     if type_arguments is not None:
         actual = type_arguments.accept(expected, actual, field.value.span)
-    failure = coerce(cx, expected, actual, field.value.span, field.value)
-    if failure is None:
-        return
     labels = []
     if info is not None and field.name in info.spans:
         text = f"field `{field.name}` is declared here"
         labels = [Label(info.spans[field.name], text, info.source)]
-    cx.mismatch(
-        failure,
-        expected,
-        actual,
-        field.value.span,
-        f"field `{field.name}` has type {{expected}}, this has type {{found}}",
-        labels,
-    )
+    label = f"field `{field.name}` has type {{expected}}, this has type {{found}}"
+    expect_coercible(cx, expected, actual, field.value.span, label, labels, node=field.value)
 
 
 def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None:

@@ -11,7 +11,7 @@ from typing import Literal
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.dynamic_dispatch import results_of_methods
 from meshc.types.constraints.errors import hiding_notes, type_label
 from meshc.types.constraints.impl_lookup import fits
@@ -222,9 +222,7 @@ def settle_exits(cx: Context, frame: Frame) -> None:
         operand_type = _operand(cx, node, operand, kind)
         if operand_type is not None:
             used_as = cx.types[node]
-            failure = coerce(cx, used_as, operand_type.args[0], node.span, node)
-            if failure is not None:
-                cx.mismatch(failure, used_as, operand_type.args[0], node.span)
+            expect_coercible(cx, used_as, operand_type.args[0], node.span, node=node)
             operands.append((node, operand_type))
     if frame.kind == "actor" or not operands:
         return

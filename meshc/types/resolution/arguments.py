@@ -11,8 +11,8 @@ from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.tree.expressions import is_infinity
-from meshc.types.constraints.coercions import coerce, join
-from meshc.types.constraints.errors import count, instance_notes, pid_annotation, type_label
+from meshc.types.constraints.coercions import coerce, join_item
+from meshc.types.constraints.errors import count, instance_notes, pid_annotation
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.preload_columns import column_type
@@ -125,25 +125,11 @@ def _keyword_map(
         value_hint = pruned.args[1]
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
     first = as_component(_keyword_value(cx, env, keywords[0].value, value_hint), cx.level)
+    helps = ["keyword arguments are passed as one map, so their values must have the same type"]
     for keyword in keywords[1:]:
         actual = _keyword_value(cx, env, keyword.value, value_hint)
-        value = keyword.value
-        failure, first = join(cx, first, actual, value.span, value, keywords[0].value.span)
-        if failure is not None:
-            cx.mismatch(
-                failure,
-                first,
-                actual,
-                keyword.value.span,
-                "this value has type {found}",
-                [type_label(keywords[0].value.span, "the first value has type {}", first)],
-                [
-                    (
-                        "keyword arguments are passed as one map, so their values must have the "
-                        "same type"
-                    )
-                ],
-            )
+        spans = keywords[0].value.span, keyword.value.span
+        first = join_item(cx, first, actual, keyword.value, spans, "value", helps)
     return map_of(STRING, first)
 
 

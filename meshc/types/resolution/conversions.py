@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function
@@ -60,9 +60,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             return
         ref, type_ = converter
         cx.refs[callee] = MethodRef(ref)
-        failure = coerce(cx, type_.params[0], receiver, callee.object.span, callee.object)
-        if failure is not None:
-            cx.mismatch(failure, type_.params[0], receiver, callee.object.span)
+        expect_coercible(cx, type_.params[0], receiver, callee.object.span, node=callee.object)
         failure = cx.unify(type_.result, outcome, span)
         if failure is not None:
             cx.mismatch(failure, outcome, type_.result, span, "this returns {found}", helps=[])
@@ -137,9 +135,7 @@ def conversion_function(
         else:
             cx.refs[node] = LibraryRef(library.function)
             type_ = cx.instance(library.type)
-        failure = cx.unify(type_, TFun((source,), target), node.span)
-        if failure is not None:
-            cx.mismatch(failure, type_, TFun((source,), target), node.span)
+        cx.expect(type_, TFun((source,), target), node.span)
 
     def default() -> None:
         resume(source)

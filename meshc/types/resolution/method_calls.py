@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.coercions import coerce
+from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.dynamic_dispatch import (
     RECEIVERS,
     has_rivals,
@@ -145,9 +145,8 @@ class _Undecided:
 
     def _resolve_known(self, receiver_type: Type) -> None:
         """Resolve the call now that the receiver's type is known."""
-        self._unify_result(
-            call_on(self.cx, self.env, self.callee, receiver_type, self.arguments), self.span
-        )
+        result_type = call_on(self.cx, self.env, self.callee, receiver_type, self.arguments)
+        expect_coercible(self.cx, self.result, result_type, self.span)
 
     def _resolve_unknown(self) -> None:
         """Resolve the call by method name, because the receiver's type stays unknown.
@@ -168,7 +167,7 @@ class _Undecided:
         if source is not None:
             cx.unify(variable, source, at)
         elif converts(name) and not self.arguments and _is_source(variable, self.result):
-            self._unify_result(call_conversion(cx, self.callee, variable), self.span)
+            expect_coercible(cx, self.result, call_conversion(cx, self.callee, variable), self.span)
         elif len(traits) == 1 and several is None:
             self._call_trait(variable, traits[0])
         elif len(owners) == 1 and not traits and not self._is_only_a_field(owners[0]):
@@ -235,7 +234,7 @@ class _Undecided:
             result_type = call_library(cx, env, callee, receiver, library[1], self.arguments)
         else:
             result_type = call_bounded(cx, env, callee, receiver, trait, self.arguments)
-        self._unify_result(result_type, callee.span)
+        expect_coercible(cx, self.result, result_type, callee.span)
 
     def _call_by_class(self, receiver: TVar, functions: DynamicMethodRef) -> None:
         """Require the receiver's type to have one of the candidates."""
@@ -252,11 +251,6 @@ class _Undecided:
         self.cx.types[self.callee] = function
         bound = FieldBound(self.name, function, self.callee.name_span)
         self.cx.add_constraint(receiver, bound, self.callee.span)
-
-    def _unify_result(self, result_type: Type, span: Span) -> None:
-        failure = coerce(self.cx, self.result, result_type, span)
-        if failure is not None:
-            self.cx.mismatch(failure, self.result, result_type, span)
 
     def _report(self, variable: TVar, traits: list[TraitInfo], owners: list[str]) -> None:
         if self.name in self.cx.scope.unresolved:

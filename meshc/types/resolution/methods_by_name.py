@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
-from meshc.types.constraints.coercions import coerce, coerce_operands
+from meshc.types.constraints.coercions import coerce_operands, expect_coercible
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred, Pin
@@ -262,9 +262,7 @@ class _Use:
         else:
             for argument_type in use.params:
                 cx.unify(argument_type, ERROR, span)
-        mismatch = coerce(cx, use.result, result, span)
-        if mismatch is not None:
-            cx.mismatch(mismatch, use.result, result, span, "this returns {found}")
+        expect_coercible(cx, use.result, result, span, "this returns {found}")
 
     def _report_no_impl(self, subject_type: Type) -> None:
         names = sorted(trait.name for trait in self.traits)

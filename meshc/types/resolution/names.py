@@ -452,9 +452,7 @@ def _stream_bytes(cx: Context, node: tree.Field) -> Type:
         assert info is not None
         cx.refs[node] = LibraryRef(info.function)
         expected_type = STRING if is_text else _BYTES
-        failure = cx.unify(expected_type, piece, node.span)
-        if failure is not None:
-            cx.mismatch(failure, expected_type, piece, node.span)
+        cx.expect(expected_type, piece, node.span)
 
     def default() -> None:
         # A callback that only interpolates its argument, or calls its methods, expects text.

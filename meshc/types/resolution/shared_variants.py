@@ -83,9 +83,7 @@ def defer_variant(
             cx.unify(result, ERROR, node.span)
         else:
             type_ = use(variant)
-            failure = cx.unify(result, type_, node.span)
-            if failure is not None:
-                cx.mismatch(failure, result, type_, node.span)
+            cx.expect(result, type_, node.span)
 
     cx.refs[node] = default.ref
     cx.wait(Deferred(result, (), resolve, resolve), result, node.span)

@@ -69,10 +69,8 @@ def link_typed_monitor(
     message = delivered_type(name, last)
 
     def link(_: Type | None = None) -> None:
-        failure = cx.unify(mailbox, message, span)
-        if failure is not None:
-            label = "this message has type {found}, but the process receives {expected}"
-            cx.mismatch(failure, mailbox, message, span, label)
+        label = "this message has type {found}, but the process receives {expected}"
+        cx.expect(mailbox, message, span, label)
 
     type_ = prune(message)
     if isinstance(type_, TVar) or (isinstance(type_, TCon) and type_.module is not None):
