@@ -19,7 +19,7 @@ from typing import Any
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import Mention, mentions
 from meshc.types.environment.declarations import ActorInfo, ServiceInfo
@@ -234,7 +234,7 @@ class InferenceCache:
             if any(span.start <= at <= span.end for at in wrong for span in spans):
                 groups.pop(group.roots[0], None)
                 continue
-            nodes = _below(group.roots)
+            nodes = [node for root in group.roots for node in descendants(root)]
             for name in _TABLES:
                 table = getattr(typed, name)
                 group.tables[name] = {node: table[node] for node in nodes if node in table}
@@ -256,16 +256,6 @@ def _types(subject: Subject) -> list[Scheme | Type]:
     if isinstance(subject, ServiceInfo):
         return [client.type for client in subject.clients.values()]
     return [subject.type]
-
-
-def _below(roots: Iterable[tree.Node]) -> list[tree.Node]:
-    nodes: list[tree.Node] = []
-    stack = list(roots)
-    while stack:
-        node = stack.pop()
-        nodes.append(node)
-        stack.extend(children(node))
-    return nodes
 
 
 def _type_fingerprint(subject: Subject) -> object:

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Mapping
 
 from meshc.syntax import tree
-from meshc.types.terms.term import TCon, Type, children, prune
+from meshc.types.terms.term import TCon, Type, all_subterms
 
 Declared = Mapping[str, str]
 """Map from a name to a fingerprint of its definition. Field and variant names start with a dot."""
@@ -73,15 +73,4 @@ def words(text: str) -> set[str]:
 
 def type_names(types: Iterable[Type]) -> set[str]:
     """Return the names of all type constructors in `types`."""
-    names: set[str] = set()
-    seen: set[int] = set()
-    stack = list(types)
-    while stack:
-        type_ = prune(stack.pop())
-        if id(type_) in seen:
-            continue
-        seen.add(id(type_))
-        if isinstance(type_, TCon):
-            names.add(type_.name)
-        stack.extend(children(type_))
-    return names
+    return {type_.name for type_ in all_subterms(types) if isinstance(type_, TCon)}

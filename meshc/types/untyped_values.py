@@ -7,7 +7,7 @@ program without untyped values, such an exception is a bug in the compiler or th
 from __future__ import annotations
 
 from meshc.types.environment.refs import LibraryRef
-from meshc.types.terms.term import TCon, children, prune
+from meshc.types.terms.term import TCon, all_subterms
 from meshc.types.typed import TypedModule
 
 # Without type arguments, these types do not describe the values that they refer to.
@@ -26,15 +26,4 @@ def has_untyped_values(module: TypedModule) -> bool:
     for ref in module.refs.values():
         if isinstance(ref, LibraryRef) and ref.function.name.startswith(_DISTRIBUTED):
             return True
-    # Types share their parts, so a walk without `seen` could take exponential time.
-    seen: set[int] = set()
-    stack = list(module.types.values())
-    while stack:
-        type_ = prune(stack.pop())
-        if id(type_) in seen:
-            continue
-        seen.add(id(type_))
-        if isinstance(type_, TCon) and type_ in _UNTYPED:
-            return True
-        stack += children(type_)
-    return False
+    return any(type_ in _UNTYPED for type_ in all_subterms(module.types.values()))

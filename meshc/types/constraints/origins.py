@@ -14,7 +14,7 @@ from collections.abc import Iterable, Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children
+from meshc.syntax.walk import children, descendants
 from meshc.types.environment.declarations import Interface
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
@@ -167,15 +167,12 @@ class Origins:
         return None
 
     def _bound_by_pattern(self, pattern: tree.Pattern, name: str) -> Label | None:
-        stack: list[tree.Node] = [pattern]
-        while stack:
-            node = stack.pop()
+        for node in descendants(pattern):
             if isinstance(node, tree.PName) and node.name == name:
                 because = reason(self._types.get(node))
                 return self._label(because or node.span, node, name)
             if isinstance(node, tree.PAs) and node.name == name:
                 return self._label(node.name_span, node, name)
-            stack.extend(children(node))
         return None
 
     def _label(self, span: Span, binder: tree.Node, name: str, verb: str = "") -> Label | None:

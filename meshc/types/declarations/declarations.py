@@ -464,23 +464,4 @@ def names_variant(cx: Context, name: str) -> bool:
 
 def pattern_names(pattern: tree.Pattern) -> list[str]:
     """Return the names that `pattern` binds."""
-    names: list[str] = []
-    stack: list[tree.Node] = [pattern]
-    while stack:
-        node = stack.pop()
-        if isinstance(node, tree.PName):
-            names.append(node.name)
-        elif isinstance(node, tree.PTuple | tree.PList):
-            stack.extend(node.items)
-        elif isinstance(node, tree.PConstructor):
-            stack.extend(node.args or ())
-        elif isinstance(node, tree.PCons):
-            stack.extend((node.head, node.tail))
-        elif isinstance(node, tree.POr):
-            stack.extend(node.alternatives)
-        elif isinstance(node, tree.PStruct):
-            stack.extend(pattern for _, pattern in node.fields)
-        elif isinstance(node, tree.PAs):
-            names.append(node.name)
-            stack.append(node.pattern)
-    return names
+    return [node.name for node in descendants(pattern) if isinstance(node, tree.PName | tree.PAs)]

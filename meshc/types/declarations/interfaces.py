@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.syntax import tree, walk
+from meshc.syntax import tree
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import (
@@ -196,16 +197,14 @@ def takes_self(params: tuple[tree.Param, ...]) -> bool:
 
 
 def undefined_letters(
-    cx: Context, annotations: Iterable[tree.Node], params: dict[str, Type]
+    cx: Context, annotations: Sequence[tree.Node], params: dict[str, Type]
 ) -> dict[str, TVar]:
     """Return the implicit type variables of a method: undefined names of one uppercase letter.
 
     Interfaces have no syntax for declaring a method's type parameters.
     """
     variables: dict[str, TVar] = {}
-    stack: list[tree.Node] = list(annotations)
-    while stack:
-        node = stack.pop()
+    for node in (node for root in reversed(annotations) for node in descendants(root)):
         if isinstance(node, tree.TypeName) and len(node.path) == 1 and not node.args:
             name = node.path[0]
             if (
@@ -216,7 +215,6 @@ def undefined_letters(
                 and find_type(cx, node.path) is None
             ):
                 variables.setdefault(name, TVar(GENERIC))
-        stack.extend(walk.children(node))
     return variables
 
 

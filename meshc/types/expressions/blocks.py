@@ -9,7 +9,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce, widen_variable
 from meshc.types.constraints.errors import Origin, pid_annotation, type_label
 from meshc.types.constraints.rule_table import infer
@@ -329,10 +329,4 @@ def _check_read(cx: Context, outer: Env, statements: Sequence[tree.Statement], a
 
 def _reads(node: tree.Node, name: str) -> bool:
     """Return whether `name` occurs in `node`, even where it refers to an inner rebinding."""
-    pending = [node]
-    while pending:
-        descendant = pending.pop()
-        if isinstance(descendant, tree.Name) and descendant.name == name:
-            return True
-        pending.extend(children(descendant))
-    return False
+    return any(isinstance(part, tree.Name) and part.name == name for part in descendants(node))

@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import names_variant
 
@@ -31,7 +32,7 @@ def check_bound_once(cx: Context, patterns: Iterable[tree.Pattern]) -> None:
                 )
 
 
-def _pattern_bindings(cx: Context, pattern: tree.Pattern) -> list[tuple[str, Span]]:
+def _pattern_bindings(cx: Context, pattern: tree.Node) -> list[tuple[str, Span]]:
     """Return the names that a pattern binds. For an or-pattern, use its first alternative."""
     if isinstance(pattern, tree.PName):
         return [] if names_variant(cx, pattern.name) else [(pattern.name, pattern.span)]
@@ -41,13 +42,4 @@ def _pattern_bindings(cx: Context, pattern: tree.Pattern) -> list[tuple[str, Spa
         for alternative in pattern.alternatives[1:]:
             check_bound_once(cx, [alternative])
         return _pattern_bindings(cx, pattern.alternatives[0])
-    parts: tuple[tree.Pattern, ...] = ()
-    if isinstance(pattern, tree.PTuple | tree.PList):
-        parts = pattern.items
-    elif isinstance(pattern, tree.PConstructor):
-        parts = pattern.args or ()
-    elif isinstance(pattern, tree.PStruct):
-        parts = tuple(part for _, part in pattern.fields)
-    elif isinstance(pattern, tree.PCons):
-        parts = (pattern.head, pattern.tail)
-    return [named for part in parts for named in _pattern_bindings(cx, part)]
+    return [named for part in children(pattern) for named in _pattern_bindings(cx, part)]

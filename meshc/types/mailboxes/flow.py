@@ -18,7 +18,7 @@ from typing import Final
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import results_of
-from meshc.syntax.walk import children
+from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import pattern_names
 from meshc.types.declarations.local_bindings import Binding, local_bindings
@@ -81,12 +81,8 @@ def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
 
 
 def _has_closure(item: tree.Node) -> bool:
-    below = children(item)
-    for node in below:
-        if isinstance(node, tree.Closure | tree.FunctionDef):
-            return True
-        below += children(node)
-    return False
+    below = (node for child in children(item) for node in descendants(child))
+    return any(isinstance(node, tree.Closure | tree.FunctionDef) for node in below)
 
 
 @dataclass(frozen=True, slots=True)

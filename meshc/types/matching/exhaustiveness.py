@@ -8,7 +8,7 @@ from contextlib import suppress
 from meshc.diagnostics.diagnostic import Fix
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.matching.decision_tree import Decision, TreeTooLarge, decide
@@ -132,21 +132,11 @@ def _lone_cons(cx: Context, arms: Sequence[tree.Arm]) -> bool:
 
     This exemption applies only to matches without bracket patterns, which cannot express `[]`.
     """
-    if any(_has_brackets(arm.pattern) for arm in arms):
+    if any(isinstance(part, tree.PList) for arm in arms for part in descendants(arm.pattern)):
         return False
     shapes = Shapes(cx.refs, cx.world.modules.__getitem__, cons_is_any=True)
     decision = _decide(shapes, [[arm.pattern] for arm in arms], [arm.guard for arm in arms])
     return decision is not None and not decision.failures
-
-
-def _has_brackets(pattern: tree.Pattern) -> bool:
-    stack: list[tree.Node] = [pattern]
-    while stack:
-        node = stack.pop()
-        if isinstance(node, tree.PList):
-            return True
-        stack.extend(children(node))
-    return False
 
 
 def _missing_arms(cx: Context, node: tree.Case, subject: Type, missing: Sequence[str]) -> Fix:

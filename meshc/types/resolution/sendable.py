@@ -150,29 +150,36 @@ def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
     return False, is_open
 
 
-def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.PythonCode | None]]:
-    """Yield the Python object types that a value of `type_` may contain, with their declarations.
+def _contents(
+    world: GlobalEnv, type_: Type, *, values_only: bool = False
+) -> Iterator[tuple[Type, TypeInfo | None]]:
+    """Yield the subterms of `type_` and of its fields, each declaration with its first use.
 
-    Function types and the message types of pids are ignored.
+    `values_only` skips function types and the message types of pids.
     """
     entered: set[tuple[str | None, str]] = set()
     seen: dict[int, Type] = {}
     stack = [type_]
     while stack:
-        part = prune(stack.pop())
-        if isinstance(part, TFun) or (isinstance(part, TCon) and is_address(part)):
-            continue
-        if id(part) in seen:
+        part, info = prune(stack.pop()), None
+        is_opaque = isinstance(part, TFun) or (isinstance(part, TCon) and is_address(part))
+        if id(part) in seen or (values_only and is_opaque):
             continue
         seen[id(part)] = part
-        stack.extend(children(part))
+        stack += children(part)
         if isinstance(part, TCon) and (part.module, part.name) not in entered:
             entered.add((part.module, part.name))
             info = world.type_of(part)
-            code = info.python if isinstance(info, SumInfo) else None
-            if part.built_in == "Python" or code is not None:
-                yield part, code
-            stack.extend(_types_inside(info, part))
+            stack += _types_inside(info, part)
+        yield part, info
+
+
+def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[Type, tree.PythonCode | None]]:
+    """Yield the Python object types that a value of `type_` may contain, with declarations."""
+    for part, info in _contents(world, type_, values_only=True):
+        code = info.python if isinstance(info, SumInfo) else None
+        if code is not None or (isinstance(part, TCon) and part.built_in == "Python"):
+            yield part, code
 
 
 def _is_shared(code: tree.PythonCode | None) -> bool:
@@ -186,35 +193,17 @@ def holds_python_objects(world: GlobalEnv, type_: Type) -> bool:
 
 def may_hold_function(world: GlobalEnv, type_: Type) -> bool:
     """Return whether a value of `type_` may be or contain a function, or be a job with one."""
-    entered: set[tuple[str | None, str]] = set()
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
-        if isinstance(part, TFun | TVar):
-            return True
-        stack.extend(children(part))
-        if isinstance(part, TCon) and (part.module, part.name) not in entered:
-            entered.add((part.module, part.name))
-            stack.extend(_types_inside(world.type_of(part), part))
-    return False
+    return any(isinstance(part, TFun | TVar) for part, _ in _contents(world, type_))
 
 
 def declared_classes(world: GlobalEnv, type_: Type) -> tuple[str, ...]:
     """Return the dotted names of the classes of the `@python` types and structs in `type_`."""
     classes: set[str] = set()
-    entered: set[tuple[str | None, str]] = set()
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
-        stack.extend(children(part))
-        if isinstance(part, TCon) and (part.module, part.name) not in entered:
-            entered.add((part.module, part.name))
-            info = world.type_of(part)
-            if isinstance(info, StructInfo) and info.bound_class:
-                classes.add(info.bound_class)
-            elif isinstance(info, SumInfo) and info.python:
-                classes.add(info.python.text.strip())
-            stack.extend(_types_inside(info, part))
+    for _, info in _contents(world, type_):
+        if isinstance(info, StructInfo) and info.bound_class:
+            classes.add(info.bound_class)
+        elif isinstance(info, SumInfo) and info.python:
+            classes.add(info.python.text.strip())
     return tuple(sorted(classes))
 
 

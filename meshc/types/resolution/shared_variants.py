@@ -7,7 +7,7 @@ imported variants make it ambiguous (E0071).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 
 from meshc.modules.ambiguity import ambiguous_name
 from meshc.syntax import tree
@@ -15,6 +15,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.declarations.declarations import expected_variant, qualified_variant
 from meshc.types.environment.declarations import SHARED_VARIANTS, SumInfo, VariantInfo
+from meshc.types.matching.system_messages import alternatives
 from meshc.types.resolution.ambiguous_names import qualified_spelling
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, prune
 
@@ -92,24 +93,16 @@ def defer_variant(
 
 def narrow_by_patterns(cx: Context, subject: Type, patterns: Iterable[tree.Pattern]) -> None:
     """Determine an unknown type from the first of `patterns` that names an unambiguous variant."""
-    alternatives = [*_alternatives(patterns)]
-    names = (getattr(pattern, "name", "") for pattern in alternatives)
+    parts = [part for pattern in patterns for part in alternatives(pattern)]
+    names = (getattr(pattern, "name", "") for pattern in parts)
     if not cx.shared_variants and SHARED_VARIANTS.isdisjoint(names):
         return
-    for pattern in alternatives:
+    for pattern in parts:
         if not isinstance(prune(subject), TVar):
             return
         if (sum_ := _sum_of(cx, pattern)) is not None:
             arguments = tuple(cx.fresh() for _ in sum_.variables)
             cx.unify(subject, sum_.term(arguments), pattern.span)
-
-
-def _alternatives(patterns: Iterable[tree.Pattern]) -> Iterator[tree.Pattern]:
-    for pattern in patterns:
-        if isinstance(pattern, tree.POr):
-            yield from _alternatives(pattern.alternatives)
-        else:
-            yield pattern
 
 
 def _sum_of(cx: Context, pattern: tree.Pattern) -> SumInfo | None:

@@ -17,6 +17,7 @@ from meshc.types.terms.term import (
     TFun,
     TTuple,
     Type,
+    all_subterms,
     children,
     expand_pid,
     instance_of,
@@ -29,15 +30,9 @@ from meshc.types.terms.term import (
 
 def service_pids(type_: Type) -> Iterator[TCon]:
     """Yield the pids of known services in `type_`."""
-    seen: set[int] = set()
-    stack = [type_]
-    while stack:
-        part = prune(stack.pop())
+    for part in all_subterms([type_]):
         if isinstance(part, TCon) and (pid := expand_pid(part)).services:
             yield pid
-        if id(part) not in seen:
-            seen.add(id(part))
-            stack.extend(children(part))
 
 
 def has_service_pid(type_: Type) -> bool:

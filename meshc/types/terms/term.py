@@ -14,7 +14,7 @@ part of the scheme.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import count
 from math import inf
@@ -330,6 +330,18 @@ def children(type_: Type) -> tuple[Type, ...]:
     if type_.__class__ is TFun:
         return (*type_.params, type_.result)
     return ()
+
+
+def all_subterms(types: Iterable[Type]) -> Iterator[Type]:
+    """Yield `types` and their subterms, pruned. A shared subterm is yielded only once."""
+    seen: set[int] = set()
+    stack = list(types)
+    while stack:
+        type_ = prune(stack.pop())
+        if id(type_) not in seen:
+            seen.add(id(type_))
+            yield type_
+            stack += children(type_)
 
 
 def free_variables(types: Iterable[Type]) -> list[TVar]:
