@@ -28,7 +28,7 @@ from meshc.types.invalidation import Declared, changed_names, declared_types, ty
 from meshc.types.terms.print import bound_kinds, show_result, show_scheme, show_signature
 from meshc.types.terms.service_pids import shared_instances
 from meshc.types.terms.subtypes import related_types
-from meshc.types.terms.term import GENERIC, Scheme, TVar, Type, free_variables
+from meshc.types.terms.term import GENERIC, Scheme, TVar, Type, free_variables, monotype
 from meshc.types.terms.term import children as parts
 
 _TABLES = (
@@ -266,12 +266,12 @@ def _type_fingerprint(subject: Subject) -> object:
     texts = []
     for type_ in _types(subject):
         quantified = set(type_.variables) if isinstance(type_, Scheme) else set()
-        free = free_variables([type_.type if isinstance(type_, Scheme) else type_])
+        free = free_variables([monotype(type_)])
         if any(variable not in quantified and variable.level != GENERIC for variable in free):
             return object()
-        if shared_instances(type_.type if isinstance(type_, Scheme) else type_):
+        if shared_instances(monotype(type_)):
             return object()
-        related = related_types(type_.type if isinstance(type_, Scheme) else type_)
+        related = related_types(monotype(type_))
         # A mix of Json and String holds spans, which move with the next edit.
         if any(part.mixed_at for part in related):
             return object()

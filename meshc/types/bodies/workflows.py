@@ -19,11 +19,13 @@ from meshc.types.terms.term import (
     ERROR,
     NEVER,
     UNIT,
-    Scheme,
     TCon,
     TFun,
     Type,
+    built_in_name,
+    children,
     free_variables,
+    monotype,
 )
 from meshc.types.typed import DurableFunction, SignalDeclaration
 
@@ -97,7 +99,7 @@ def _declare(cx: Context, overload: Overload, *, has_all_types: bool) -> None:
     first = overload.clauses[0]
     assert first.durable is not None
     options = check_options(cx, first.durable)
-    type_ = overload.type.type if isinstance(overload.type, Scheme) else overload.type
+    type_ = monotype(overload.type)
     if not isinstance(type_, TFun):
         return
     if "cron" in options and not _check_scheduled_parameters(cx, first, type_):
@@ -197,13 +199,11 @@ def _check_signals(cx: Context) -> None:
     """Check the type of each call that returns a signal, and record the calls of `Signal.of`."""
     calls: list[tuple[tree.Call | tree.Pipe, Type]] = []
     for node in descendants(cx.scope.tree):
-        type_ = cx.types.get(node)
         if (
             isinstance(node, tree.Call | tree.Pipe)
-            and isinstance(type_, TCon)
-            and type_.built_in == "Signal"
+            and built_in_name(cx.types.get(node)) == "Signal"
         ):
-            calls.append((node, type_.args[0]))
+            calls.append((node, children(cx.types[node])[0]))
     reported: set[Type] = set()
     for node, payload in sorted(calls, key=lambda call: call[0].span):
         problem = find_unstorable(cx.world, payload)

@@ -46,6 +46,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     children,
     expand_pid,
     free_variables,
@@ -303,7 +304,8 @@ def _common_type(
                 if other == STRING and not is_mixed(other):
                     common = mixed_text((cx.source, first_span or span), (cx.source, span))
             elif part is not other and same_shape(part, other):
-                inputs = len(part.params) if isinstance(part, TFun) else int(_is_pid(part))
+                is_pid = built_in_name(part) == "Pid"
+                inputs = len(part.params) if isinstance(part, TFun) else int(is_pid)
                 pairs = enumerate(zip(children(part), children(other), strict=True))
                 parts = (visit(*pair, is_upper != (at < inputs)) for at, pair in pairs)
                 common = rebuilt(part, tuple(parts))
@@ -311,10 +313,6 @@ def _common_type(
         return original if done[key] is part else done[key]
 
     return visit(first, second, True)
-
-
-def _is_pid(type_: Type) -> bool:
-    return isinstance(type_, TCon) and type_.built_in == "Pid"
 
 
 class _Inconvertible(Exception):
@@ -392,7 +390,7 @@ class _Planner:
         if source.name == "Iter":
             return _unless_trivial("iterator", [self.plan(source.args[0], target.args[0])])
         # A pid consumes its messages, and has no place to check them.
-        if _is_pid(source):
+        if source.built_in == "Pid":
             source, target = expand_pid(source), expand_pid(target)
             pairs = instance_pairs(target, source)
             messages = (without_instance(pid).args for pid in (target, source))

@@ -41,8 +41,11 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    arity_of,
+    built_in_name,
     children,
     fits_anything,
+    monotype,
     prune,
 )
 from meshrt.library.types import LIBRARY_TYPES
@@ -61,7 +64,7 @@ def open_method(
     """
     is_own = is_field(cx, name)
     offered = trait_method(name)
-    if offered is not None and _arity(offered[1]) != arity:
+    if offered is not None and arity_of(offered[1].type) != arity:
         offered = None
     owners = dict.fromkeys([*RECEIVERS, *rival_types(name, arity)])
     functions = [
@@ -90,7 +93,7 @@ def rival_types(name: str, arity: int) -> tuple[str, ...]:
     For example, `Set.add` is not `Add.add`. `arity` includes the receiver.
     """
     offered = trait_method(name)
-    if offered is None or _arity(offered[1]) != arity:
+    if offered is None or arity_of(offered[1].type) != arity:
         return ()
     return tuple(
         owner
@@ -169,19 +172,14 @@ def results_of_methods(cx: Context, name: str, arity: int) -> list[Type]:
 
 
 def _signature(info: LibraryInfo) -> TFun:
-    type_ = prune(info.type.type if isinstance(info.type, Scheme) else info.type)
+    type_ = monotype(info.type)
     assert isinstance(type_, TFun)
     return type_
 
 
-def _arity(info: LibraryInfo) -> int:
-    type_ = prune(info.type.type if isinstance(info.type, Scheme) else info.type)
-    return len(type_.params) if isinstance(type_, TFun) else 0
-
-
 def _function(owner: str, name: str, arity: int) -> LibraryInfo | None:
     info = library_function(f"{owner}.{name}", arity)
-    if info is None or arity == 0 or _arity(info) != arity:
+    if info is None or arity == 0 or arity_of(info.type) != arity:
         return None
     first = prune(_signature(info).params[0])
     # `Iter` functions accept any iterable, but as methods they apply only to iterators.
@@ -253,14 +251,7 @@ class MethodBound(Obligation):
                 message = f"method `{name}` of {head} requires the receiver's type to be known"
                 label = f"this is a {head}"
                 helps = [f"annotate the receiver where the method is called: `:: {head}`"]
-            cx.error(
-                "E0030",
-                message,
-                at,
-                label=label,
-                labels=self.labels(),
-                helps=helps,
-            )
+            cx.error("E0030", message, at, label=label, labels=self.labels(), helps=helps)
             cx.unify(self.result, ERROR, at)
             return
         expected = TFun(self.arguments, self.result)
@@ -308,9 +299,7 @@ class MethodBound(Obligation):
             if self.by_class:
                 look_up_by_class(mapping)
             return self._without_receiver(cx, signature, type_, at)
-        owner = "Tuple" if isinstance(type_, TTuple) else ""
-        if isinstance(type_, TCon) and type_.module is None:
-            owner = type_.name
+        owner = "Tuple" if isinstance(type_, TTuple) else built_in_name(type_)
         offered = trait_method(name) if self.ref.otherwise is not None else None
         is_candidate = owner in RECEIVERS or owner in rival_types(name, self.ref.arity)
         info = _function(owner, name, self.ref.arity) if is_candidate else None

@@ -21,6 +21,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     fits_anything,
     prune,
     substitute,
@@ -158,10 +159,6 @@ def arguments(cx: Context, con: TCon, info: StructInfo) -> tuple[Type, ...]:
     return tuple(cx.fresh() for _ in info.variables)
 
 
-def _name_of(type_: Type) -> str:
-    return type_.built_in if isinstance(type_, TCon) else ""
-
-
 def _library_method(owner: str, name: str) -> list[str]:
     """Return help if `name` is a standard library method of `owner` that is used as a field."""
     function = library().get(f"{owner}.{name}")
@@ -188,7 +185,7 @@ def report_no_field(
         elif info.fields:
             helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
     elif not helps:
-        owner = "Tuple" if isinstance(type_, TTuple) else _name_of(type_)
+        owner = "Tuple" if isinstance(type_, TTuple) else built_in_name(type_)
         helps = (
             _library_method(owner, name)
             or help_for_member(owner, name, library_module(owner))

@@ -35,6 +35,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     free_variables,
+    monotype,
 )
 from meshrt.library.functions import LIBRARY, LibraryFunction
 from meshrt.std import load
@@ -94,7 +95,7 @@ def library_function(name: str, arity: int | None = None) -> LibraryInfo | None:
 def library_signature(name: str) -> TFun | None:
     """Return the type of a function with its quantified variables, or None if there is none."""
     info = library_function(name)
-    type_ = info and (info.type.type if isinstance(info.type, Scheme) else info.type)
+    type_ = info and monotype(info.type)
     return type_ if isinstance(type_, TFun) else None
 
 

@@ -30,7 +30,7 @@ from meshc.types.environment.refs import (
     Ref,
     TraitRef,
 )
-from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import TFun, TVar, Type, built_in_name, prune
 from meshc.types.typed import TypedModule
 
 # A library function that needs a process hands its callbacks to another process, except for these.
@@ -356,8 +356,7 @@ def _type_of(site: _Site) -> Type | None:
 
 
 def _is_iterator(site: _Site) -> bool:
-    type_ = _type_of(site)
-    return isinstance(type_, TCon) and type_.built_in == "Iter"
+    return built_in_name(_type_of(site)) == "Iter"
 
 
 def _may_be_iterator(site: _Site) -> bool:

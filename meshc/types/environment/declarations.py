@@ -36,8 +36,10 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     free_variables,
     map_of,
+    monotype,
 )
 from meshrt.library.functions import LibraryFunction
 
@@ -131,12 +133,10 @@ class StructInfo:
         """The fields that a serialized value may lack: those with a default, and `Option`s."""
         defaults = self.defaults
         return [
-            name for name, type_ in self.fields.items() if name in defaults or _is_option(type_)
+            name
+            for name, type_ in self.fields.items()
+            if name in defaults or built_in_name(type_) == "Option"
         ]
-
-
-def _is_option(type_: Type) -> bool:
-    return isinstance(type_, TCon) and type_.built_in == "Option"
 
 
 def parameter_names(definition: tree.StructDef | tree.SumDef) -> tuple[str, ...]:
@@ -435,8 +435,7 @@ class Interface:
         types = [function.type for function in (*functions, *self.methods.values())]
         types += [info.type for info in self.actors.values()] + [client.type for client in clients]
         types += [info.type for info in self.supervisors.values()]
-        pids = [c.type.type if isinstance(c.type, Scheme) else c.type for c in clients]
-        return [*types, *shared_instances(TTuple(tuple(pids)))]
+        return [*types, *shared_instances(TTuple(tuple(monotype(c.type) for c in clients)))]
 
     @property
     def is_closed(self) -> bool:

@@ -47,6 +47,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     expand_pid,
     fits_anything,
     pid_of,
@@ -207,7 +208,7 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
         return PID
     result = prune(check_arguments(cx, env, node.target, type_, arguments))
     note_arguments(cx, env, arguments)
-    if not (isinstance(result, TVar) or _is_pid(result)) or hint is UNUSED:
+    if not (isinstance(result, TVar) or built_in_name(result) == "Pid") or hint is UNUSED:
         return PID
     function = _local_definition(cx, node.target)
     if isinstance(function, tree.Closure | tree.FunctionDef):
@@ -219,11 +220,11 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     # An actor value has the type of a function that returns its pid, and so has any wrapper of it.
     # Only a call is certain to produce a pid of that type.
     def record() -> None:
-        if _is_pid(result):
+        if built_in_name(result) == "Pid":
             cx.typed.called_starts.add(node.target)
 
     cx.deferred.append(record)
-    return result if _is_pid(result) else PID
+    return result if built_in_name(result) == "Pid" else PID
 
 
 def _local_definition(cx: Context, node: tree.Node) -> tree.Node:
@@ -235,17 +236,12 @@ def _local_definition(cx: Context, node: tree.Node) -> tree.Node:
     return node
 
 
-def _is_pid(type_: Type) -> bool:
-    pruned = prune(type_)
-    return isinstance(pruned, TCon) and pruned.built_in == "Pid"
-
-
 def function_pid(result: Type) -> Type:
     """Return the pid type of a process that runs an ordinary function with this result type.
 
     If the function returns a pid, messages are meant for that pid, so the process accepts none.
     """
-    return pid_of(UNINHABITED) if _is_pid(result) else PID
+    return pid_of(UNINHABITED) if built_in_name(result) == "Pid" else PID
 
 
 def _report_no_function(cx: Context, target: tree.Expr, actual: Type) -> None:

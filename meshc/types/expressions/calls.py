@@ -41,7 +41,7 @@ from meshc.types.resolution.names import (
     value_of_name,
 )
 from meshc.types.resolution.trait_methods import methods_of
-from meshc.types.terms.term import ERROR, TFun, Type, prune
+from meshc.types.terms.term import ERROR, TFun, Type, arity_of
 
 _BINDING_CODES = frozenset({"E0001", "E0003", "E0037"})
 
@@ -263,7 +263,7 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
     if isinstance(callee, tree.Name):
         local = env.lookup(callee.name)
         if local is not None:
-            return _arity(cx.instance(local))
+            return arity_of(local)
         value = global_value(cx, callee.name)
         if isinstance(value, Functions):
             return arity if arity in value.overloads else max(value.overloads)
@@ -272,7 +272,7 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
         if isinstance(value, LibraryInfo) and value.function.name == START:
             return arity
         if value is not None and hasattr(value, "type"):
-            return _arity(cx.instance(value.type))
+            return arity_of(value.type)
         return None
     if isinstance(callee, tree.Field) and is_module_name(cx, env, callee.object):
         traits = cx.world.traits.by_key.values()
@@ -284,10 +284,5 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
         type_ = member(cx, callee, None, arity)
         if durable_operation(cx, callee) == START:
             return arity
-        return _arity(type_) if len(cx.diagnostics) == errors else None
+        return arity_of(type_) if len(cx.diagnostics) == errors else None
     return None
-
-
-def _arity(type_: Type) -> int | None:
-    pruned = prune(type_)
-    return len(pruned.params) if isinstance(pruned, TFun) else None

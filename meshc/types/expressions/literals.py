@@ -16,6 +16,7 @@ from meshc.types.resolution.names import value_of_name
 from meshc.types.terms.never import as_component
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
+    ANYTHING,
     ATOM,
     BOOL,
     ERROR,
@@ -30,6 +31,8 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
+    children,
     list_of,
     map_of,
     prune,
@@ -191,31 +194,24 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
 def _resume_index(
     cx: Context, node: tree.Index, object_type: Type, index: Type, result: TVar
 ) -> None:
-    if isinstance(object_type, TCon):
-        if object_type.built_in == "List" and object_type.args:
-            key_type: Type = INT
-            item = object_type.args[0]
-        elif object_type.built_in == "Map" and object_type.args:
-            key_type, item = object_type.args
-            require(cx, item, ZERO, node.span)
-        elif object_type is ERROR or object_type.built_in == "Never":
-            cx.unify(result, ERROR, node.span)
-            return
-        else:
-            _not_indexable(cx, node, object_type, result)
-            return
-        item = column_type(cx, item, node.span)
-        expect_coercible(cx, result, item, node.span, node=node)
-        # Looking up a key does not store it, so any text will do.
-        key = STRING if (prune(key_type), prune(index)) == (JSON, STRING) else key_type
-        failure = coerce(cx, key, index, node.index.span, node.index)
-        if failure is not None:
-            cx.mismatch(failure, key_type, index, node.index.span, "the index has type {found}")
+    name, args = built_in_name(object_type), children(object_type)
+    if name not in ("List", "Map"):
+        if name not in ANYTHING:
+            _report_not_indexable(cx, node, object_type)
+        cx.unify(result, ERROR, node.span)
         return
-    _not_indexable(cx, node, object_type, result)
+    key_type, item = (INT, *args) if name == "List" else args
+    if name == "Map":
+        require(cx, item, ZERO, node.span)
+    expect_coercible(cx, result, column_type(cx, item, node.span), node.span, node=node)
+    # Looking up a key does not store it, so any text will do.
+    key = STRING if (prune(key_type), prune(index)) == (JSON, STRING) else key_type
+    failure = coerce(cx, key, index, node.index.span, node.index)
+    if failure is not None:
+        cx.mismatch(failure, key_type, index, node.index.span, "the index has type {found}")
 
 
-def _not_indexable(cx: Context, node: tree.Index, object_type: Type, result: TVar) -> None:
+def _report_not_indexable(cx: Context, node: tree.Index, object_type: Type) -> None:
     cx.error(
         "E0001",
         f"expected List or Map, found {show(object_type)}",
@@ -227,7 +223,6 @@ def _not_indexable(cx: Context, node: tree.Index, object_type: Type, result: TVa
             else []
         ),
     )
-    cx.unify(result, ERROR, node.span)
 
 
 def _default_index(cx: Context, node: tree.Index, object_type: Type, index: Type) -> None:

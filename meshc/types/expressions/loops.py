@@ -27,6 +27,8 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
+    children,
     list_of,
     map_of,
     prune,
@@ -101,16 +103,8 @@ def _iterate_by_default(cx: Context, node: tree.For, iterable: Type) -> None:
 def _iterate(cx: Context, node: tree.For, iterable: Type, items: Sequence[Type]) -> None:
     """Unify the types of the loop variables with the item type of the now known iterable."""
     span = node.iterable.span
-    element: Type | None = None
-    if (
-        isinstance(iterable, TCon)
-        and iterable.built_in == "Map"
-        and iterable.args
-        and node.pattern is None
-    ):
-        element = iterable.args[0]
-    else:
-        element = item_type(cx, iterable, span)
+    is_over_keys = built_in_name(iterable) == "Map" and node.pattern is None
+    element = children(iterable)[0] if is_over_keys else item_type(cx, iterable, span)
     pair = TTuple(tuple(items))
     if len(items) > 1 and element is not None and element is not ERROR:
         if fits(pair, element, converts=True) and coerce(cx, pair, element, span) is None:

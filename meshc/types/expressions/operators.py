@@ -24,6 +24,7 @@ from meshc.types.terms.term import (
     STRING,
     TCon,
     Type,
+    built_in_name,
     list_of,
     prune,
 )
@@ -93,8 +94,7 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         return RANGE
     if op == "::":
         return _cons_type(cx, node, left, right)
-    left_type = prune(left)
-    if isinstance(left_type, TCon) and left_type.built_in == "Never":
+    if built_in_name(left) == "Never":
         left, right = right, left
     if op == "<>" and _concatenates_text(cx, node, left, right):
         return STRING
@@ -144,8 +144,7 @@ def _cons_type(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     if failure is None:
         return list_type
     first, rest = (cx.source.text[n.span.start : n.span.end] for n in (node.left, node.right))
-    right_type = prune(right)
-    is_list = isinstance(right_type, TCon) and right_type.built_in == "List"
+    is_list = built_in_name(right) == "List"
     cx.mismatch(
         failure,
         list_type,

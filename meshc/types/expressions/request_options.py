@@ -18,7 +18,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import ClientRef, LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import TIMEOUT_HELP, Argument
-from meshc.types.terms.term import INT, STRING, TCon, TFun, Type, prune
+from meshc.types.terms.term import INT, STRING, TFun, Type, built_in_name, prune
 
 _OPTIONS: dict[str, tuple[Type, str]] = {
     "id": (STRING, "a request id must be a string"),
@@ -82,8 +82,7 @@ def entity_options(handler: tree.Handler) -> tuple[str, ...]:
 
 def _ends_with_map(client: Type) -> bool:
     signature = prune(client)
-    last = prune(signature.params[-1]) if isinstance(signature, TFun) else None
-    return isinstance(last, TCon) and last.built_in == "Map"
+    return isinstance(signature, TFun) and built_in_name(signature.params[-1]) == "Map"
 
 
 def _check_entity_options(

@@ -35,6 +35,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     children,
     fits_anything,
     prune,
@@ -42,6 +43,7 @@ from meshc.types.terms.term import (
 )
 
 _Kind = Literal["Option", "Result"]
+_KINDS: dict[str, _Kind] = {"Option": "Option", "Result": "Result"}
 
 
 @rule(tree.Try)
@@ -96,13 +98,7 @@ def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | 
 
 
 def _kind_of(type_: Type) -> _Kind | None:
-    pruned = prune(type_)
-    if isinstance(pruned, TCon):
-        if pruned.built_in == "Option":
-            return "Option"
-        if pruned.built_in == "Result":
-            return "Result"
-    return None
+    return _KINDS.get(built_in_name(type_))
 
 
 def _wrap(cx: Context, kind: _Kind, value: Type) -> TCon:
@@ -127,7 +123,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
         helps = [f"make the function return `{operand.name}<…>`, or handle the value with `case`"]
         if frame.kind == "handler":
             helps = ["a handler must return the new state: handle the value with `case`"]
-        elif _is_response(result):
+        elif built_in_name(result) == "Response":
             helps = [_response_help(operand.name)]
         elif _kind_of(result) is not None:
             helps = [_MIXED[operand.name]]
@@ -174,11 +170,6 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
                     f"{expected}`"
                 ],
             )
-
-
-def _is_response(type_: Type) -> bool:
-    pruned = prune(type_)
-    return isinstance(pruned, TCon) and pruned.built_in == "Response"
 
 
 def _response_help(kind: str) -> str:
@@ -269,7 +260,7 @@ def _report_exits(
 ) -> None:
     other = any(_kind_of(end.type) is not None for end in wrong)
     helps = ["handle the value with `case`" if other else _help_lines(frame, kind)]
-    if any(_is_response(end.type) for end in wrong):
+    if any(built_in_name(end.type) == "Response" for end in wrong):
         helps = [_response_help(kind)]
     cx.error(
         "E0036",

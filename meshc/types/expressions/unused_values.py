@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.refs import LibraryRef, Ref, VariantRef, target_of
-from meshc.types.terms.term import UNIT, TCon, Type, prune
+from meshc.types.terms.term import UNIT, TCon, Type, built_in_name, prune
 
 UNUSED = TCon("<unused>")
 """Hint that the value is unused. `if`, `case`, `receive` and `for` then have type `()`."""
@@ -38,16 +38,14 @@ _LITERALS = (
 
 def check_use(cx: Context, node: tree.Node, type_: Type) -> None:
     """Report W0005 for an unused statement that only builds a library value or a collection."""
-    pruned = prune(type_)
-    if not isinstance(pruned, TCon) or pruned.module is not None:
-        return
-    if pruned.built_in in _MUST_USE:
+    name = built_in_name(type_)
+    if name in _MUST_USE:
         advice = "return the value or pass it on; functions that update it return a new value"
-    elif (changing := _changing_function(cx, node, pruned.built_in)) is not None:
+    elif (changing := _changing_function(cx, node, name)) is not None:
         advice = f"values are immutable: `{changing}` returns a new value, so bind it with `let`"
     else:
         return
-    _warn(cx, node, pruned.name, advice)
+    _warn(cx, node, name, advice)
 
 
 def check_discarded(cx: Context) -> None:
@@ -67,25 +65,21 @@ def check_discarded(cx: Context) -> None:
                 fix = Fix(
                     "Add `return`", [(tree.Span(node.span.start, node.span.start), "return ")]
                 )
-                _warn(cx, node, "Result" if _is_result(type_) else "value", advice, fixes=[fix])
-            elif _is_result(type_):
-                advice = "add `?` to return an error, or write `let _ = …` to ignore it"
-                _warn(cx, node, "Result", advice, label="an `Err` here would be ignored")
-            elif type_.built_in == "List" and type_.args and _is_result(type_.args[0]):
-                advice = "use `?` in a `for` loop to return the first error"
                 _warn(
                     cx,
                     node,
-                    "list of Results",
+                    "Result" if type_.built_in == "Result" else "value",
                     advice,
-                    label="any `Err` in this list would be ignored",
+                    fixes=[fix],
                 )
+            elif type_.built_in == "Result":
+                advice = "add `?` to return an error, or write `let _ = …` to ignore it"
+                _warn(cx, node, "Result", advice, label="an `Err` here would be ignored")
+            elif type_.built_in == "List" and built_in_name(type_.args[0]) == "Result":
+                advice = "use `?` in a `for` loop to return the first error"
+                label = "any `Err` in this list would be ignored"
+                _warn(cx, node, "list of Results", advice, label=label)
     cx.discarded.clear()
-
-
-def _is_result(type_: Type) -> bool:
-    pruned = prune(type_)
-    return isinstance(pruned, TCon) and pruned.built_in == "Result"
 
 
 def _warn(
@@ -119,7 +113,8 @@ def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | No
 def check_effect(cx: Context, node: tree.Node) -> None:
     """Report W0005 for an unused statement that has no effect."""
     # `check_discarded` reports variants and Results.
-    is_reported = isinstance(cx.refs.get(node), VariantRef) or _is_result(cx.types.get(node, UNIT))
+    is_result = built_in_name(cx.types.get(node)) == "Result"
+    is_reported = is_result or isinstance(cx.refs.get(node), VariantRef)
     if _has_no_effect(node) and not is_reported:
         advice = "add `return` to return it; a block evaluates to its last expression"
         _warn(cx, node, "value", advice)

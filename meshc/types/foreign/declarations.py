@@ -29,6 +29,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     free_variables,
     prune,
     resolve,
@@ -189,9 +190,7 @@ def _class_of(type_: Type | None) -> type | None:
     type_ = prune(type_) if type_ is not None else None
     if isinstance(type_, TTuple):
         return tuple if type_.items else None
-    if isinstance(type_, TCon) and type_.module is None:
-        return _CLASSES.get(type_.built_in)
-    return None
+    return _CLASSES.get(built_in_name(type_))
 
 
 def _check_types(

@@ -13,6 +13,8 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
+    children,
     prune,
     without_instance,
 )
@@ -122,7 +124,7 @@ class Marshalling:
             return ASYNC_ITERATOR if self.is_async else ""
         if type_.built_in == "Option":
             item = prune(type_.args[0])
-            if item == UNIT or (isinstance(item, TCon) and item.built_in == "Option"):
+            if item == UNIT or built_in_name(item) == "Option":
                 return AMBIGUOUS_NONE
         return ""
 
@@ -137,8 +139,6 @@ def given_variables(type_: Type, *, to_python: bool = True) -> set[TVar]:
         return {type_} if to_python else set()
     if isinstance(type_, TFun):
         parts = [(part, not to_python) for part in type_.params] + [(type_.result, to_python)]
-    elif isinstance(type_, TTuple):
-        parts = [(part, to_python) for part in type_.items]
     else:
-        parts = [(part, to_python) for part in type_.args]
+        parts = [(part, to_python) for part in children(type_)]
     return {variable for part, way in parts for variable in given_variables(part, to_python=way)}

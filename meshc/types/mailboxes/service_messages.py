@@ -14,13 +14,13 @@ from meshc.types.mailboxes.uses import SENDING, message_type
 from meshc.types.terms.print import show
 from meshc.types.terms.service_pids import instance_pairs
 from meshc.types.terms.term import (
-    Scheme,
     TCon,
     TFun,
     TVar,
     Type,
     expand_pid,
     free_variables,
+    monotype,
     prune,
     substitute,
     without_instance,
@@ -53,7 +53,7 @@ def _check(cx: Context, address: tree.Expr, message: tree.Expr) -> None:
     for service in sorted(pid.services, key=show):
         assert service.module is not None
         start = cx.world.modules[service.module].services[service.name].clients["start"].type
-        function = start.type if isinstance(start, Scheme) else start
+        function = monotype(start)
         started = prune(function.result) if isinstance(function, TFun) else None
         if not isinstance(started, TCon) or (accepted := message_type(started)) is None:
             continue

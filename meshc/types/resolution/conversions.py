@@ -30,6 +30,8 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
+    built_in_name,
+    children,
     fits_anything,
     prune,
     result_of,
@@ -148,12 +150,9 @@ def conversion_function(
 
 def built_in(source: Type, target: Type) -> LibraryInfo | None:
     """Return the library function for a built-in conversion between two types, or None."""
-    source, target = prune(source), prune(target)
-    if isinstance(source, TCon) and isinstance(target, TCon):
-        entry = BUILT_IN_CONVERSIONS.get(target.built_in)
-        if entry is not None and source.built_in in entry[1]:
-            return library_function(f"{target.name}.from")
-    return None
+    name = built_in_name(target)
+    entry = BUILT_IN_CONVERSIONS.get(name)
+    return library_function(f"{name}.from") if entry and built_in_name(source) in entry[1] else None
 
 
 def only_source(cx: Context, name: str, result: Type) -> Type | None:
@@ -163,13 +162,8 @@ def only_source(cx: Context, name: str, result: Type) -> Type | None:
     count as having several.
     """
     target = prune(result)
-    if (
-        name == "try_into"
-        and isinstance(target, TCon)
-        and target.built_in == "Result"
-        and target.args
-    ):
-        target = prune(target.args[0])
+    if name == "try_into" and built_in_name(target) == "Result":
+        target = prune(children(target)[0])
     if not isinstance(target, TCon) or target.module is None:
         return None
     impls = [impl for impl in impls_for(cx, _TRAITS[name], target) if len(impl.args) == 1]

@@ -31,13 +31,7 @@ from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.resolution.arguments import Argument, infer_all
 from meshc.types.resolution.conversions import call_conversion, converts, only_source
-from meshc.types.resolution.methods_by_receiver import (
-    call_bounded,
-    call_library,
-    call_on,
-    parameters_of,
-    takes,
-)
+from meshc.types.resolution.methods_by_receiver import call_bounded, call_library, call_on, takes
 from meshc.types.resolution.trait_methods import (
     among_bounds,
     bound_trait,
@@ -54,6 +48,7 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
+    arity_of,
     free_variables,
     prune,
     tuple_of,
@@ -102,7 +97,7 @@ def _sole_function(
     builtin_method = trait_method(name)
     if (
         builtin_method is not None
-        and len(parameters_of(builtin_method[1])) == arity
+        and arity_of(builtin_method[1].type) == arity
         and all(trait.key == builtin_method[0] for trait in cx.world.traits.by_method.get(name, ()))
         and not has_other_output(cx, builtin_method[0])
         and (builtin_method[0] in bound_names(receiver) or not has_rivals(cx, name, arity))
@@ -345,5 +340,5 @@ def _has_method(owner: str, name: str, arity: int | None) -> bool:
     return (
         function is not None
         and takes(function, TCon(owner))
-        and (arity is None or len(parameters_of(function)) == arity)
+        and (arity is None or arity_of(function.type) == arity)
     )

@@ -46,13 +46,14 @@ from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     ERROR,
     JSON,
-    Scheme,
     TCon,
     TFun,
     TTuple,
     TVar,
     Type,
+    arity_of,
     fits_anything,
+    monotype,
     prune,
 )
 from meshrt.library.types import LIBRARY_TYPES
@@ -117,7 +118,7 @@ def _in_scope(
     if imported or not impls:
         return imported
     function = _library_method(cx, receiver_type, name, arity)
-    return [] if function is not None and len(parameters_of(function)) == arity else impls
+    return [] if function is not None and arity_of(function.type) == arity else impls
 
 
 def _call_impl(
@@ -207,19 +208,13 @@ def _call_tuple_function(
 
 def takes(function: LibraryInfo, receiver: TCon) -> bool:
     """Return whether the function's first parameter accepts a receiver of this type."""
-    params = parameters_of(function)
-    if not params:
+    type_ = monotype(function.type)
+    if not isinstance(type_, TFun) or not type_.params:
         return False
-    first = prune(params[0])
+    first = prune(type_.params[0])
     return isinstance(first, TVar) or (
         isinstance(first, TCon) and first.built_in == receiver.built_in
     )
-
-
-def parameters_of(function: LibraryInfo) -> tuple[Type, ...]:
-    type_ = function.type.type if isinstance(function.type, Scheme) else function.type
-    type_ = prune(type_)
-    return type_.params if isinstance(type_, TFun) else ()
 
 
 def _head_name(type_: Type) -> str:

@@ -69,7 +69,18 @@ from meshc.types.resolution.unknown_names import (
     report_no_member,
     report_undefined,
 )
-from meshc.types.terms.term import ERROR, INT, SENT, STRING, Scheme, TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import (
+    ERROR,
+    INT,
+    SENT,
+    STRING,
+    TCon,
+    TFun,
+    TVar,
+    Type,
+    arity_of,
+    prune,
+)
 from meshc.types.typed import RemoteOperation
 from meshrt.library.types import LIBRARY_TYPES
 
@@ -98,13 +109,13 @@ def value_of_name(
     if not (name[:1].isupper() and isinstance(cx.values.get(name), VariantInfo)):
         local = env.lookup(name)
         if local is not None:
-            expected_arity = arity if arity is not None else _expected_arity(hint)
+            expected_arity = arity if arity is not None else arity_of(hint)
             other = env.overload(name, expected_arity) if expected_arity is not None else None
             if other is not None and expected_arity is not None:
                 cx.refs[node] = LocalRef(local_keys(name, expected_arity)[0])
                 return use_local(cx, node, other)
             later = env.later_function(name, expected_arity) if expected_arity is not None else None
-            if later is not None and later[0] == expected_arity != _arity(local):
+            if later is not None and later[0] == expected_arity != arity_of(local):
                 cx.refs[node] = LocalRef(local_keys(name, later[0])[1])
                 return use_local(cx, node, later[1])
             cx.refs[node] = LocalRef(name)
@@ -116,7 +127,7 @@ def value_of_name(
             return defer_variant(cx, node, value, partial(use, cx, node))
         value = variant
     if value is None:
-        later = env.later_function(name, arity if arity is not None else _expected_arity(hint))
+        later = env.later_function(name, arity if arity is not None else arity_of(hint))
         if later is not None:
             count, type_ = later
             cx.refs[node] = LocalRef(local_keys(name, count)[1])
@@ -133,12 +144,6 @@ def value_of_name(
     return use(cx, node, value, hint, arity)
 
 
-def _arity(type_: Scheme | Type) -> int | None:
-    """Return the arity of a function type, or None for any other type."""
-    pruned_type = prune(type_.type if isinstance(type_, Scheme) else type_)
-    return len(pruned_type.params) if isinstance(pruned_type, TFun) else None
-
-
 def _bare_method(
     cx: Context, node: tree.Name | tree.Field, hint: Type | None, arity: int | None
 ) -> Type | None:
@@ -151,7 +156,7 @@ def _bare_method(
         return None
     is_called = arity is not None
     if arity is None:
-        arity = _expected_arity(hint)
+        arity = arity_of(hint)
     if arity is None:
         arity = len(traits[0].methods[node.name].type.params)
     return free_method(cx, node, traits, arity, is_called=is_called)
@@ -197,7 +202,7 @@ def use(
             return ERROR
         called = arity is not None
         if arity is None:
-            arity = _expected_arity(hint)
+            arity = arity_of(hint)
         if arity is not None:
             value = library_function(value.function.name, arity) or value
         if value.function.name in TYPED_MONITORS and not called:
@@ -244,15 +249,10 @@ def select(functions: Functions, hint: Type | None, arity: int | None) -> Overlo
     overloads = functions.overloads
     if len(overloads) == 1:
         return next(iter(overloads.values()))
-    expected_arity = arity if arity is not None else _expected_arity(hint)
+    expected_arity = arity if arity is not None else arity_of(hint)
     if expected_arity is None:
         return next(iter(overloads.values()))
     return overloads[min(overloads, key=lambda has: abs(has - expected_arity))]
-
-
-def _expected_arity(hint: Type | None) -> int | None:
-    expected = prune(hint) if hint is not None else None
-    return len(expected.params) if isinstance(expected, TFun) else None
 
 
 def is_module_name(cx: Context, env: Env, node: tree.Expr) -> bool:
@@ -350,7 +350,7 @@ def member(
         if method is not None:
             return method
     elif isinstance(value, LibraryInfo) and value.function.name == "Http.stream_bytes":
-        if (arity or _expected_arity(hint)) in (None, 2):
+        if (arity or arity_of(hint)) in (None, 2):
             return _stream_bytes(cx, node)
     elif isinstance(value, LibraryInfo) and value.function.name in _OPERATIONS:
         # The impl determines the result type of `Mul.mul(a, b)`, as it does for `a * b`.
@@ -396,7 +396,7 @@ def _qualified_method(
 ) -> Type | None:
     """Return the type of `Type.method` or `Trait.method`, or None."""
     if arity is None:
-        arity = _expected_arity(hint)
+        arity = arity_of(hint)
     info = find_type(cx, (qualifier,))
     type_: Type | None = None
     if isinstance(info, AliasInfo):

@@ -20,7 +20,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, require
 from meshc.types.dictionaries.elaboration import method_arguments
 from meshc.types.environment.refs import Dictionary
-from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune
+from meshc.types.terms.term import ERROR, TVar, Type, built_in_name, prune
 
 METHODS = {
     "+": "add",
@@ -72,11 +72,7 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     """Record the impl method that an operator calls, if its operand type has an impl."""
     operand = node.left if isinstance(node, tree.Binary) else node.operand
     operand_type = prune(cx.types[operand])
-    if (
-        isinstance(operand_type, TCon)
-        and operand_type.built_in == "Never"
-        and isinstance(node, tree.Binary)
-    ):
+    if isinstance(node, tree.Binary) and built_in_name(operand_type) == "Never":
         operand_type = prune(cx.types[node.right])
     if isinstance(operand_type, TVar):
         return

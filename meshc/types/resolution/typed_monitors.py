@@ -15,7 +15,7 @@ from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.environment.refs import LibraryRef, MethodRef, Ref
 from meshc.types.environment.scopes import Frame
 from meshc.types.resolution.process_callbacks import report_outside_actor
-from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import TCon, TFun, TVar, Type, built_in_name, prune
 
 SUBSCRIPTIONS: Final = frozenset({"Group.subscribe", "Node.subscribe"})
 TYPED_MONITORS: Final = SUBSCRIPTIONS | {"Process.monitor/2", "Node.monitor/2"}
@@ -81,13 +81,10 @@ def link_typed_monitor(
 
 def monitor_help(ref: Ref | None, argument: Type, text: str) -> list[str]:
     """Return help if the argument `text` of `Node.monitor` is a pid instead of a node's name."""
-    type_ = prune(argument)
-    if (
-        isinstance(ref, LibraryRef)
-        and ref.function.name.partition("/")[0] == "Node.monitor"
-        and isinstance(type_, TCon)
-        and type_.built_in == "Pid"
-    ):
+    is_monitor = (
+        isinstance(ref, LibraryRef) and ref.function.name.partition("/")[0] == "Node.monitor"
+    )
+    if is_monitor and built_in_name(argument) == "Pid":
         return [f"write `Node.of({text})` for the process's node, or use `Process.monitor`"]
     return []
 

@@ -20,6 +20,7 @@ from meshc.types.terms.term import (
     Type,
     free_variables,
     instance_of,
+    monotype,
     prune,
     without_instance,
 )
@@ -74,12 +75,7 @@ def show_scheme(scheme: Scheme | Type, *, qualified: bool = False) -> str:
         return _Printer(name, {}).text(scheme)
     names = _letters(scheme.type, scheme.variables)
     printer = _Printer(name, names)
-    text = printer.text(scheme.type)
-    required = [
-        bound.text(printer.text(variable), printer.text) for variable, bound in scheme.bounds
-    ]
-    where_clause = ", ".join(filter(None, required))
-    return f"{text} where {where_clause}" if where_clause else text
+    return printer.text(scheme.type) + _where_clause(scheme, printer.text)
 
 
 def bound_kinds(scheme: Scheme | Type) -> list[str]:
@@ -95,20 +91,21 @@ def bound_kinds(scheme: Scheme | Type) -> list[str]:
 
 def show_header(names: Sequence[str], scheme: Scheme | Type) -> str:
     """Format a function type with parameter names: `(a :: A, n :: Int) -> Bool where A: Eq`."""
-    type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+    type_ = monotype(scheme)
     if not isinstance(type_, TFun):
         return show_scheme(scheme)
-    variables, bounds = (
-        (scheme.variables, scheme.bounds) if isinstance(scheme, Scheme) else ((), ())
-    )
+    variables = scheme.variables if isinstance(scheme, Scheme) else ()
     text = _Printer(_display_name, _letters(type_, variables)).text
     listing = ", ".join(
         f"{name} :: {text(part)}" for name, part in zip(names, type_.params, strict=True)
     )
-    required = ", ".join(
-        filter(None, [bound.text(text(variable), text) for variable, bound in bounds])
-    )
-    return f"({listing}) -> {text(type_.result)}{f' where {required}' if required else ''}"
+    return f"({listing}) -> {text(type_.result)}{_where_clause(scheme, text)}"
+
+
+def _where_clause(scheme: Scheme | Type, text: Callable[[Type], str]) -> str:
+    bounds = scheme.bounds if isinstance(scheme, Scheme) else ()
+    required = ", ".join(filter(None, [bound.text(text(part), text) for part, bound in bounds]))
+    return f" where {required}" if required else ""
 
 
 def show_signature(scheme: Scheme | Type) -> str:
@@ -116,7 +113,7 @@ def show_signature(scheme: Scheme | Type) -> str:
 
     Project types are always qualified, and variables are named in order of appearance.
     """
-    type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+    type_ = monotype(scheme)
     if not isinstance(type_, TFun):
         return "()"
     names = _letters(TTuple(type_.params), ())
@@ -126,7 +123,7 @@ def show_signature(scheme: Scheme | Type) -> str:
 
 def show_result(scheme: Scheme | Type) -> str:
     """Format a function's result type canonically, like `show_signature`."""
-    type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+    type_ = monotype(scheme)
     if not isinstance(type_, TFun):
         return ""
     names = _letters(TTuple((*type_.params, type_.result)), ())
@@ -149,7 +146,7 @@ def show_handler(client: Scheme | Type, *, replies: bool, is_keyless: bool = Fal
     `client` is the type of the client function, whose first parameter is the pid or the key
     unless `is_keyless` is true.
     """
-    type_ = prune(client.type if isinstance(client, Scheme) else client)
+    type_ = monotype(client)
     assert isinstance(type_, TFun)
     handled = type_ if is_keyless else TFun(type_.params[1:], type_.result)
     return show_signature(handled) + (f" -> {show_result(handled)}" if replies else "")

@@ -321,6 +321,23 @@ def prune(type_: Type) -> Type:
     return type_
 
 
+def built_in_name(type_: Type | None) -> str:
+    """Return the `TCon.built_in` of a type, or "" if it is not a named type."""
+    pruned = type_ and prune(type_)
+    return pruned.built_in if pruned.__class__ is TCon else ""
+
+
+def monotype(scheme: Scheme | Type) -> Type:
+    """Return the pruned type of a scheme, with its quantified variables."""
+    return prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+
+
+def arity_of(scheme: Scheme | Type | None) -> int | None:
+    """Return the number of parameters of a function type, or None for any other type."""
+    type_ = scheme and monotype(scheme)
+    return len(type_.params) if type_.__class__ is TFun else None
+
+
 def children(type_: Type) -> tuple[Type, ...]:
     """Return the direct subterms of a pruned type."""
     if type_.__class__ is TCon:

@@ -28,7 +28,7 @@ from meshc.types.environment.refs import (
     LocalRef,
     TraitRef,
 )
-from meshc.types.terms.term import TCon, TFun, Type, prune
+from meshc.types.terms.term import TFun, Type, built_in_name
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
 
@@ -141,10 +141,8 @@ def _may_create_iterator(use: Use) -> bool:
         return True
     if isinstance(use.ref, LibraryRef) and "Iter<" in use.ref.function.signature:
         return True
-    type_ = use.module.types.get(use.node)
-    return type_ is not None and _is_iterator(type_)
+    return _is_iterator(use.module.types.get(use.node))
 
 
-def _is_iterator(type_: Type) -> bool:
-    type_ = prune(type_)
-    return isinstance(type_, TCon) and type_.built_in in ("Iter", "Ptr")
+def _is_iterator(type_: Type | None) -> bool:
+    return built_in_name(type_) in ("Iter", "Ptr")
