@@ -6,7 +6,7 @@ program without untyped values, such an exception is a bug in the compiler or th
 
 from __future__ import annotations
 
-from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.refs import library_name
 from meshc.types.terms.term import TCon, all_subterms
 from meshc.types.typed import TypedModule
 
@@ -23,7 +23,6 @@ def has_untyped_values(module: TypedModule) -> bool:
         return True
     if any(function.clauses[0].cluster is not None for function in module.functions):
         return True
-    for ref in module.refs.values():
-        if isinstance(ref, LibraryRef) and ref.function.name.startswith(_DISTRIBUTED):
-            return True
+    if any(library_name(ref).startswith(_DISTRIBUTED) for ref in module.refs.values()):
+        return True
     return any(type_ in _UNTYPED for type_ in all_subterms(module.types.values()))

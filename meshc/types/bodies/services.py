@@ -24,7 +24,7 @@ from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.bounds import declare_generics
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, service_term
-from meshc.types.environment.refs import ClientRef, LibraryRef
+from meshc.types.environment.refs import ClientRef, library_name
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.actors import note_typed_receive
 from meshc.types.expressions.blocks import infer_block, tail_span
@@ -281,7 +281,7 @@ def _uses_own_pid(cx: Context, definition: tree.ServiceDef) -> bool:
     # A node precedes its children.
     for node in descendants(definition):
         ref = cx.refs.get(node.callee) if isinstance(node, tree.Call) else None
-        is_self = isinstance(ref, LibraryRef) and ref.function.name == "Process.self"
+        is_self = library_name(ref) == "Process.self"
         if isinstance(node, tree.Send) or (isinstance(node, tree.Call) and only_signals(ref)):
             signalled += node.args[:1]
         elif (is_self or isinstance(node, tree.SelfPid)) and node not in signalled:

@@ -11,7 +11,7 @@ from meshc.types.constraints.origins import overload_of
 from meshc.types.constraints.solver import Context
 from meshc.types.durable.options import check_options
 from meshc.types.environment.functions import Functions, Overload
-from meshc.types.environment.refs import FunctionRef, LibraryRef, target_of
+from meshc.types.environment.refs import FunctionRef, library_name, target_of
 from meshc.types.resolution.sendable import find_unstorable
 from meshc.types.resolution.stored_types import check_stored
 from meshc.types.terms.print import show
@@ -212,8 +212,7 @@ def _check_signals(cx: Context) -> None:
             message = f"the value of a signal cannot be stored, because it contains {problem}"
             label = f"this has type Signal<{show(payload)}>"
             cx.error("E0075", message, node.span, label=label, helps=[_STORED])
-        ref = target_of(cx.refs.get(node.callee))
-        is_declaration = isinstance(ref, LibraryRef) and ref.function.name == "Signal.of"
+        is_declaration = library_name(target_of(cx.refs.get(node.callee))) == "Signal.of"
         match node.args:
             case (tree.String(value=text),) if is_declaration and not free_variables([payload]):
                 cx.typed.signals.append(SignalDeclaration(text, payload, node.span))

@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, results_of
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import JSON_REMEDIES, Context, Obligation
-from meshc.types.environment.refs import LibraryRef, VariantRef, target_of
+from meshc.types.environment.refs import VariantRef, library_name, target_of
 from meshc.types.terms.subtypes import is_mixed, mixed_text
 from meshc.types.terms.term import (
     JSON,
@@ -93,8 +93,7 @@ def infer_as_text(cx: Context, type_: Type, span: Span) -> None:
 def is_valid_json(cx: Context, node: tree.Node) -> bool:
     """Return whether a String expression is a valid literal, or the output of an encoder."""
     if isinstance(node, tree.Call | tree.Pipe):
-        ref = target_of(cx.refs.get(node.callee))
-        return isinstance(ref, LibraryRef) and ref.function.name.startswith(_ENCODERS)
+        return library_name(target_of(cx.refs.get(node.callee))).startswith(_ENCODERS)
     return isinstance(node, tree.String) and is_valid(node.value)
 
 

@@ -17,7 +17,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import strongly_connected_components
 from meshc.types.declarations.default_values import default_value
 from meshc.types.environment.declarations import StructInfo, parameter_names
-from meshc.types.environment.refs import LibraryRef, StructRef, VariantRef
+from meshc.types.environment.refs import StructRef, VariantRef, library_name
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, UNIT, TVar, Type, prune, substitute
@@ -99,9 +99,7 @@ def _variable_parts(cx: Context, nodes: Iterable[tree.Node]) -> Iterator[tree.No
 
 def _is_constructor(cx: Context, callee: tree.Expr) -> bool:
     ref = cx.refs.get(callee)
-    if isinstance(ref, LibraryRef):
-        return ref.function.name in _CONSTRUCTORS
-    return isinstance(ref, VariantRef)
+    return isinstance(ref, VariantRef) or library_name(ref) in _CONSTRUCTORS
 
 
 def _is_number(node: tree.Node) -> bool:

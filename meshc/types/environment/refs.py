@@ -227,3 +227,8 @@ Ref = (
 def target_of(ref: Ref | None) -> Ref | None:
     """Return the function of a method call, or any other reference unchanged."""
     return ref.target if isinstance(ref, MethodRef) else ref
+
+
+def library_name(ref: Ref | None) -> str:
+    """Return the name of the library function that `ref` refers to, or "" for any other."""
+    return ref.function.name if ref.__class__ is LibraryRef else ""

@@ -15,7 +15,7 @@ from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.functions import Functions
-from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.refs import library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.remote import names_library_function
 from meshc.types.resolution.arguments import Argument, check_argument
@@ -54,8 +54,8 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     assert handler is not None
     for arg in before:
         infer(cx, env, arg)
-    functions = _handler_functions(cx, env, handler)
-    if functions is None or 1 not in functions.overloads:
+    functions = definition_named(cx, env, handler)
+    if not isinstance(functions, Functions) or 1 not in functions.overloads:
         errors = cx.errors
         infer(cx, env, handler)
         if cx.errors == errors:
@@ -91,11 +91,6 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     return _HANDLER
 
 
-def _handler_functions(cx: Context, env: Env, handler: tree.Expr) -> Functions | None:
-    value = definition_named(cx, env, handler)
-    return value if isinstance(value, Functions) else None
-
-
 def _report_malformed(cx: Context, span: Span, label: str) -> None:
     cx.error(
         "E0047",
@@ -121,12 +116,13 @@ def check_clustered_routes(cx: Context) -> None:
     while stack:
         node = stack.pop()
         stack.extend(children(node))
-        if isinstance(node, tree.Call) and node.args and _is(cx, node.callee, _ROUTES):
+        name = library_name(cx.refs.get(node.callee if isinstance(node, tree.Call) else node))
+        if isinstance(node, tree.Call) and node.args and name in _ROUTES:
             placed.add(node.args[-1])
-        if isinstance(node, tree.Call) and _is(cx, node.callee, {CLUSTERED}):
+        if isinstance(node, tree.Call) and name == CLUSTERED:
             used.append(node)
             stack.remove(node.callee)
-        elif isinstance(node, tree.Name | tree.Field) and _is(cx, node, {CLUSTERED}):
+        elif isinstance(node, tree.Name | tree.Field) and name == CLUSTERED:
             used.append(node)
     for node in used:
         if node not in placed:
@@ -138,11 +134,6 @@ def check_clustered_routes(cx: Context) -> None:
                 helps=[f'write `HTTP.on_get(router, "/path", {CLUSTERED}(handler))`'],
             )
     _check_counts(cx)
-
-
-def _is(cx: Context, callee: tree.Expr, names: frozenset[str] | set[str]) -> bool:
-    ref = cx.refs.get(callee)
-    return isinstance(ref, LibraryRef) and ref.function.name in names
 
 
 def _check_counts(cx: Context) -> None:

@@ -13,7 +13,7 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.functions import Functions, Overload
-from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.refs import library_name
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import (
     Argument,
@@ -46,8 +46,7 @@ _FORMS = {
 
 def durable_operation(cx: Context, callee: tree.Expr) -> str | None:
     """Return the name of the resolved `callee` if this module has its typing rule, or None."""
-    ref = cx.refs.get(callee)
-    name = ref.function.name if isinstance(ref, LibraryRef) else None
+    name = library_name(cx.refs.get(callee))
     return name if name in _FORMS else None
 
 

@@ -28,9 +28,9 @@ from meshc.types.environment.refs import (
     ClientRef,
     FunctionRef,
     GlobalRef,
-    LibraryRef,
     LocalRef,
     Ref,
+    library_name,
 )
 from meshc.types.mailboxes.uses import SENDING, MailboxUse, agree, mailbox_use, message_type
 from meshc.types.resolution.process_callbacks import CALLBACK_MODULES
@@ -244,7 +244,7 @@ class _Flow:
             called = self._value(node.callee, node, scope)
         self._body.runs |= called
         passed = _NONE.union(*values)
-        library = ref.function.name if isinstance(ref, LibraryRef) else ""
+        library = library_name(ref)
         if library in SENDING:
             self._send(arguments[0], arguments[-1], values[-1])
         elif library in SUBSCRIPTIONS:
@@ -301,7 +301,7 @@ class _Flow:
         if accepted is None or not isinstance(job, tree.Call | tree.Pipe):
             return
         ref, work = self._module.application(job)
-        if isinstance(ref, LibraryRef) and ref.function.name == "Job.async":
+        if library_name(ref) == "Job.async":
             body = self._bindings.get(work[0], work[0])
             if isinstance(body, tree.Closure):
                 flow = _Flow(self._cx, self._modules, self._summaries, self._module, body)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import match_arguments
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.refs import library_name
 from meshc.types.mailboxes.uses import SENDING, message_type
 from meshc.types.terms.print import show
 from meshc.types.terms.service_pids import instance_pairs
@@ -39,9 +39,8 @@ def check_service_messages(cx: Context) -> None:
         if isinstance(node, tree.Send):
             _check(cx, node.args[0], node.args[-1])
         elif isinstance(node, tree.Call | tree.Pipe):
-            ref = cx.typed.target(node.callee)
-            if isinstance(ref, LibraryRef) and ref.function.name in SENDING:
-                arguments = cx.typed.application(node)[1]
+            ref, arguments = cx.typed.application(node)
+            if library_name(ref) in SENDING:
                 _check(cx, arguments[0], arguments[-1])
 
 

@@ -31,6 +31,7 @@ from meshc.types.environment.refs import (
     MethodRef,
     Ref,
     VariantRef,
+    library_name,
     target_of,
 )
 from meshc.types.environment.scopes import Env
@@ -81,6 +82,8 @@ _SIGNALLING = frozenset(
     | {f"Process.{f}" for f in ("monitor", "link", "unlink", "exit", "alive", "limit", "info")}
 )
 
+# Library functions that accept the number of a process in place of its pid.
+_ACCEPTS_NUMBER = ("Process.monitor", "Process.monitor/2")
 # Library functions whose timeout accepts `:infinity`, with the index of that parameter.
 _TIMEOUTS = {"Workflow.await": 1, "Workflow.receive": 1}
 
@@ -178,18 +181,19 @@ def check_arguments(
                 check_argument(cx, env, callee, at, argument, parameter, type_arguments)
         if arguments:
             link_typed_monitor(cx, env.frame, callee, callee_type.params[-1], arguments[-1].span)
-        _check_choices(cx, ref, arguments, callee_type.params)
-        _check_literals(cx, ref, arguments)
-        library = ref.function.name if isinstance(ref, LibraryRef) else ""
+        target, library = target_of(ref), library_name(ref)
+        if isinstance(target, LibraryRef):
+            _check_choices(cx, target, arguments, callee_type.params)
+            _check_literals(cx, target, arguments)
         if isinstance(ref, ClientRef) or library in _SENDING or library in _WORKING:
             note_arguments(cx, env, arguments)
         if library in _WORKING:
             work = prune(callee_type.params[-1])
             assert isinstance(work, TFun)
             note_sent(cx, arguments[-1].span, work.result)
-        if isinstance(ref, LibraryRef) and ref.function.name == "Tuple.nth":
+        if library == "Tuple.nth":
             _take_component(cx, arguments, callee_type)
-        if _is_map_get(ref):
+        if library_name(target) == "Map.get":
             return column_type(cx, callee_type.result, callee.span)
         return callee_type.result
     types = infer_all(cx, env, arguments)
@@ -286,13 +290,12 @@ def note_arguments(cx: Context, env: Env, arguments: Sequence[Argument]) -> None
 
 
 def _check_choices(
-    cx: Context, ref: Ref | None, arguments: Sequence[Argument], parameters: Sequence[Type]
+    cx: Context, target: LibraryRef, arguments: Sequence[Argument], parameters: Sequence[Type]
 ) -> None:
     """Check an atom literal against the values that the library function accepts."""
-    target = target_of(ref)
-    if not isinstance(target, LibraryRef) or not target.function.choices:
-        return
     choices = target.function.choices
+    if not choices:
+        return
     argument = [
         argument
         for argument, parameter in zip(arguments, parameters, strict=True)
@@ -311,11 +314,8 @@ def _check_choices(
         )
 
 
-def _check_literals(cx: Context, ref: Ref | None, arguments: Sequence[Argument]) -> None:
+def _check_literals(cx: Context, target: LibraryRef, arguments: Sequence[Argument]) -> None:
     """Check string literal arguments with the library function's validators."""
-    target = target_of(ref)
-    if not isinstance(target, LibraryRef):
-        return
     checks = target.function.literals
     for check, argument in zip(checks, arguments[-len(checks) :], strict=False):
         if not isinstance(argument.node, tree.String):
@@ -330,11 +330,6 @@ def _check_literals(cx: Context, ref: Ref | None, arguments: Sequence[Argument])
                 label=f"not a valid value for `{target.function.name.partition('/')[0]}`",
                 helps=did_you_mean(argument.node.value, names),
             )
-
-
-def _is_map_get(ref: Ref | None) -> bool:
-    target = target_of(ref)
-    return isinstance(target, LibraryRef) and target.function.name == "Map.get"
 
 
 def _take_component(cx: Context, arguments: Sequence[Argument], function: TFun) -> None:
@@ -359,7 +354,8 @@ def check_argument(
         env = env.in_new_process()
     hint = sql_hint(cx, callee, at - len(cx.operands.get(callee, ())), parameter)
     actual = as_sql_value(cx, argument.node, infer_argument(cx, env, argument, hint), hint)
-    is_timeout = _is_timeout(cx, callee, at)
+    ref = cx.refs.get(callee)
+    is_timeout = _TIMEOUTS.get(library_name(target_of(ref))) == at
     if is_timeout and argument.node is not None and is_infinity(argument.node):
         # Lowering turns an atom of this type into the largest Int.
         actual = cx.types[argument.node] = INT
@@ -367,12 +363,12 @@ def check_argument(
         actual = type_arguments.accept(parameter, actual, argument.span)
     accepted = accepted_type(cx, callee, parameter, actual, argument.span, argument.node)
     failure = coerce(cx, accepted, actual, argument.span, argument.node)
-    if failure is not None and not _is_process_number(cx, callee, actual):
+    if failure is not None and not (library_name(ref) in _ACCEPTS_NUMBER and prune(actual) == INT):
         text = cx.source.text[slice(*argument.span)]
-        helps = monitor_help(cx.refs.get(callee), actual, text) if at == 0 else []
+        helps = monitor_help(ref, actual, text) if at == 0 else []
         if is_timeout:
             helps = [TIMEOUT_HELP]
-        elif at and isinstance(cx.refs.get(callee), ClientRef) and not has_service_pid(actual):
+        elif at and isinstance(ref, ClientRef) and not has_service_pid(actual):
             helps = instance_notes(cx.types.get(callee, ERROR))
         cx.mismatch(
             failure,
@@ -390,13 +386,7 @@ def check_argument(
 
 def only_signals(ref: Ref | None) -> bool:
     """Return whether a function takes a pid first, and never passes it on to Mesh code."""
-    return isinstance(ref, LibraryRef) and ref.function.name.partition("/")[0] in _SIGNALLING
-
-
-def _is_timeout(cx: Context, callee: tree.Expr, at: int) -> bool:
-    """Return whether the parameter at index `at` is a timeout that accepts `:infinity`."""
-    ref = target_of(cx.refs.get(callee))
-    return isinstance(ref, LibraryRef) and _TIMEOUTS.get(ref.function.name) == at
+    return library_name(ref).partition("/")[0] in _SIGNALLING
 
 
 def _annotate_parameters(
@@ -433,22 +423,11 @@ _SCALARS = frozenset({"Int", "Float", "String", "Bool"})
 
 def _heading(cx: Context, callee: tree.Expr, parameter: Type) -> list[str]:
     """Return help with a library function's signature if the argument is probably misplaced."""
-    ref = cx.refs.get(callee)
-    target = target_of(ref)
+    target = target_of(cx.refs.get(callee))
     if not isinstance(target, LibraryRef) or _head(parameter) in _SCALARS:
         return []
     heading = target.function.heading
     return [f"the signature is `{heading}`"] if " :: " in heading and ", " in heading else []
-
-
-def _is_process_number(cx: Context, callee: tree.Expr, actual: Type) -> bool:
-    """Return whether this is an Int process number passed to `Process.monitor`, which allows it."""
-    ref = cx.refs.get(callee)
-    return (
-        isinstance(ref, LibraryRef)
-        and ref.function.name in ("Process.monitor", "Process.monitor/2")
-        and prune(actual) == INT
-    )
 
 
 def _report_no_function(

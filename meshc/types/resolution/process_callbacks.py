@@ -18,7 +18,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef
+from meshc.types.environment.refs import FunctionRef, LocalRef, library_name
 
 CALLBACK_MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
 """The library modules whose callbacks all run in the process of a connection, stream or job."""
@@ -26,11 +26,7 @@ CALLBACK_MODULES: Final = frozenset({"HTTP", "Http", "Job", "Ws"})
 
 def runs_callbacks_in_process(cx: Context, callee: tree.Expr) -> bool:
     """Return whether `callee` runs its function arguments in another process."""
-    target = cx.typed.target(callee)
-    return (
-        isinstance(target, LibraryRef)
-        and target.function.name.partition(".")[0] in CALLBACK_MODULES
-    )
+    return library_name(cx.typed.target(callee)).partition(".")[0] in CALLBACK_MODULES
 
 
 def report_outside_actor(cx: Context, code: str, construct: str, span: Span, help_: str) -> None:

@@ -12,7 +12,7 @@ from typing import Final
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred
-from meshc.types.environment.refs import LibraryRef, MethodRef, Ref
+from meshc.types.environment.refs import Ref, library_name, target_of
 from meshc.types.environment.scopes import Frame
 from meshc.types.resolution.process_callbacks import report_outside_actor
 from meshc.types.terms.term import TCon, TFun, TVar, Type, built_in_name, prune
@@ -23,10 +23,8 @@ TYPED_MONITORS: Final = SUBSCRIPTIONS | {"Process.monitor/2", "Node.monitor/2"}
 
 def typed_monitor(ref: Ref | None) -> str | None:
     """Return the name of the function if `ref` is a typed monitor, or else None."""
-    target = ref.target if isinstance(ref, MethodRef) else ref
-    if isinstance(target, LibraryRef) and target.function.name in TYPED_MONITORS:
-        return target.function.name.partition("/")[0]
-    return None
+    name = library_name(target_of(ref))
+    return name.partition("/")[0] if name in TYPED_MONITORS else None
 
 
 def delivered_type(name: str, last: Type) -> Type:
@@ -81,10 +79,7 @@ def link_typed_monitor(
 
 def monitor_help(ref: Ref | None, argument: Type, text: str) -> list[str]:
     """Return help if the argument `text` of `Node.monitor` is a pid instead of a node's name."""
-    is_monitor = (
-        isinstance(ref, LibraryRef) and ref.function.name.partition("/")[0] == "Node.monitor"
-    )
-    if is_monitor and built_in_name(argument) == "Pid":
+    if library_name(ref).partition("/")[0] == "Node.monitor" and built_in_name(argument) == "Pid":
         return [f"write `Node.of({text})` for the process's node, or use `Process.monitor`"]
     return []
 

@@ -16,7 +16,7 @@ from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, uses
 from meshc.types.durable.determinism.effects import class_of, name_of
-from meshc.types.environment.refs import LibraryRef
+from meshc.types.environment.refs import LibraryRef, library_name
 from meshc.types.typed import TypedModule
 from meshrt.library.determinism import Determinism
 
@@ -115,7 +115,7 @@ def _callbacks(module: TypedModule, roots: Sequence[tree.Node]) -> list[tree.Nod
     for node in (node for root in roots for node in descendants(root)):
         if isinstance(node, tree.Call | tree.Pipe):
             ref, arguments = module.application(node)
-            if isinstance(ref, LibraryRef) and ref.function.name.startswith(_RUN_CALLBACKS):
+            if library_name(ref).startswith(_RUN_CALLBACKS):
                 closures = (closure for closure in arguments if isinstance(closure, tree.Closure))
                 clauses += (clause for closure in closures for clause in closure.clauses)
     return clauses

@@ -5,7 +5,7 @@ The runtime blocks the runs whose calls `meshc.types.declarations.reachable_code
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache, partial
 from typing import Final
 
@@ -21,7 +21,7 @@ from meshc.types.declarations.reachable_code import (
     uses,
 )
 from meshc.types.durable.determinism.possible_code import PossibleCode
-from meshc.types.environment.refs import FunctionRef, LibraryRef
+from meshc.types.environment.refs import FunctionRef, library_name
 from meshc.types.terms.term import TFun, prune
 from meshc.types.typed import TypedModule
 
@@ -66,12 +66,12 @@ def check_step_keys(cx: Context, others: Mapping[str, TypedModule]) -> None:
             if (span := read.path[0].node.span) not in reported:
                 reported.add(span)
                 _report(cx, step.ref.name, inner.name, read)
-        if any(_is_plain_read(use) for use in evident(step.ref)):
+        if any(library_name(use.ref) == _KEY for use in evident(step.ref)):
             _check_loops(cx, step.ref.name, clauses_of(step.ref), modules)
         step.may_have_nested_keys = (
             bool(reported)
             or any(_nested_reads(step.ref, possible))
-            or _derives_keys(possible(step.ref))
+            or any(library_name(use.ref) == _DERIVED_KEY for use in possible(step.ref))
         )
     cx.typed.inspected |= modules.inspected
 
@@ -80,11 +80,7 @@ def _is_relevant(use: Use, modules: Modules) -> bool:
     ref = use.ref
     if isinstance(ref, FunctionRef) and ref.module in modules:
         return any(step.ref == ref for step in modules[ref.module].steps)
-    return isinstance(ref, LibraryRef) and ref.function.name in (_KEY, _DERIVED_KEY)
-
-
-def _is_plain_read(use: Use) -> bool:
-    return isinstance(use.ref, LibraryRef) and use.ref.function.name == _KEY
+    return library_name(ref) in (_KEY, _DERIVED_KEY)
 
 
 def _check_loops(cx: Context, step: str, clauses: list[tree.Clause], modules: Modules) -> None:
@@ -99,7 +95,7 @@ def _check_loops(cx: Context, step: str, clauses: list[tree.Clause], modules: Mo
     }
     for loop in reached:
         for read in search(loop.module, _repeated_parts(loop)):
-            if _is_plain_read(read) and read.node not in harmless:
+            if library_name(read.ref) == _KEY and read.node not in harmless:
                 first, *rest = *loop.labels("this repeats"), *read.labels("this reads the key")
                 cx.error(
                     "W0013",
@@ -124,7 +120,7 @@ def _repeated_parts(use: Use) -> list[tree.Node]:
             return [node.body]
         case tree.Call() | tree.Pipe():
             callee, arguments = use.module.application(node)
-            if isinstance(callee, LibraryRef) and callee.function.name.startswith(_ITERATING):
+            if library_name(callee).startswith(_ITERATING):
                 types = use.module.types
                 return [a for a in arguments if a in types and isinstance(prune(types[a]), TFun)]
             if isinstance(callee, FunctionRef) and any(c.name == callee.name for c in use.path):
@@ -145,11 +141,6 @@ def _safe_uses(node: tree.Node) -> Sequence[object]:
         case tree.Call() | tree.Pipe():
             return [keyword.value for keyword in node.keywords if keyword.name == "id"]
     return ()
-
-
-def _derives_keys(reached: Iterable[Use]) -> bool:
-    refs = (use.ref for use in reached)
-    return any(isinstance(ref, LibraryRef) and ref.function.name == _DERIVED_KEY for ref in refs)
 
 
 def _nested_reads(outer: FunctionRef, search: _Search) -> Iterator[tuple[FunctionRef, Use]]:
