@@ -7,7 +7,6 @@ data.
 
 from __future__ import annotations
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.bodies.services import ServiceChecking
@@ -170,13 +169,9 @@ def _check_upgraded_type(cx: Context, old: Type, state: Type, span: Span, first:
             helps=["keep the old type under its old name, and give the new type another name"],
         )
     elif first != span:
-        cx.error(
-            "E0056",
-            f"`upgrade` is already defined for {show(old)}",
-            span,
-            label="defined again here",
-            labels=[Label(first, "first definition")],
-            helps=["put all clauses for one type next to each other"],
+        message = f"`upgrade` is already defined for {show(old)}"
+        cx.redefinition(
+            message, span, first, "put all clauses for one type next to each other", "E0056"
         )
 
 

@@ -6,7 +6,6 @@ name), E0020 (invalid restart type) and E0021 (invalid shutdown or backoff value
 
 from __future__ import annotations
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -62,16 +61,12 @@ def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> 
     """Check the settings and the children of a supervisor."""
     strategy = definition.strategy
     if strategy is not None and strategy.name not in STRATEGIES:
-        closest = suggest(strategy.name, STRATEGIES)
         cx.error(
             "E0019",
             f"unknown supervision strategy `{strategy.name}`",
             strategy.span,
             label="not a strategy",
-            helps=[
-                *([f"did you mean `{closest}`?"] if closest else []),
-                f"valid strategies are {', '.join(STRATEGIES)}",
-            ],
+            helps=_choices_help(strategy.name, STRATEGIES, "strategies"),
         )
     _check_backoff(cx, definition.backoff, definition.max_backoff)
     is_dynamic = strategy is not None and strategy.name == "simple_one_for_one"
@@ -79,15 +74,17 @@ def _check_supervisor(cx: Context, env: Env, definition: tree.SupervisorDef) -> 
     for child in definition.children:
         first = names.setdefault(child.name, child.name_span)
         if first is not child.name_span:
-            cx.error(
-                "E0019",
-                f"duplicate child name `{child.name}` in supervisor `{definition.name}`",
-                child.name_span,
-                label="defined again here",
-                labels=[Label(first, "first definition")],
-                helps=["use a unique name for each child"],
+            message = f"duplicate child name `{child.name}` in supervisor `{definition.name}`"
+            cx.redefinition(
+                message, child.name_span, first, "use a unique name for each child", "E0019"
             )
         _check_child(cx, env, child, is_template=is_dynamic)
+
+
+def _choices_help(name: str, choices: tuple[str, ...], plural: str) -> list[str]:
+    closest = suggest(name, choices)
+    listing = f"valid {plural} are {', '.join(choices)}"
+    return [f"did you mean `{closest}`?", listing] if closest else [listing]
 
 
 def _check_backoff(cx: Context, first: tree.Int | None, longest: tree.Int | None) -> None:
@@ -112,16 +109,12 @@ def _check_backoff(cx: Context, first: tree.Int | None, longest: tree.Int | None
 def _check_child(cx: Context, env: Env, child: tree.ChildSpec, *, is_template: bool) -> None:
     restart, shutdown = child.restart, child.shutdown
     if restart is not None and restart.name not in RESTARTS:
-        closest = suggest(restart.name, RESTARTS)
         cx.error(
             "E0020",
             f"invalid restart type `{restart.name}`",
             restart.span,
             label="not a restart type",
-            helps=[
-                *([f"did you mean `{closest}`?"] if closest else []),
-                f"valid restart types are {', '.join(RESTARTS)}",
-            ],
+            helps=_choices_help(restart.name, RESTARTS, "restart types"),
         )
     if shutdown is not None and not (
         shutdown.value > 0 if isinstance(shutdown, tree.Int) else shutdown.name == "brutal_kill"

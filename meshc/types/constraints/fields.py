@@ -167,6 +167,13 @@ def _library_method(owner: str, name: str) -> list[str]:
     return [f"`{name}` is a method: call it, `.{name}(…)` or `{owner}.{name}(…)`"]
 
 
+def field_help(info: StructInfo, name: str) -> list[str]:
+    """Return help for a field `name` that a struct does not have."""
+    if closest := suggest(name, info.fields):
+        return [suggestion_for(closest)]
+    return [f"`{info.name}` has the fields {', '.join(info.fields)}"] if info.fields else []
+
+
 def report_no_field(
     cx: Context,
     type_: Type,
@@ -179,11 +186,7 @@ def report_no_field(
     type_ = prune(type_)
     info = cx.world.struct(type_) if isinstance(type_, TCon) else None
     if not helps and info is not None:
-        closest = suggest(name, info.fields)
-        if closest:
-            helps = [suggestion_for(closest)]
-        elif info.fields:
-            helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
+        helps = field_help(info, name)
     elif not helps:
         owner = "Tuple" if isinstance(type_, TTuple) else built_in_name(type_)
         helps = (

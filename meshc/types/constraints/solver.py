@@ -13,7 +13,7 @@ and so prevents cascading errors.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
@@ -227,6 +227,36 @@ class Context:
                 list(fixes),
             )
         )
+
+    def error_along(
+        self,
+        code: str,
+        message: str,
+        path: Sequence[Label],
+        *,
+        helps: Iterable[str],
+        notes: Iterable[str] = (),
+        warning: bool = False,
+    ) -> None:
+        """Report a diagnostic at the first label of `path`, which leads to the cause."""
+        first, *rest = path
+        self.error(
+            code,
+            message,
+            first.span,
+            label=first.text,
+            labels=rest,
+            helps=helps,
+            notes=notes,
+            warning=warning,
+        )
+
+    def redefinition(
+        self, message: str, span: Span, first: Span, help_: str, code: str = "E0023"
+    ) -> None:
+        """Report that the definition at `span` repeats the one at `first`."""
+        labels = [Label(first, "first definition")]
+        self.error(code, message, span, label="defined again here", labels=labels, helps=[help_])
 
     def mismatch(
         self,

@@ -175,7 +175,7 @@ def _pid_of_service(cx: Context, expr: tree.TypeExpr, params: dict[str, Type]) -
                 if len(args) != needed:
                     if args:
                         help_ = f"declare its type parameters: `service {name}<T>`"
-                        _report_count(cx, expr, needed, len(args), [] if needed else [help_])
+                        _report_count(cx, expr, needed, [] if needed else [help_])
                     args = tuple(cx.fresh() for _ in range(needed))
                 # The message type of a `receive` is not inferred yet.
                 message = UNIT if definition.messages is None else None
@@ -275,7 +275,7 @@ def _apply_type_arguments(
     if not args and info.variables:
         args = tuple(cx.fresh() for _ in info.variables)
     if len(args) != len(info.variables):
-        _report_count(cx, expr, len(info.variables), len(args))
+        _report_count(cx, expr, len(info.variables))
         return ERROR
     if isinstance(info, AliasInfo):
         return alias_instance(cx, info, expr.span, args)
@@ -347,35 +347,40 @@ def _built_in(cx: Context, name: str, args: tuple[Type, ...], expr: tree.TypeNam
     if len(args) == needed:
         return TCon(name, args) if args else _NAMED[name]
     if args:
-        _report_count(cx, expr, needed, len(args))
+        _report_count(cx, expr, needed)
         return ERROR
     if name == "Pid":
         return TCon(name)
     return TCon(name, tuple(cx.fresh() for _ in range(needed)))
 
 
-def _report_count(
-    cx: Context, expr: tree.TypeName, needed: int, actual: int, helps: Iterable[str] = ()
+def report_type_argument_count(
+    cx: Context,
+    subject: str,
+    span: Span,
+    needed: int,
+    actual: int,
+    helps: Iterable[str] = (),
+    notes: Iterable[str] = (),
 ) -> None:
-    cx.error(
-        "E0003",
-        f"type `{'.'.join(expr.path)}` takes {count(needed, 'type argument')}, found {actual}",
-        expr.span,
-        label=f"expected {count(needed, 'type argument')}",
-        notes=_hiding_note(cx, expr),
-        helps=helps,
-    )
+    """Report a type or trait with the wrong number of type arguments (E0003)."""
+    expected = count(needed, "type argument")
+    message = f"{subject} takes {expected}, found {actual}"
+    cx.error("E0003", message, span, label=f"expected {expected}", notes=notes, helps=helps)
 
 
-def _hiding_note(cx: Context, expr: tree.TypeName) -> list[str]:
-    """Return a note that names the module whose type hides the built-in type in `expr`."""
+def _report_count(cx: Context, expr: tree.TypeName, needed: int, helps: Iterable[str] = ()) -> None:
+    """Report the number of arguments of `expr`, and name the module that hides a built-in type."""
     name = ".".join(expr.path)
     info = find_type(cx, expr.path) if name in LIBRARY_TYPES else None
-    return [
+    notes = [
         hiding_note(module.name, name)
         for module in cx.world.modules.values()
         if info is not None and module.types.get(name) is info
     ]
+    report_type_argument_count(
+        cx, f"type `{name}`", expr.span, needed, len(expr.args), helps, notes
+    )
 
 
 def _report_unknown(
@@ -404,10 +409,8 @@ def _report_unknown(
             f"`{name}` is an interface, not a type; use a type parameter, `fn f<T>(x :: T) where "
             f"T: {name}`, or define a sum type"
         ]
-    elif exported_elsewhere(cx, name):
-        helps = exported_elsewhere(cx, name)
-    elif help_for_type(name):
-        helps = help_for_type(name)
+    elif advice := exported_elsewhere(cx, name) or help_for_type(name):
+        helps = advice
     elif name[:1].islower():
         same = [other for other in candidates if other.lower() == name]
         helps = [

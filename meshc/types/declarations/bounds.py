@@ -6,12 +6,11 @@ from collections.abc import Iterable
 
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
-from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
-from meshc.types.declarations.annotations import written_type
+from meshc.types.declarations.annotations import report_type_argument_count, written_type
 from meshc.types.environment.scopes import Frame
 from meshc.types.terms.print import show
 from meshc.types.terms.term import TVar, Type, prune
@@ -77,13 +76,8 @@ def _bound(cx: Context, written: tree.Bound, params: dict[str, Type]) -> TraitBo
     if len(args) == needed:
         bound.args = args
     elif args:
-        cx.error(
-            "E0003",
-            f"trait `{name}` takes {count(needed, 'type argument')}, found {len(args)}",
-            written.span,
-            label=f"expected {count(needed, 'type argument')}",
-            helps=[f"name an associated type: `{name}<{key} = …>`" for key in declared[:1]],
-        )
+        helps = [f"name an associated type: `{name}<{key} = …>`" for key in declared[:1]]
+        report_type_argument_count(cx, f"trait `{name}`", written.span, needed, len(args), helps)
     for key, annotation in written.associated:
         if key in declared:
             declared.remove(key)

@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -371,13 +370,12 @@ def _declare_function(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> Non
     earlier = functions.overloads.get(arity)
     if earlier is not None:
         earlier.has_scattered_clauses = True
-        cx.error(
-            "E0023",
-            f"`{first.name}/{arity}` already defined; its clauses must be consecutive",
+        message = f"`{first.name}/{arity}` already defined; its clauses must be consecutive"
+        cx.redefinition(
+            message,
             first.name_span,
-            label="defined again here",
-            labels=[Label(earlier.clauses[0].name_span, "first definition")],
-            helps=["put all clauses of one function next to each other"],
+            earlier.clauses[0].name_span,
+            "put all clauses of one function next to each other",
         )
         return
     ref = FunctionRef(cx.scope.name, first.name, arity)

@@ -17,32 +17,25 @@ def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
     """Check the fields of a type in this module if it derives Json or Row."""
     if "Json" in info.derives:
         for component, type_, span in info.components():
-            if set(free_variables([type_])) <= set(info.variables):
-                _check_json(cx, info.name, component, type_, span)
-            else:
-                cx.error(
-                    "E0038",
-                    f"{component} of type {show(type_)} is not JSON-serializable",
-                    span,
-                    label=f"this type is incomplete, so `{info.name}` cannot derive `Json`",
-                    helps=["write the type with all its arguments, as in `List<Int>`"],
-                )
+            _check_json(cx, info, component, type_, span)
     if "Row" in info.derives and isinstance(info, StructInfo):
         for component, type_, span in info.components():
             _check_column(cx, info.name, component, type_, span)
 
 
-def _check_json(cx: Context, owner: str, component: str, type_: Type, span: Span) -> None:
-    lacking = find_missing_trait(cx, type_, "FromJson")
-    if lacking is None:
+def _check_json(
+    cx: Context, info: StructInfo | SumInfo, component: str, type_: Type, span: Span
+) -> None:
+    if not set(free_variables([type_])) <= set(info.variables):
+        problem = "this type is incomplete"
+        helps = ["write the type with all its arguments, as in `List<Int>`"]
+    elif (lacking := find_missing_trait(cx, type_, "FromJson")) is not None:
+        problem, helps = f"{show(lacking)} is not serializable", json_help(cx, lacking)
+    else:
         return
-    cx.error(
-        "E0038",
-        f"{component} of type {show(type_)} is not JSON-serializable",
-        span,
-        label=f"{show(lacking)} is not serializable, so `{owner}` cannot derive `Json`",
-        helps=json_help(cx, lacking),
-    )
+    message = f"{component} of type {show(type_)} is not JSON-serializable"
+    label = f"{problem}, so `{info.name}` cannot derive `Json`"
+    cx.error("E0038", message, span, label=label, helps=helps)
 
 
 def _check_column(cx: Context, owner: str, component: str, type_: Type, span: Span) -> None:

@@ -30,10 +30,10 @@ def check_duplicates(cx: Context) -> None:
             _check_parameters(cx, item)
         if isinstance(item, tree.StructDef):
             fields = [(field.name, field.span) for field in item.fields]
-            _check(cx, fields, f"field `{{}}` of `{item.name}`")
+            _check(cx, fields, f"field `{{}}` of `{item.name}`", {})
         elif isinstance(item, tree.SumDef):
             variants = [(variant.name, variant.name_span) for variant in item.variants]
-            _check(cx, variants, f"variant `{{}}` of `{item.name}`")
+            _check(cx, variants, f"variant `{{}}` of `{item.name}`", {})
         elif isinstance(item, tree.FunctionDef):
             first = values.setdefault(item.name, item.name_span)
             if first is not item.name_span and not _is_function(cx, item.name, first):
@@ -41,13 +41,12 @@ def check_duplicates(cx: Context) -> None:
         elif isinstance(item, tree.ServiceDef):
             services.append((item.name, item.name_span))
         elif isinstance(item, tree.ActorDef | tree.SupervisorDef):
-            _add(cx, values, (item.name, item.name_span))
+            _check(cx, [(item.name, item.name_span)], "`{}`", values)
         elif isinstance(item, tree.Let):
-            for named in _pattern_bindings(item.pattern):
-                _add(cx, values, named)
+            _check(cx, _pattern_bindings(item.pattern), "`{}`", values)
     _check_python_functions(cx)
-    _check(cx, types, "type `{}`")
-    _check(cx, services, "service `{}`")
+    _check(cx, types, "type `{}`", {})
+    _check(cx, services, "service `{}`", {})
     _check_imports(cx, values)
 
 
@@ -113,15 +112,8 @@ def _pattern_bindings(pattern: tree.Pattern) -> list[_Named]:
     return []
 
 
-def _add(cx: Context, values: dict[str, Span], named: _Named) -> None:
-    name, span = named
-    first = values.setdefault(name, span)
-    if first is not span:
-        _report(cx, "`{}`", named, first)
-
-
-def _check(cx: Context, names: Iterable[_Named], template: str) -> None:
-    first: dict[str, Span] = {}
+def _check(cx: Context, names: Iterable[_Named], template: str, first: dict[str, Span]) -> None:
+    """Report the `names` that are already in `first`, and add the others to it."""
     for name, span in names:
         earlier = first.setdefault(name, span)
         if earlier is not span:
@@ -130,11 +122,5 @@ def _check(cx: Context, names: Iterable[_Named], template: str) -> None:
 
 def _report(cx: Context, template: str, named: _Named, first: Span) -> None:
     name, span = named
-    cx.error(
-        "E0023",
-        template.replace("{}", name, 1) + " already defined",
-        span,
-        label="defined again here",
-        labels=[Label(first, "first definition")],
-        helps=["rename one of them, or remove it"],
-    )
+    message = template.replace("{}", name, 1) + " already defined"
+    cx.redefinition(message, span, first, "rename one of them, or remove it")

@@ -12,7 +12,6 @@ from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
-from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
 from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.traits import has_builtin_impl
@@ -22,6 +21,7 @@ from meshc.types.declarations.annotations import (
     find_struct_or_sum,
     find_type,
     may_be_unresolved,
+    report_type_argument_count,
     written_type,
 )
 from meshc.types.declarations.bounds import declare_bounds
@@ -92,12 +92,8 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
         _warn_undeclared(cx, item, trait)
     args = tuple(written_type(cx, arg, params) for arg in item.trait_args)
     if not trait.undeclared and args and len(args) != len(trait.params):
-        cx.error(
-            "E0003",
-            f"trait `{trait.name}` takes {count(len(trait.params), 'type argument')}, "
-            f"found {len(args)}",
-            header,
-            label=f"expected {count(len(trait.params), 'type argument')}",
+        report_type_argument_count(
+            cx, f"trait `{trait.name}`", header, len(trait.params), len(args)
         )
         args = ()
     if not args:
@@ -306,18 +302,17 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     """
     trait, target = impl.trait, impl.target
     assert isinstance(target, TCon)
-    trait_text = format_impl_trait(impl)
+
+    def report(label: str, labels: list[Label], helps: list[str]) -> bool:
+        implemented = f"{format_impl_trait(impl)} is already implemented for {impl.target_name}"
+        message = f"duplicate impl: {implemented}"
+        cx.error("E0026", message, impl.header, label=label, labels=labels, helps=helps)
+        return False
+
     for other in cx.world.traits.impls(trait.key, impl.head):
         if _overlap(impl, other):
-            cx.error(
-                "E0026",
-                f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
-                impl.header,
-                label="implemented again here",
-                labels=[Label(other.header, "first implementation", other.source)],
-                helps=["remove one of them"],
-            )
-            return False
+            labels = [Label(other.header, "first implementation", other.source)]
+            return report("implemented again here", labels, ["remove one of them"])
     if trait.key != trait.name or (trait.module is not None and trait.undeclared):
         return True
     derives = cx.world.derives(target)
@@ -325,35 +320,13 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
     is_foreign = isinstance(info, SumInfo) and info.python is not None
     if derives is not None and trait.key in derives and not is_foreign:
         assert isinstance(info, StructInfo | SumInfo) and info.definition is not None
-        has_deriving = info.definition.deriving is not None
-        how = (
-            "already derived by the type's `deriving` clause"
-            if has_deriving
-            else "already derived by default"
-        )
-        cx.error(
-            "E0026",
-            f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
-            impl.header,
-            label=how,
-            labels=[Label(info.definition.name_span, "the type is defined here", info.source)]
-            if info.source is not None
-            else [],
-            helps=_deriving_help(cx, info, trait.key),
-        )
-        return False
-    is_known = trait.key in (derives or ()) if is_foreign else target.module is None
-    if is_known and (is_foreign or has_builtin_impl(target, trait.key)):
-        cx.error(
-            "E0026",
-            f"duplicate impl: {trait_text} is already implemented for {impl.target_name}",
-            impl.header,
-            label="already implemented by the Python class"
-            if is_foreign
-            else "already has a built-in implementation",
-            helps=["remove this impl"],
-        )
-        return False
+        how = "default" if info.definition.deriving is None else "the type's `deriving` clause"
+        labels = [Label(info.definition.name_span, "the type is defined here", info.source)]
+        return report(f"already derived by {how}", labels, _deriving_help(cx, info, trait.key))
+    if is_foreign and trait.key in (derives or ()):
+        return report("already implemented by the Python class", [], ["remove this impl"])
+    if target.module is None and has_builtin_impl(target, trait.key):
+        return report("already has a built-in implementation", [], ["remove this impl"])
     return True
 
 
@@ -390,13 +363,12 @@ def _declare_methods(cx: Context, impl: ImplInfo) -> None:
         arity = len(first.clause.params)
         functions = impl.methods.setdefault(first.name, Functions(first.name))
         if arity in functions.overloads:
-            cx.error(
-                "E0023",
-                f"`{first.name}/{arity}` already defined; its clauses must be consecutive",
+            message = f"`{first.name}/{arity}` already defined; its clauses must be consecutive"
+            cx.redefinition(
+                message,
                 first.name_span,
-                label="defined again here",
-                labels=[Label(functions.overloads[arity].clauses[0].name_span, "first definition")],
-                helps=["put all clauses of one method next to each other"],
+                functions.overloads[arity].clauses[0].name_span,
+                "put all clauses of one method next to each other",
             )
             continue
         name = reference_name(impl, first.name)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.impl_lookup import fits
@@ -40,13 +39,12 @@ def declare_traits(cx: Context) -> None:
             continue
         earlier = cx.world.current.traits.get(item.name)
         if earlier is not None and earlier.definition is not None:
-            cx.error(
-                "E0023",
-                f"interface `{item.name}` already defined",
+            message = f"interface `{item.name}` already defined"
+            cx.redefinition(
+                message,
                 item.name_span,
-                label="defined again here",
-                labels=[Label(earlier.definition.name_span, "first definition")],
-                helps=["rename one of them, or remove it"],
+                earlier.definition.name_span,
+                "rename one of them, or remove it",
             )
             continue
         trait = TraitInfo(
@@ -121,13 +119,9 @@ def _declare_methods(cx: Context, trait: TraitInfo, item: tree.InterfaceDef) -> 
     for signature in item.methods:
         earlier = trait.methods.get(signature.name)
         if earlier is not None and earlier.span is not None:
-            cx.error(
-                "E0023",
-                f"method `{signature.name}` of `{trait.name}` already defined",
-                signature.name_span,
-                label="defined again here",
-                labels=[Label(earlier.span, "first definition")],
-                helps=["rename one of them, or remove it"],
+            message = f"method `{signature.name}` of `{trait.name}` already defined"
+            cx.redefinition(
+                message, signature.name_span, earlier.span, "rename one of them, or remove it"
             )
             continue
         method = _method(cx, trait, signature, params)

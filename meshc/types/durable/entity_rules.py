@@ -61,23 +61,22 @@ def _check_members(cx: Context, service: ServiceInfo) -> None:
     ):
         if member is not None:
             span = Span(member.span.start, member.span.start + len(word))
-            label = "an entity is not a process"
-            cx.error("E0056", f"an entity cannot have `{word}`", span, label=label, helps=[advice])
+            _report_no_process(cx, f"have `{word}`", span, advice)
     for node in descendants(definition):
         if isinstance(node, tree.Link):
-            help_ = "let an actor or a service own the link"
-            label = "an entity is not a process"
-            cx.error("E0056", "an entity cannot use `link`", node.span, label=label, helps=[help_])
+            _report_no_process(
+                cx, "use `link`", node.span, "let an actor or a service own the link"
+            )
     # Type inference reports `self()` in `init` and `upgrade`.
     for node in (node for handler in definition.handlers for node in descendants(handler)):
         if isinstance(node, tree.SelfPid):
-            cx.error(
-                "E0056",
-                "an entity cannot use `self()`",
-                node.span,
-                label="an entity is not a process",
-                helps=["`Entity.key()` returns the key that addresses this entity"],
-            )
+            help_ = "`Entity.key()` returns the key that addresses this entity"
+            _report_no_process(cx, "use `self()`", node.span, help_)
+
+
+def _report_no_process(cx: Context, action: str, span: Span, help_: str) -> None:
+    label = "an entity is not a process"
+    cx.error("E0056", f"an entity cannot {action}", span, label=label, helps=[help_])
 
 
 # ---------------------------------------------------------------- `init` and `upgrade`
@@ -87,13 +86,11 @@ def _check_never_waits(cx: Context, function: tree.FunctionDef, modules: Modules
     # A state cannot hold a function, so these functions mention one only to call it.
     for use in uses(cx.typed, [function.clause], modules, with_values=True):
         if _may_wait(cx, use):
-            first, *rest = use.labels("this may wait")
-            cx.error(
+            labels = use.labels("this may wait")
+            cx.error_along(
                 "E0058",
                 f"`{function.name}` of an entity cannot wait",
-                first.span,
-                label=first.text,
-                labels=rest,
+                labels,
                 helps=[f"`{function.name}` may only compute the state; move this into a handler"],
             )
             return
@@ -167,19 +164,17 @@ def _check_cycles(
     for name in calls:
         cycle = shortest_cycle(name, calls[name], calls)
         if cycle is not None:
-            first, *rest = (
+            labels = [
                 label
                 for caller, callee in pairwise(cycle)
                 for label in _waiting_labels(caller, calls[caller][callee][0])
-            )
-            cx.error(
+            ]
+            cx.error_along(
                 "E0060",
                 f"entities call each other in a cycle: {' -> '.join(cycle)}"
                 if len(cycle) > 2
                 else f"entity `{name}` calls itself",
-                first.span,
-                label=first.text,
-                labels=rest,
+                labels,
                 notes=["an entity handles one request at a time, so these calls can deadlock"],
                 helps=["replace one of the calls with a cast, which does not wait for a reply"],
             )
@@ -218,13 +213,11 @@ def _check_changing_calls(
         if change is None:
             continue
         callee = f"`{ref.service}.{ref.name}`"
-        first, *rest = use.labels("this call has no `id:`")
-        cx.error(
+        labels = use.labels("this call has no `id:`")
+        cx.error_along(
             "E0061",
             f"a handler of `{service.name}` changes another entity by calling {callee}",
-            first.span,
-            label=first.text,
-            labels=[*rest, change],
+            [*labels, change],
             notes=["a handler can run more than once, and each run would repeat the change"],
             helps=[
                 f"make {callee} a cast, which takes effect exactly once; if you need the reply, "
@@ -260,13 +253,11 @@ def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -
             return
     else:
         return
-    first, *rest = use.labels(f"this {kind} has no `id:`")
-    cx.error(
+    labels = use.labels(f"this {kind} has no `id:`")
+    cx.error_along(
         "W0011",
         f"the step `{step}` {effect}",
-        first.span,
-        label=first.text,
-        labels=[*rest, change] if change else rest,
+        [*labels, change] if change else labels,
         notes=["a step can run more than once, and each run would repeat the change"],
         helps=[
             f"move the {kind} into the body of the workflow, where it takes effect exactly once, "

@@ -186,20 +186,16 @@ def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
     """Check `return e` against the result type of the innermost function or closure."""
     frame = env.frame
     if frame.kind == "module":
-        cx.error(
-            "P0002",
-            "`return` outside a function",
-            node.span,
-            label="not inside a function",
-        )
-    if node.value is None:
-        actual: Type = UNIT
-    else:
-        actual = infer(cx, env, node.value, frame.result)
+        report_top_level_return(cx, node)
+    actual = UNIT if node.value is None else infer(cx, env, node.value, frame.result)
     span = node.value.span if node.value is not None else node.span
     if frame.kind in ("function", "closure", "init", "entity", "handler"):
         expect_result(cx, frame, ExitPoint(node, actual, span))
     return NEVER
+
+
+def report_top_level_return(cx: Context, node: tree.Return) -> None:
+    cx.error("P0002", "`return` outside a function", node.span, label="not inside a function")
 
 
 def expect_result(cx: Context, frame: Frame, end: ExitPoint) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce, expect_coercible
@@ -61,12 +62,11 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
     elif len(items) == 1 and _has_iterable_bound(iterable):
         cx.add_constraint(iterable, ItemBound(items[0], node.iterable.span), node.iterable.span)
     else:
-        waiting = Deferred(
-            iterable,
-            tuple(items),
-            lambda resolved: _iterate(cx, node, resolved, items),
-            lambda: _iterate_by_default(cx, node, iterable),
-        )
+
+        def default() -> None:
+            cx.unify(iterable, list_of(cx.fresh()), node.iterable.span)
+
+        waiting = Deferred(iterable, tuple(items), partial(_iterate, cx, node, items), default)
         cx.wait(waiting, items[0], node.iterable.span)
     if node.pattern is not None:
         check_bound_once(cx, [node.pattern])
@@ -96,11 +96,7 @@ def _has_iterable_bound(iterable: Type) -> bool:
     )
 
 
-def _iterate_by_default(cx: Context, node: tree.For, iterable: Type) -> None:
-    cx.unify(iterable, list_of(cx.fresh()), node.iterable.span)
-
-
-def _iterate(cx: Context, node: tree.For, iterable: Type, items: Sequence[Type]) -> None:
+def _iterate(cx: Context, node: tree.For, items: Sequence[Type], iterable: Type) -> None:
     """Unify the types of the loop variables with the item type of the now known iterable."""
     span = node.iterable.span
     is_over_keys = built_in_name(iterable) == "Map" and node.pattern is None
@@ -131,25 +127,10 @@ def _not_iterable(cx: Context, node: tree.For, iterable: Type, expected_text: st
     )
 
 
-@rule(tree.Break)
-def _break(cx: Context, env: Env, node: tree.Break, hint: Type | None) -> Type:
+@rule(tree.Break, tree.Continue)
+def _jump(cx: Context, env: Env, node: tree.Break | tree.Continue, hint: Type | None) -> Type:
     if not env.in_loop:
-        cx.error(
-            "E0032",
-            "`break` outside of loop",
-            node.span,
-            label="not inside a `while` or `for` of this function",
-        )
-    return NEVER
-
-
-@rule(tree.Continue)
-def _continue(cx: Context, env: Env, node: tree.Continue, hint: Type | None) -> Type:
-    if not env.in_loop:
-        cx.error(
-            "E0033",
-            "`continue` outside of loop",
-            node.span,
-            label="not inside a `while` or `for` of this function",
-        )
+        code, word = ("E0032", "break") if isinstance(node, tree.Break) else ("E0033", "continue")
+        label = "not inside a `while` or `for` of this function"
+        cx.error(code, f"`{word}` outside of loop", node.span, label=label)
     return NEVER

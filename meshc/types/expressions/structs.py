@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import expect_coercible
 from meshc.types.constraints.fields import (
     WRITE,
     FieldBound,
+    field_help,
     field_type,
     readable_field_type,
     report_no_field,
@@ -99,16 +99,12 @@ def _check_field(
 
 
 def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None:
-    closest = suggest(field.name, info.fields)
-    helps = [suggestion_for(closest)] if closest else []
-    if not closest and info.fields:
-        helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
     cx.error(
         "E0009",
         f"unknown field `{field.name}` in struct {info.name}",
         field.name_span,
         label=f"`{info.name}` has no such field",
-        helps=helps,
+        helps=field_help(info, field.name),
     )
 
 

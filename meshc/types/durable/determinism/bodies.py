@@ -120,12 +120,10 @@ def _report(
     if effect is None:
         report_misplaced(cx, f"workflow `{workflow.name}`", use, labels)
         return
-    cx.error(
+    cx.error_along(
         "E0082",
         f"workflow `{workflow.name}` is not deterministic: `{effect.name}` {effect.action}",
-        labels[0].span,
-        label=labels[0].text,
-        labels=labels[1:],
+        labels,
         notes=chain_notes(workflow.name, use, effect),
         helps=[effect.advice],
     )

@@ -72,12 +72,10 @@ def report_misplaced(cx: Context, place: str, use: Use, labels: Sequence[Label])
         advice = "move this into a `@workflow` function"
     if name in _ELSEWHERE:
         advice += f", or use `{_ELSEWHERE[name]}`"
-    cx.error(
+    cx.error_along(
         "E0083",
         f"`{name}` is allowed only in {_place_for(use)}, but {place} calls it",
-        labels[0].span,
-        label=labels[0].text,
-        labels=labels[1:],
+        labels,
         helps=[advice],
     )
 

@@ -96,13 +96,11 @@ def _check_loops(cx: Context, step: str, clauses: list[tree.Clause], modules: Mo
     for loop in reached:
         for read in search(loop.module, _repeated_parts(loop)):
             if library_name(read.ref) == _KEY and read.node not in harmless:
-                first, *rest = *loop.labels("this repeats"), *read.labels("this reads the key")
-                cx.error(
+                labels = loop.labels("this repeats") + read.labels("this reads the key")
+                cx.error_along(
                     "W0013",
                     f"step `{step}` uses the same idempotency key in each iteration of a loop",
-                    first.span,
-                    label=first.text,
-                    labels=rest,
+                    labels,
                     notes=["another system would ignore every effect except the first"],
                     helps=[
                         f"use `{_KEY}(name)` with a name for each effect",
@@ -159,14 +157,11 @@ def _nested_reads(outer: FunctionRef, search: _Search) -> Iterator[tuple[Functio
 
 
 def _report(cx: Context, outer: str, inner: str, read: Use) -> None:
-    first, *rest = read.labels("this reads the key")
     chain = " -> ".join([outer, *(call.name for call in read.path), _KEY])
-    cx.error(
+    cx.error_along(
         "E0088",
         f"step `{outer}` calls step `{inner}`, which reads its idempotency key",
-        first.span,
-        label=first.text,
-        labels=rest,
+        read.labels("this reads the key"),
         notes=[
             f"the chain of calls is {chain}",
             "a nested step has no key, because a retry can make its calls in another order",

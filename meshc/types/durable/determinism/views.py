@@ -47,16 +47,14 @@ def check_views(cx: Context, others: Mapping[str, TypedModule]) -> None:
         # A helper can have many effects, and moving its call corrects all of them.
         reported: set[Span] = set()
         for use, effect in _violations(cx, modules, view):
-            first, *rest = use.labels(f"this {effect.action}")
-            if first.span not in reported:
-                reported.add(first.span)
-                cx.error(
+            labels = use.labels(f"this {effect.action}")
+            if labels[0].span not in reported:
+                reported.add(labels[0].span)
+                cx.error_along(
                     "E0087",
                     f"the view of `{name}` must depend only on the state, but `{effect.name}` "
                     f"{effect.action}",
-                    first.span,
-                    label=first.text,
-                    labels=rest,
+                    labels,
                     notes=chain_notes("view", use, effect),
                     helps=[effect.advice],
                 )
