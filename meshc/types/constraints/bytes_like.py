@@ -29,9 +29,6 @@ class DataBound(Obligation):
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: Data"
 
-    def types(self) -> tuple[Type, ...]:
-        return ()
-
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         if isinstance(type_, TCon) and type_.built_in in _DATA:
             return
@@ -55,6 +52,4 @@ def _prefer_text(cx: Context, type_: Type, span: Span) -> None:
     def default() -> None:
         cx.unify(type_, STRING, span)
 
-    waiting = Deferred(type_, (), lambda resolved: None, default)
-    cx.open.append(waiting)
-    cx.add_constraint(type_, waiting, span)
+    cx.wait(Deferred(type_, (), lambda resolved: None, default), span)

@@ -55,11 +55,10 @@ def when_decided(
         resume(candidates())
 
     for variable in variables:
-        deferred = Deferred(variable, (*types, *results), retry, stop_waiting)
-        deferred.defaults_last = True
-        waiting.append(deferred)
-        cx.open.append(deferred)
-        cx.add_constraint(variable, deferred, span)
+        waiting.append(
+            Deferred(variable, (*types, *results), retry, stop_waiting, defaults_last=True)
+        )
+        cx.wait(waiting[-1], span)
     for variable in _unknown(results):
         cx.add_constraint(variable, Pin(waiting[0]), span)
 

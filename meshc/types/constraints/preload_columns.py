@@ -7,6 +7,8 @@ remains `Any` can only be printed and compared.
 
 from __future__ import annotations
 
+from functools import partial
+
 from meshc.syntax.tree import Span
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context, Deferred
@@ -57,15 +59,8 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
     """Require `type_` to be a valid column type, and schedule defaults for its unknown parts."""
     pruned = prune(type_)
     if isinstance(pruned, TVar):
-        waiting = Deferred(
-            pruned,
-            (),
-            lambda resolved: _decide(cx, resolved, span),
-            lambda: _default(cx, pruned, span),
-        )
-        waiting.defaults_last = True
-        cx.open.append(waiting)
-        cx.add_constraint(pruned, waiting, span)
+        resume, default = partial(_decide, cx, span=span), partial(_default, cx, pruned, span)
+        cx.wait(Deferred(pruned, (), resume, default, defaults_last=True), span)
     elif isinstance(pruned, TCon) and pruned.built_in == "List":
         _decide(cx, pruned.args[0], span)
     elif isinstance(pruned, TCon) and pruned.built_in == "Map":

@@ -422,11 +422,7 @@ class Context:
     def _settle(self, triggered: Triggered, span: Span) -> None:
         for bounds, type_ in triggered:
             for bound in bounds:
-                target = prune(type_)
-                if target.__class__ is TVar:
-                    bound.attach(self, target, span)
-                else:
-                    bound.settle(self, target, span)
+                self.add_constraint(type_, bound, span)
 
     def add_constraint(self, type_: Type, bound: Constraint, span: Span) -> None:
         """Attach a constraint to a type variable, or solve it immediately if the type is known."""
@@ -436,18 +432,16 @@ class Context:
         else:
             bound.settle(self, target, span)
 
-    def wait(self, waiting: Deferred, result: TVar, span: Span) -> None:
+    def wait(self, waiting: Deferred, span: Span, results: Iterable[Type] = ()) -> None:
         """Run `waiting` now if its receiver type is known, or else when it becomes known.
 
-        `result` is the type variable that the deferred work will determine.
+        `results` are the variables that the work will determine, so they are not generalized.
         """
-        receiver = prune(waiting.receiver)
-        if receiver.__class__ is TVar:
+        if prune(waiting.receiver).__class__ is TVar:
             self.open.append(waiting)
-            self.add_constraint(receiver, waiting, span)
+        self.add_constraint(waiting.receiver, waiting, span)
+        for result in results:
             self.add_constraint(result, Pin(waiting), span)
-        else:
-            waiting.settle(self, receiver, span)
 
     def settle_open(self) -> None:
         """Apply the defaults of all pending constraints. Call this when inference can learn no
@@ -507,11 +501,8 @@ class Constraint(Bound):
         """Attach the constraint to an unbound variable. `span` is the code that caused this."""
         for type_ in self.types():
             lower_level(type_, variable.level)
-        if variable.bounds is None:
-            variable.bounds = [self]
-        else:
-            # Copy the list, because a variable that is being solved may share it.
-            variable.bounds = [*variable.bounds, self]
+        # Copy the list, because a variable that is being solved may share it.
+        variable.bounds = [*(variable.bounds or ()), self]
 
 
 class Obligation(Constraint):
@@ -565,6 +556,7 @@ class Obligation(Constraint):
         raise AssertionError(type(self).__name__)
 
 
+@dataclass(slots=True, eq=False)
 class Deferred(Constraint):
     """A constraint that postpones work until the type `receiver` is known.
 
@@ -579,34 +571,15 @@ class Deferred(Constraint):
             If so, a local function may be generalized over that type.
     """
 
-    __slots__ = (
-        "_involved",
-        "_resume",
-        "default",
-        "defaults_last",
-        "done",
-        "is_general",
-        "owner",
-        "receiver",
-        "waits",
-    )
-
-    def __init__(
-        self,
-        receiver: Type,
-        involved: tuple[Type, ...],
-        resume: Callable[[Type], None],
-        default: Callable[[], None],
-    ) -> None:
-        self.receiver = receiver
-        self._involved = involved
-        self._resume = resume
-        self.default = default
-        self.done = False
-        self.defaults_last = False
-        self.waits = False
-        self.owner: Overload | None = None
-        self.is_general: Callable[[TVar], bool] | None = None
+    receiver: Type
+    involved: tuple[Type, ...]
+    resume: Callable[[Type], None]
+    default: Callable[[], None]
+    defaults_last: bool = False
+    is_general: Callable[[TVar], bool] | None = None
+    done: bool = False
+    waits: bool = False
+    owner: Overload | None = None
 
     @property
     def blocks(self) -> bool:
@@ -617,12 +590,12 @@ class Deferred(Constraint):
         return self.done
 
     def types(self) -> tuple[Type, ...]:
-        return self._involved
+        return self.involved
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         if not self.done:
             self.done = True
-            self._for_owner(cx, lambda: self._resume(type_))
+            self._for_owner(cx, lambda: self.resume(type_))
 
     def settle_by_default(self, cx: Context) -> None:
         """Apply the default, unless the constraint is already solved."""
@@ -633,7 +606,7 @@ class Deferred(Constraint):
     def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         if not self.waits:
             self.waits, self.owner = True, cx.owner
-        super().attach(cx, variable, span)
+        Constraint.attach(self, cx, variable, span)
 
     def _for_owner(self, cx: Context, work: Callable[[], None]) -> None:
         if not self.waits:

@@ -190,10 +190,8 @@ class TraitBound(Obligation):
         source = prune(self.args[0])
         if entry is None or not isinstance(source, TVar):
             return entry is not None and getattr(source, "built_in", "") in entry[1]
-        waiting = Deferred(source, (), lambda _: self.settle(cx, target, span), lambda: None)
-        waiting.default = lambda: self._select(cx, target, span)
-        cx.open.append(waiting)
-        cx.add_constraint(source, waiting, span)
+        select = partial(self._select, cx, target, span)
+        cx.wait(Deferred(source, (), lambda _: self.settle(cx, target, span), select), span)
         return True
 
     def _select(self, cx: Context, type_: Type, span: Span) -> None:

@@ -187,7 +187,7 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
         lambda resolved: _resume_index(cx, node, resolved, index_type, result),
         lambda: _default_index(cx, node, object_type, index_type),
     )
-    cx.wait(waiting, result, node.object.span)
+    cx.wait(waiting, node.object.span, [result])
     return result
 
 

@@ -67,7 +67,7 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
             cx.unify(iterable, list_of(cx.fresh()), node.iterable.span)
 
         waiting = Deferred(iterable, tuple(items), partial(_iterate, cx, node, items), default)
-        cx.wait(waiting, items[0], node.iterable.span)
+        cx.wait(waiting, node.iterable.span, items[:1])
     if node.pattern is not None:
         check_bound_once(cx, [node.pattern])
         origin = Origin(node.iterable.span, "its items have type {}", items[0])

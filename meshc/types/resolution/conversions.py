@@ -91,7 +91,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             _report_none(cx, span, receiver, None, trait)
         cx.unify(target_type, ERROR, span)
 
-    cx.wait(Deferred(target_type, (receiver,), resume, default), target_type, span)
+    cx.wait(Deferred(target_type, (receiver,), resume, default), span, [target_type])
     return outcome
 
 
@@ -139,12 +139,7 @@ def conversion_function(
             type_ = cx.instance(library.type)
         cx.expect(type_, TFun((source,), target), node.span)
 
-    def default() -> None:
-        resume(source)
-
-    waiting = Deferred(source, (), resume, default)
-    cx.open.append(waiting)
-    cx.add_constraint(source, waiting, node.span)
+    cx.wait(Deferred(source, (), resume, lambda: resume(source)), node.span)
     return TFun((source,), target)
 
 

@@ -135,7 +135,7 @@ class _Undecided:
         parts = (*self.types, self.result)
         waiting = Deferred(self.receiver, parts, self._resolve_known, self._resolve_unknown)
         waiting.is_general = self._is_general
-        self.cx.wait(waiting, self.result, self.callee.span)
+        self.cx.wait(waiting, self.callee.span, [self.result])
         return self.result
 
     def _resolve_known(self, receiver_type: Type) -> None:

@@ -11,7 +11,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce_operands, expect_coercible
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
-from meshc.types.constraints.solver import Context, Deferred, Pin
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation
 from meshc.types.dictionaries.passing import use_generic, use_library
@@ -148,10 +148,7 @@ class _Use:
         waiting = Deferred(self.subject, parts, self._resolve_known, self._resolve_unknown)
         waiting.defaults_last = self.static
         waiting.is_general = self._is_general
-        cx.open.append(waiting)
-        cx.add_constraint(self.subject, waiting, self.span)
-        for part in free_variables([type_.result]):
-            cx.add_constraint(part, Pin(waiting), self.span)
+        cx.wait(waiting, self.span, free_variables([type_.result]))
 
     def _resolve_known(self, subject_type: Type) -> None:
         """Resolve the method to an impl or library function, now that the subject is known."""

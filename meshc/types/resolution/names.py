@@ -463,8 +463,7 @@ def _stream_bytes(cx: Context, node: tree.Field) -> Type:
         resume(_BYTES if takes_bytes else STRING)
 
     waiting = Deferred(piece, (), resume, default)
-    cx.open.append(waiting)
-    cx.add_constraint(piece, waiting, node.span)
+    cx.wait(waiting, node.span)
     return TFun((INT, TFun((piece,), STRING)), INT)
 
 
@@ -515,9 +514,7 @@ def _use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -
         )
         cx.unify(result, ERROR, node.span)
 
-    waiting = Deferred(result, (), resume, default)
+    waiting = Deferred(result, (), resume, default, defaults_last=True)
     waiting.is_general = lambda variable: has_bound(variable, "Default")
-    waiting.defaults_last = True
-    cx.open.append(waiting)
-    cx.add_constraint(result, waiting, node.span)
+    cx.wait(waiting, node.span)
     return TFun((), result)

@@ -78,7 +78,7 @@ def defer_variant(
     def resolve(expected: Type | None = None) -> None:
         variant = variant_for(cx, default, expected)
         if variant is None and isinstance(expected, TFun):
-            cx.wait(Deferred(expected.result, (), resolve, resolve), cx.fresh(), node.span)
+            cx.wait(Deferred(expected.result, (), resolve, resolve), node.span)
         elif variant is None:
             report_ambiguous_variant(cx, node.span, default)
             cx.unify(result, ERROR, node.span)
@@ -87,7 +87,7 @@ def defer_variant(
             cx.expect(result, type_, node.span)
 
     cx.refs[node] = default.ref
-    cx.wait(Deferred(result, (), resolve, resolve), result, node.span)
+    cx.wait(Deferred(result, (), resolve, resolve), node.span, [result])
     return result
 
 

@@ -74,7 +74,7 @@ def link_typed_monitor(
     if isinstance(type_, TVar) or (isinstance(type_, TCon) and type_.module is not None):
         link()
     else:
-        cx.wait(Deferred(mailbox, (message,), link, link), cx.fresh(), span)
+        cx.wait(Deferred(mailbox, (message,), link, link), span)
 
 
 def monitor_help(ref: Ref | None, argument: Type, text: str) -> list[str]:

@@ -105,9 +105,5 @@ def instantiate_mapped(scheme: Scheme | Type, level: int) -> tuple[Type, dict[TV
     mapping: dict[TVar, Type] = dict(fresh)
     for variable, bound in scheme.bounds:
         instance = bound.map_types(lambda type_: substitute(type_, mapping))
-        bounds = fresh[variable].bounds
-        if bounds is None:
-            fresh[variable].bounds = [instance]
-        else:
-            bounds.append(instance)
+        fresh[variable].bounds = [*(fresh[variable].bounds or ()), instance]
     return substitute(scheme.type, mapping), mapping
