@@ -129,9 +129,8 @@ class InferenceCache:
         self._pending, self._types, self._fingerprints = [], [], {}
         self._methods = ()
         self.taken = 0
-        bodies = self._mentions
+        self._earlier = self._mentions
         self._mentions = {}
-        self._earlier = bodies
 
     def free_names(self, roots: Sequence[tree.Node]) -> set[Mention]:
         """Return the free names in a declaration, cached per AST node."""
@@ -181,10 +180,11 @@ class InferenceCache:
         if group is not None and group.roots == roots and group.needs == needs:
             self._restore(cx, group, subjects)
         else:
-            reported = _uncached_counts(cx)
+            # The cache does not restore diagnostics.
+            reported = cx.errors, len(cx.diagnostics)
             infer()
             group = _cache_entry(roots, needs, subjects)
-            if group is not None and reported == _uncached_counts(cx):
+            if group is not None and reported == (cx.errors, len(cx.diagnostics)):
                 self._pending.append(group)
         if group is None:
             fingerprints: list[object] = [_type_fingerprint(subject) for subject in subjects]
@@ -347,8 +347,3 @@ def _variables_with_spans(types: Sequence[Scheme | Type]) -> list[TVar]:
         else:
             stack.extend(parts(type_))
     return list(variables)
-
-
-def _uncached_counts(cx: Context) -> tuple[int, ...]:
-    """Return the sizes of the results that the cache does not restore."""
-    return cx.errors, len(cx.diagnostics)

@@ -199,7 +199,8 @@ def join(
     if failure is not None:
         if not are_related(failure.left, failure.right):
             return failure, first
-        if _should_keep_json(cx, failure, node) and coerce(cx, first, second, span, node) is None:
+        keeps_json = failure.left == JSON and has_only_valid_json(cx, node)
+        if keeps_json and coerce(cx, first, second, span, node) is None:
             return None, first
         common = _common_type(cx, first, second, first_span, span)
         try:
@@ -232,10 +233,6 @@ def join_item(
     return common
 
 
-def _should_keep_json(cx: Context, failure: Failure, node: tree.Node | None) -> bool:
-    return failure.left == JSON and has_only_valid_json(cx, node)
-
-
 def widen_variable(
     cx: Context, variable: TVar, actual: Type, span: Span, node: tree.Node | None
 ) -> None:
@@ -251,14 +248,12 @@ def widen_variable(
             variable.ref = actual
         return
     common = _common_type(cx, variable.ref, actual, reason(variable), span)
-    if common is variable.ref or (_has_json(variable) and has_only_valid_json(cx, node)):
+    if common is variable.ref or (
+        JSON in related_types(variable) and has_only_valid_json(cx, node)
+    ):
         return
     if coerce(cx, common, variable.ref, span) is None:
         variable.ref = common
-
-
-def _has_json(type_: Type) -> bool:
-    return JSON in related_types(type_)
 
 
 def _keep_parameter_open(cx: Context, first: Type, second: Type, span: Span) -> bool:

@@ -15,7 +15,6 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children, descendants
-from meshc.types.environment.declarations import Interface
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef, Ref
@@ -41,7 +40,6 @@ class Origins:
         self._types = types
         self._refs = refs
         self._world = world
-        self._starts: list[int] | None = None
 
     def labels(
         self, failure: Failure, actual: Type, span: Span, rule_labels: Sequence[Label]
@@ -72,8 +70,7 @@ class Origins:
         `span`.
         """
         path = self._path(span)
-        node = path[-1] if path else None
-        if node is None or node.span != span:
+        if not path or (node := path[-1]).span != span:
             return None
         if isinstance(node, tree.Block) and len(node.statements) == 1:
             node = node.statements[0]
@@ -105,9 +102,7 @@ class Origins:
     def _path(self, span: Span) -> list[tree.Node]:
         """Return all nodes that contain `span`, outermost first."""
         items = self._module.items
-        if self._starts is None:
-            self._starts = [item.span.start for item in items]
-        at = bisect_right(self._starts, span.start) - 1
+        at = bisect_right(items, span.start, key=lambda item: item.span.start) - 1
         path: list[tree.Node] = []
         node: tree.Node | None = items[at] if at >= 0 else None
         while node is not None and _within(span, node.span):
@@ -209,10 +204,7 @@ def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
     """Return the declaration of the project function that `ref` refers to, or None."""
     if not isinstance(ref, FunctionRef):
         return None
-    current_interface = world.current
-    interface: Interface | None = (
-        current_interface if ref.module == current_interface.name else world.others.get(ref.module)
-    )
+    interface = world.modules.get(ref.module)
     functions = interface.functions.get(ref.name) if interface is not None else None
     return functions.overloads.get(ref.arity) if functions is not None else None
 

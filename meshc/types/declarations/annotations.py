@@ -59,11 +59,6 @@ _NAMED: dict[str, TCon] = {
 _SERVICE_NAMES = frozenset({"Name", "Group", "Run", "RunState", "RunStatus", "Signal"})
 
 
-def type_params(names: Iterable[str]) -> dict[str, TVar]:
-    """Return a new quantified variable for each name, keyed by name."""
-    return {name: TVar(GENERIC) for name in names}
-
-
 def type_variables(names: Iterable[str]) -> tuple[TVar, ...]:
     """Return a new quantified variable for each declared type parameter, in order."""
     return tuple(TVar(GENERIC) for _ in names)

@@ -220,19 +220,10 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
         )
         return None
     elif info is not None:
-        if isinstance(info, StructInfo):
-            names = parameter_names(info.definition)
-        else:
-            assert isinstance(info, SumInfo)
-            definition = info.definition
-            names = (
-                definition.type_params
-                if definition is not None
-                else LIBRARY_TYPES[info.name].parameters
-            )
+        definition = info.definition
+        names = parameter_names(definition) if definition else LIBRARY_TYPES[info.name].parameters
         params.update((parameter, TVar(1)) for parameter in names)
-        module = info.module
-        return info.term(tuple(params.values()), qualified=module != cx.scope.name)
+        return info.term(tuple(params.values()), qualified=info.module != cx.scope.name)
     elif name in LIBRARY_TYPES and len(item.target) == 1:
         params.update((parameter, TVar(1)) for parameter in LIBRARY_TYPES[name].parameters)
         return TCon(name, tuple(params.values()))
@@ -371,7 +362,8 @@ def _declare_methods(cx: Context, impl: ImplInfo) -> None:
                 "put all clauses of one method next to each other",
             )
             continue
-        name = reference_name(impl, first.name)
+        # This name cannot collide with that of a user's function.
+        name = f"{impl.title}.{first.name}"
         ref = FunctionRef(cx.scope.name, name, arity)
         overload = Overload(ref, TVar(1), clauses, cx.source, False)
         functions.overloads[arity] = overload
@@ -405,11 +397,6 @@ def _takes_self(impl: ImplInfo, clauses: tuple[tree.FunctionDef, ...]) -> bool:
     if method is not None and not impl.trait.undeclared:
         return method.has_self and bool(clauses[0].clause.params)
     return any(takes_self(definition.clause.params) for definition in clauses)
-
-
-def reference_name(impl: ImplInfo, method: str) -> str:
-    """Return the internal function name for a method. It cannot collide with a user's function."""
-    return f"{impl.title}.{method}"
 
 
 # ---------------------------------------------------------------- conformance to the trait

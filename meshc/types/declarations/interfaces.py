@@ -8,12 +8,7 @@ from meshc.syntax import tree
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.annotations import (
-    find_type,
-    type_params,
-    type_variables,
-    written_type,
-)
+from meshc.types.declarations.annotations import find_type, type_variables, written_type
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
@@ -53,7 +48,7 @@ def declare_traits(cx: Context) -> None:
             cx.scope.name,
             TVar(GENERIC),
             type_variables(item.type_params),
-            type_params(item.associated),
+            {name: TVar(GENERIC) for name in item.associated},
             definition=item,
             source=cx.source,
         )

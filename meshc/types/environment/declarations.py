@@ -28,6 +28,7 @@ from meshc.types.environment.traits import ImplInfo, TraitInfo
 from meshc.types.terms.service_pids import shared_instances
 from meshc.types.terms.term import (
     BOOL,
+    GENERIC,
     INT,
     STRING,
     Scheme,
@@ -462,43 +463,38 @@ class Interface:
                 yield from info.variants.values()
 
 
-def _built_in_sums() -> dict[str, SumInfo]:
-    nothing: frozenset[str] = frozenset()  # `LIBRARY_TYPES` lists their traits.
-    item, error = TVar(1 << 30), TVar(1 << 30)
-    option = SumInfo("Option", None, (item,), {}, nothing, True)
-    option.add("Some", (item,))
-    option.add("None", ())
-    result = SumInfo("Result", None, (item, error), {}, nothing, True)
-    result.add("Ok", (item,))
-    result.add("Err", (error,))
-    ordering = SumInfo("Ordering", None, (), {}, nothing, True)
-    for name in ("Less", "Equal", "Greater"):
-        ordering.add(name, ())
-    call_error = SumInfo("CallError", None, (), {}, nothing, True)
-    for name in ("Timeout", "NoProcess", "NoConnection", "Overloaded"):
-        call_error.add(name, ())
-    call_error.add("Crashed", (STRING,))
-    name_error = SumInfo("NameError", None, (), {}, nothing, True)
-    for name in ("Taken", "Undecided"):
-        name_error.add(name, ())
-    entity_error = SumInfo("EntityError", None, (), {}, nothing, True)
-    for name in ("Panicked", "Refused"):
-        entity_error.add(name, (STRING,))
-    for name in ("Overloaded", "Unavailable", "Unknown"):
-        entity_error.add(name, ())
-    run_state = SumInfo("RunState", None, (), {}, nothing, True)
-    for name in ("Queued", "Running", "Waiting", "Blocked", "Completed", "Cancelled"):
-        run_state.add(name, ())
-    workflow_error = SumInfo("WorkflowError", None, (), {}, nothing, True)
-    for name in ("Timeout", "NotFound", "Cancelled"):
-        workflow_error.add(name, ())
-    workflow_error.add("Blocked", (STRING,))
-    # If two variants have the same name, the later one is the default.
-    library = (name_error, run_state, workflow_error, entity_error, call_error)
-    return {info.name: info for info in (option, result, ordering, *library)}
+def _built_in_sum(name: str, *variables: TVar, **variants: tuple[Type, ...]) -> SumInfo:
+    # `LIBRARY_TYPES` lists the traits.
+    info = SumInfo(name, None, variables, {}, frozenset(), True)
+    for variant, payload in variants.items():
+        info.add(variant, payload)
+    return info
 
 
-BUILT_IN_SUMS: dict[str, SumInfo] = _built_in_sums()
+_ITEM, _ERROR = TVar(GENERIC), TVar(GENERIC)
+# If two variants have the same name, the later one is the default.
+_SUMS = (
+    _built_in_sum("Option", _ITEM, **{"Some": (_ITEM,), "None": ()}),
+    _built_in_sum("Result", _ITEM, _ERROR, Ok=(_ITEM,), Err=(_ERROR,)),
+    _built_in_sum("Ordering", Less=(), Equal=(), Greater=()),
+    _built_in_sum("NameError", Taken=(), Undecided=()),
+    _built_in_sum(
+        "RunState", Queued=(), Running=(), Waiting=(), Blocked=(), Completed=(), Cancelled=()
+    ),
+    _built_in_sum("WorkflowError", Timeout=(), NotFound=(), Cancelled=(), Blocked=(STRING,)),
+    _built_in_sum(
+        "EntityError",
+        Panicked=(STRING,),
+        Refused=(STRING,),
+        Overloaded=(),
+        Unavailable=(),
+        Unknown=(),
+    ),
+    _built_in_sum(
+        "CallError", Timeout=(), NoProcess=(), NoConnection=(), Overloaded=(), Crashed=(STRING,)
+    ),
+)
+BUILT_IN_SUMS: dict[str, SumInfo] = {info.name: info for info in _SUMS}
 LIBRARY_SUMS = frozenset(BUILT_IN_SUMS) - {"Option", "Result", "Ordering"}
 """The sum types of library modules. Their variants have common names, which programs also use."""
 SHARED_VARIANTS = frozenset(

@@ -131,12 +131,9 @@ class Env:
         while env is not None:
             types_by_arity = env.later.get(name)
             if types_by_arity is not None:
-                count = (
-                    arity
-                    if arity is not None and arity in types_by_arity
-                    else next(iter(types_by_arity))
-                )
-                return count, types_by_arity[count]
+                if arity is None or arity not in types_by_arity:
+                    arity = next(iter(types_by_arity))
+                return arity, types_by_arity[arity]
             env = env.parent
         return None
 

@@ -83,11 +83,6 @@ class TraitInfo:
     undeclared: bool = False
     extension: str | None = None
 
-    def variable(self, name: str) -> TVar | None:
-        """Return the variable for a declared or implied associated type, or None."""
-        declared = self.associated.get(name)
-        return declared if declared is not None else self.implied.get(name)
-
 
 @dataclass(slots=True, eq=False)
 class ImplInfo:

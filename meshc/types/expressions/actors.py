@@ -81,15 +81,14 @@ def note_typed_receive(
     def record() -> None:
         variable = prune(message)
         is_generic = isinstance(variable, TVar) and variable.level == GENERIC
-        if is_generic and is_only_printed(variable) and variable not in _reachable(inputs):
+        if (
+            is_generic
+            and is_only_printed(variable)
+            and variable not in deeper(TTuple(tuple(inputs)), -1)
+        ):
             cx.typed.bound_kinds[node] = ALL_KINDS
 
     cx.deferred.append(record)
-
-
-def _reachable(types: Sequence[Type]) -> list[TVar]:
-    """Return the variables in `types` and in their bounds."""
-    return deeper(TTuple(tuple(types)), -1)
 
 
 @rule(tree.SelfPid)
@@ -111,19 +110,17 @@ def _self_pid(cx: Context, env: Env, node: tree.SelfPid, hint: Type | None) -> T
 @rule(tree.Link)
 def _link(cx: Context, env: Env, node: tree.Link, hint: Type | None) -> Type:
     types = [infer(cx, env, arg) for arg in node.args]
-    if len(types) != 1:
-        _report_count(cx, node, "link", 1, len(types))
-        return UNIT
-    _expect_pid(cx, node.args[0], types[0])
+    if len(types) == 1:
+        _expect_pid(cx, node.args[0], types[0])
+    else:
+        _report_count(cx, node, "link", 1)
     return UNIT
 
 
-def _report_count(
-    cx: Context, node: tree.Send | tree.Link, name: str, needed: int, actual: int
-) -> None:
+def _report_count(cx: Context, node: tree.Send | tree.Link, name: str, needed: int) -> None:
     cx.error(
         "E0003",
-        f"expected {count(needed, 'argument')}, found {actual}",
+        f"expected {count(needed, 'argument')}, found {len(node.args)}",
         node.span,
         label=f"`{name}` takes {count(needed, 'argument')}",
     )
@@ -154,7 +151,7 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
     if len(node.args) != 2:
         for arg in node.args:
             infer(cx, env, arg)
-        _report_count(cx, node, "send", 2, len(node.args))
+        _report_count(cx, node, "send", 2)
         return UNIT
     target, message = node.args
     accepted = _expect_pid(cx, target, infer(cx, env, target))
@@ -265,21 +262,14 @@ def linked_spawn(cx: Context, env: Env, node: tree.Call) -> tree.Spawn | None:
 
     Return None for any other call, or if the call has no target.
     """
-    callee = node.callee
-    if not node.args or node.keywords:
-        return None
-    if isinstance(callee, tree.Field):
-        object_ = callee.object
-        if not (isinstance(object_, tree.Name) and object_.name == "Process"):
+    match node.callee:
+        case tree.Field(object=tree.Name(name="Process"), name="spawn_link"):
+            is_hidden = "Process" in cx.scope.qualifiers
+        case tree.Name(name="spawn_link" as name):
+            is_hidden = env.lookup(name) is not None or name in cx.values
+        case _:
             return None
-        if callee.name != "spawn_link" or "Process" in cx.scope.qualifiers:
-            return None
-    elif not (
-        isinstance(callee, tree.Name)
-        and callee.name == "spawn_link"
-        and env.lookup(callee.name) is None
-        and callee.name not in cx.values
-    ):
+    if is_hidden or not node.args or node.keywords:
         return None
     spawn = tree.Spawn(node.span, node.args[0], node.args[1:])
     cx.typed.linked_spawns[node] = spawn

@@ -48,31 +48,21 @@ _BINDING_CODES = frozenset({"E0001", "E0003", "E0037"})
 
 @rule(tree.Call)
 def _call(cx: Context, env: Env, node: tree.Call, hint: Type | None) -> Type:
-    operation = remote_operation(cx, env, node.callee)
-    if operation is not None:
-        result = check_remote_start(cx, env, node, operation)
-        _note_callee(cx, node, f"Node.{operation}", result)
-        return result
-    if is_clustered_route(cx, env, node.callee):
-        result = check_clustered_route(cx, env, node)
-        _note_callee(cx, node, CLUSTERED, result)
-        return result
-    spawn = linked_spawn(cx, env, node)
-    if spawn is not None:
-        result = infer(cx, env, spawn)
-        _note_callee(cx, node, "Process.spawn_link", result)
-        return result
-    cx.result_hints[node.callee] = hint
-    return apply(cx, env, node.span, node.callee, arguments_of(node))
-
-
-def _note_callee(cx: Context, node: tree.Call, name: str, result: Type) -> None:
-    """Record the reference and type of a library callee that has its own typing rule."""
-    types = tuple(cx.types.get(arg, ERROR) for arg in node.args)
-    cx.types[node.callee] = TFun(types, result)
+    if (operation := remote_operation(cx, env, node.callee)) is not None:
+        name, result = f"Node.{operation}", check_remote_start(cx, env, node, operation)
+    elif is_clustered_route(cx, env, node.callee):
+        name, result = CLUSTERED, check_clustered_route(cx, env, node)
+    elif (spawn := linked_spawn(cx, env, node)) is not None:
+        name, result = "Process.spawn_link", infer(cx, env, spawn)
+    else:
+        cx.result_hints[node.callee] = hint
+        return apply(cx, env, node.span, node.callee, arguments_of(node))
+    # These library functions have their own typing rules, which do not visit the callee.
+    cx.types[node.callee] = TFun(tuple(cx.types.get(arg, ERROR) for arg in node.args), result)
     function = library_function(name)
     assert function is not None
     cx.refs[node.callee] = LibraryRef(function.function)
+    return result
 
 
 def arguments_of(node: tree.Call) -> list[Argument]:
@@ -238,19 +228,15 @@ def _slot_out_of_range(
     param_count = _parameter_count(cx, env, callee, arity)
     if param_count is None or node.slot <= param_count:
         return False
-    span = node.op_span
-    if param_count > 2:
-        valid = f"the valid slots are 2 to {param_count}"
-    else:
-        valid = (
-            "the only valid slot is 2"
-            if param_count == 2
-            else "the function has no second parameter"
-        )
+    valid = f"the valid slots are 2 to {param_count}"
+    if param_count == 2:
+        valid = "the only valid slot is 2"
+    elif param_count < 2:
+        valid = "the function has no second parameter"
     cx.error(
         "E0044",
         f"slot position {node.slot} is out of range",
-        span,
+        node.op_span,
         label=f"the function takes {param_count} argument{'' if param_count == 1 else 's'}",
         labels=[Label(callee.span, "this function")],
         helps=[f"{valid}; `|>` passes the first argument"],

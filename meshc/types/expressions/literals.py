@@ -69,14 +69,9 @@ def _atom(cx: Context, env: Env, node: tree.Atom, hint: Type | None) -> Type:
     return ATOM
 
 
-@rule(tree.ErrorExpr)
-def _error(cx: Context, env: Env, node: tree.ErrorExpr, hint: Type | None) -> Type:
-    return ERROR
-
-
-# Blocks inside a function are already reported, and an earlier pass has removed all others.
-@rule(tree.TestBlock, tree.SetupBlock)
-def _misplaced_block(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
+# Test blocks inside a function are already reported, and an earlier pass has removed all others.
+@rule(tree.ErrorExpr, tree.TestBlock, tree.SetupBlock)
+def _error(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
     return ERROR
 
 
@@ -128,8 +123,8 @@ def _tuple(cx: Context, env: Env, node: tree.Tuple, hint: Type | None) -> Type:
 @rule(tree.List)
 def _list(cx: Context, env: Env, node: tree.List, hint: Type | None) -> Type:
     item_hint = _argument_hint(hint, "List", 0)
-    item = _common_type(cx, env, node.items, "element", item_hint)
-    return list_of(item)
+    items = [(item, _item(cx, env, item, item_hint)) for item in node.items]
+    return list_of(_unify_items(cx, items, "element"))
 
 
 @rule(tree.Map)
@@ -153,12 +148,6 @@ def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
     if isinstance(pruned, TCon) and pruned.built_in == name and len(pruned.args) > at:
         return pruned.args[at]
     return None
-
-
-def _common_type(
-    cx: Context, env: Env, items: tuple[tree.Expr, ...], item_kind: str, hint: Type | None
-) -> Type:
-    return _unify_items(cx, [(item, _item(cx, env, item, hint)) for item in items], item_kind)
 
 
 def _item(cx: Context, env: Env, node: tree.Expr, hint: Type | None) -> Type:

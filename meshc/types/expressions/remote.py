@@ -230,10 +230,7 @@ def _finish(
 
 
 def _type_of(cx: Context, ref: ActorRef | SupervisorRef | FunctionRef) -> Scheme | Type:
-    current_interface = cx.world.current
-    interface = (
-        current_interface if ref.module == current_interface.name else cx.world.others[ref.module]
-    )
+    interface = cx.world.modules[ref.module]
     if isinstance(ref, SupervisorRef):
         return interface.supervisors[ref.name].type
     if isinstance(ref, ActorRef):

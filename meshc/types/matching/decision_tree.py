@@ -322,12 +322,11 @@ class _Builder:
             return self._switch(rows, place, facts, counts)
         self._reached.add(row.number)
         if not row.guarded:
-            return self._intern_node(
-                Leaf(row.number, row.bindings), ("leaf", row.number, row.bindings)
-            )
+            key: tuple[object, ...] = ("leaf", row.number, row.bindings)
+            return self._nodes.setdefault(key, Leaf(row.number, row.bindings))
         otherwise = self._node(rows[1:], facts, counts)
         key = ("guard", row.number, row.bindings, id(otherwise))
-        return self._intern_node(Guard(row.number, row.bindings, otherwise), key)
+        return self._nodes.setdefault(key, Guard(row.number, row.bindings, otherwise))
 
     def _choose_place(self, rows: list[_Row]) -> Place:
         """Return the place to test next."""
@@ -424,10 +423,7 @@ class _Builder:
         if default is None and len(cases) == 2 and cases[0][0].kind == "Bool":
             cases, default = cases[:1], cases[1][1]
         key = ("switch", place, tuple((h, id(n)) for h, n in cases), id(default))
-        return self._intern_node(Switch(place, tuple(cases), default), key)
-
-    def _intern_node(self, node: Node, key: tuple[object, ...]) -> Node:
-        return self._nodes.setdefault(key, node)
+        return self._nodes.setdefault(key, Switch(place, tuple(cases), default))
 
 
 def _memo_key(rows: list[_Row], facts: Facts, counts: bool) -> object:

@@ -44,7 +44,7 @@ def free_method(
     cx: Context,
     node: tree.Name | tree.Field,
     traits: Sequence[TraitInfo],
-    arity: int,
+    arity: int | None,
     of: Type | None = None,
     *,
     is_called: bool = False,
@@ -55,6 +55,8 @@ def free_method(
     `of` is the implementing type, if the source specifies it. `is_called` is true for a callee,
     which can choose among several traits at run time.
     """
+    if arity is None:
+        arity = len(traits[0].methods[node.name].type.params)
     use = _Use(cx, node, traits, arity)
     use.is_called = is_called
     if of is not None:
@@ -73,8 +75,6 @@ def method_of_parameter(
         if isinstance(bound, TraitBound):
             trait = cx.world.traits.by_key.get(bound.trait)
             if trait is not None and node.name in trait.methods:
-                if arity is None:
-                    arity = len(trait.methods[node.name].type.params)
                 return free_method(cx, node, [trait], arity, variable)
     return None
 
@@ -206,9 +206,11 @@ class _Use:
     def _several(self) -> DynamicMethodRef | None:
         """Return a dynamic dispatch reference if several traits have the method, or else None."""
         variable = prune(self.subject)
-        if self.static or len(self.traits) < 2 or not isinstance(variable, TVar):
-            return None
-        if not self.is_called:
+        if (
+            self.static
+            or len(self.traits) < 2
+            or not (self.is_called and isinstance(variable, TVar))
+        ):
             return None
         return method_by_class(self.cx, self.node.name, len(self.type.params), self.traits)
 

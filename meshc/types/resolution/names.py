@@ -154,12 +154,8 @@ def _bare_method(
     traits = cx.world.traits.by_method.get(node.name)
     if not traits:
         return None
-    is_called = arity is not None
-    if arity is None:
-        arity = arity_of(hint)
-    if arity is None:
-        arity = len(traits[0].methods[node.name].type.params)
-    return free_method(cx, node, traits, arity, is_called=is_called)
+    expected = arity_of(hint) if arity is None else arity
+    return free_method(cx, node, traits, expected, is_called=arity is not None)
 
 
 def global_value(cx: Context, name: str) -> Value | None:
@@ -418,8 +414,6 @@ def _qualified_method(
         return None
     if trait.key == "Default" and node.name == _DEFAULT:
         return _use_default(cx, node, arity)
-    if arity is None:
-        arity = len(trait.methods[node.name].type.params)
     return free_method(cx, node, [trait], arity)
 
 

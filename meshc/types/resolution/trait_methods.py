@@ -49,7 +49,6 @@ from meshc.types.terms.term import (
     prune,
     substitute,
 )
-from meshc.types.terms.unify import lower_level
 
 
 def methods_of(cx: Context, type_: Type, name: str) -> list[ImplInfo]:
@@ -70,9 +69,7 @@ def library_trait(cx: Context, type_: Type, name: str) -> tuple[str, LibraryInfo
     Use this if no impl provides the method.
     """
     trait = trait_method(name)
-    if trait is None or not has_implementation(cx, type_, trait[0]):
-        return None
-    return trait
+    return trait if trait is not None and has_implementation(cx, type_, trait[0]) else None
 
 
 def is_ambiguous(
@@ -166,14 +163,9 @@ def bounded_method(
         if not bound.args:
             bound.args = tuple(_shallow(cx, variable) for _ in trait.params)
         mapping.update(zip(trait.params, bound.args, strict=True))
-    for names in (trait.associated, trait.implied):
-        for key, trait_variable in names.items():
-            if trait_variable not in used:
-                continue
-            associated_type = bound.associated.get(key)
-            if associated_type is None:
-                associated_type = bound.associated[key] = _shallow(cx, variable)
-            mapping[trait_variable] = associated_type
+    for key, trait_variable in (*trait.associated.items(), *trait.implied.items()):
+        if trait_variable in used:
+            mapping[trait_variable] = bound.associated.setdefault(key, _shallow(cx, variable))
     for trait_variable in method.variables:
         mapping[trait_variable] = cx.fresh()
         # Any impl may run, including one that spawns a process for values of this type.
@@ -238,9 +230,7 @@ def is_in_scope(cx: Context, trait: TraitInfo) -> bool:
 
 
 def _shallow(cx: Context, variable: TVar) -> TVar:
-    fresh = cx.fresh()
-    lower_level(fresh, variable.level)
-    return fresh
+    return TVar(min(cx.level, variable.level))
 
 
 # ---------------------------------------------------------------- impl selection
@@ -314,7 +304,8 @@ def _report_choice(
     result = prune(type_.result)
     returns = f" and returns {show(result)}" if not isinstance(result, TVar) else ""
     impl_list = ", ".join(
-        show(impl_head(impl) if impl.args else impl.target) for impl, _ in candidates
+        show(TCon(impl.trait.name, impl.args) if impl.args else impl.target)
+        for impl, _ in candidates
     )
     if ambiguous:
         cx.error(
@@ -333,8 +324,3 @@ def _report_choice(
             label="no matching impl",
             notes=[f"there are impls for {impl_list}"],
         )
-
-
-def impl_head(impl: ImplInfo) -> TCon:
-    """Return `Trait<Args>` as a type, for printing in diagnostics."""
-    return TCon(f"{impl.trait.name}", impl.args)

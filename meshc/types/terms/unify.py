@@ -127,7 +127,7 @@ def _unify_heads(
             if len(left.args) == 2 or len(right.args) == 2:
                 stack += instance_pairs(left, right)
                 left, right = without_instance(left), without_instance(right)
-        if left.name == right.name and same_module(left, right):
+        if left.name == right.name and left.module == right.module:
             if len(left.args) == len(right.args):
                 stack.extend(zip(reversed(left.args), reversed(right.args), strict=True))
                 return None
@@ -175,11 +175,6 @@ def _names_service(open_: TCon, pid: TCon, stack: list[tuple[Type, Type]]) -> bo
 _DATABASES = frozenset({"PoolHandle", "PgConn"})
 
 
-def same_module(left: TCon, right: TCon) -> bool:
-    """Return whether two types have the same defining module, which is None for library types."""
-    return left.module == right.module
-
-
 def _agree_by_name(left: TCon, right: TCon) -> bool:
     if fits_anything(left) or fits_anything(right):
         return True
@@ -187,20 +182,13 @@ def _agree_by_name(left: TCon, right: TCon) -> bool:
 
 
 def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) -> Failure | None:
-    if type_.__class__ is TCon:
-        if type_ is NEVER:
-            # Unreachable code must not constrain the type of reachable code.
-            return None
-        if not type_.args:
-            variable.ref = type_
-            variable.bound_at = span
-            if variable.bounds:
-                triggered.append((variable.bounds, type_))
-            return None
+    if type_ is NEVER:
+        # Unreachable code must not constrain the type of reachable code.
+        return None
     if type_.__class__ is TVar:
         if type_.level > variable.level:
             lower_level(type_, variable.level)
-    elif _occurs_or_lower(variable, type_):
+    elif (type_.__class__ is not TCon or type_.args) and _occurs_or_lower(variable, type_):
         return Failure("infinite", variable, type_)
     variable.ref = type_
     variable.bound_at = span
