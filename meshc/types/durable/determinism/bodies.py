@@ -8,11 +8,11 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.reachable_code import Modules, Step, Use
-from meshc.types.durable.determinism.effects import Effect, class_of, effect_of, name_of
+from meshc.types.durable.determinism.effects import Effect, class_of, effect_of
 from meshc.types.durable.determinism.placement import report_misplaced
 from meshc.types.durable.determinism.possible_code import PossibleCode, initializers, is_checked
 from meshc.types.durable.determinism.top_level_values import startup_effects
-from meshc.types.environment.refs import GlobalRef, LibraryRef
+from meshc.types.environment.refs import GlobalRef, library_name
 from meshc.types.typed import Function, TypedModule
 from meshrt.library.determinism import Determinism
 
@@ -34,18 +34,12 @@ def check_determinism(cx: Context, others: Mapping[str, TypedModule]) -> None:
                 _report(cx, workflow, use, effect, labels)
         for declared in cx.typed.workflows:
             if declared.definition is workflow.clauses[0]:
-                declared.may_compensate = _may_compensate(cx, modules, workflow)
+                code = PossibleCode(cx.world.whole, modules).add_clauses(workflow.clauses, cx.typed)
+                declared.may_compensate = any(
+                    library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
+                )
     _check_foreign_impls(cx, modules)
     cx.typed.inspected |= modules.inspected
-
-
-def _may_compensate(cx: Context, modules: Modules, workflow: Function) -> bool:
-    search = PossibleCode(cx.world.whole, modules)
-    for definition in workflow.clauses:
-        search.add(definition.clause, cx.typed)
-    return any(
-        isinstance(use.ref, LibraryRef) and name_of(use) == "Workflow.on_failure" for use in search
-    )
 
 
 def _check_foreign_impls(cx: Context, modules: Modules) -> None:
@@ -83,10 +77,8 @@ def _violations(
 ) -> Iterator[tuple[Use, Effect | None]]:
     """Yield each use that the body must not make. The effect is None if only a step may make it."""
     search = PossibleCode(cx.world.whole, modules, hidden_module=hidden_module)
-    for definition in workflow.clauses:
-        search.add(definition.clause, module)
     values: set[GlobalRef] = set()
-    for use in search:
+    for use in search.add_clauses(workflow.clauses, module):
         ref = use.ref
         effect = effect_of(cx.world, use)
         if effect is not None:

@@ -62,8 +62,7 @@ def code_digest(
     search, writer = PossibleCode(world, modules), _Writer(world, modules)
     for definitions in functions:
         writer.write(modules.current, [tuple(definition.clause for definition in definitions)])
-        for definition in definitions:
-            search.add(definition.clause, modules.current)
+        search.add_clauses(definitions, modules.current)
     writer.write_definitions()
     for use in search:
         # The code does not name the methods that are dispatched at run time.

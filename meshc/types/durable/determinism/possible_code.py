@@ -110,6 +110,12 @@ class PossibleCode:
             self._entered.add(root)
             self._queue.append(Use(root, None, module, path))
 
+    def add_clauses(self, clauses: Iterable[tree.FunctionDef], module: TypedModule) -> PossibleCode:
+        """Schedule the clauses of a function, and return the search."""
+        for definition in clauses:
+            self.add(definition.clause, module)
+        return self
+
     def __iter__(self) -> Iterator[Use]:
         while self._queue:
             use = self._queue.popleft()

@@ -44,10 +44,7 @@ def state_readers(modules: Sequence[TypedModule]) -> StateReaders:
         return bool(is_step_only or effect_of(world, use) or recorded_operation(all_modules, use))
 
     def add_if_pure(module: TypedModule, clauses: Iterable[tree.FunctionDef]) -> bool:
-        search = PossibleCode(world, all_modules)
-        for definition in clauses:
-            search.add(definition.clause, module)
-        code = list(search)
+        code = list(PossibleCode(world, all_modules).add_clauses(clauses, module))
         if any(map(has_effect, code)):
             return False
         readers.lets.update(lets_read_by(all_modules, code))

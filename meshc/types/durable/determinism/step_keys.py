@@ -55,9 +55,8 @@ def check_step_keys(cx: Context, others: Mapping[str, TypedModule]) -> None:
 
     @cache
     def possible(step: FunctionRef) -> list[Use]:
-        search = PossibleCode(cx.world, modules)
-        for clause in clauses_of(step):
-            search.add(clause, modules[step.module])
+        module = modules[step.module]
+        search = PossibleCode(cx.world, modules).add_clauses(definitions_of(module, step), module)
         return [use for use in search if _is_relevant(use, modules)]
 
     for step in cx.typed.steps:

@@ -69,16 +69,9 @@ def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
             yield service.definition.name, service.entity, service.entity.view
 
 
-def _search(cx: Context, modules: Modules, module: TypedModule, view: ViewInfo) -> PossibleCode:
-    search = PossibleCode(cx.world.whole, modules)
-    for definition in view.clauses:
-        search.add(definition.clause, module)
-    return search
-
-
 def _violations(cx: Context, modules: Modules, view: ViewInfo) -> Iterator[tuple[Use, Effect]]:
     values: set[GlobalRef] = set()
-    for use in _search(cx, modules, cx.typed, view):
+    for use in PossibleCode(cx.world.whole, modules).add_clauses(view.clauses, cx.typed):
         ref = use.ref
         if (effect := _effect(cx, modules, use)) is not None:
             yield use, effect._replace(advice=_USE_HANDLER)
@@ -134,7 +127,9 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
         if not interface.view_names or not is_checked(modules, other):
             continue
         for name, _, view in _views(modules[other]):
-            for use in _search(cx, modules, modules[other], view):
+            for use in PossibleCode(cx.world.whole, modules).add_clauses(
+                view.clauses, modules[other]
+            ):
                 if isinstance(use.ref, FunctionRef) and use.ref.module == current:
                     _report_foreign_impl(cx, f"{other}.{name}", other, use, use.ref)
                     break
