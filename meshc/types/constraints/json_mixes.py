@@ -78,7 +78,7 @@ class JsonOrText(Obligation):
 def is_json_or_text(type_: Type) -> bool:
     """Return whether a type is an unbound variable with the bound `JsonOrText`."""
     variable = prune(type_)
-    return isinstance(variable, TVar) and any(
+    return variable.__class__ is TVar and any(
         isinstance(bound, JsonOrText) for bound in variable.bounds or ()
     )
 

@@ -462,4 +462,6 @@ def names_variant(cx: Context, name: str) -> bool:
 
 def pattern_names(pattern: tree.Pattern) -> list[str]:
     """Return the names that `pattern` binds."""
+    if pattern.__class__ is tree.PName:
+        return [pattern.name]
     return [node.name for node in descendants(pattern) if isinstance(node, tree.PName | tree.PAs)]

@@ -34,7 +34,7 @@ def is_mixed(type_: Type) -> bool:
 def is_declared_json(type_: Type) -> bool:
     """Return whether a type is `DECLARED_JSON`, or a copy of it from a cache."""
     part = prune(type_)
-    return isinstance(part, TCon) and part.is_declared
+    return part.__class__ is TCon and part.is_declared
 
 
 def is_subtype(lower: Type, upper: Type) -> bool:
