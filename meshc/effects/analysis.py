@@ -63,7 +63,7 @@ class Effects:
         dispatched: The (trait, method) pairs that generic code calls.
         passes_optional: Whether a dictionary of the `OPTIONAL_TRAITS` can differ from its default.
             If not, lowering omits these parameters.
-        unused_modules: The modules that the entry module does not import, even indirectly.
+        unused_modules: The modules that neither the entry module nor one with a process imports.
         traits: The module that declares each trait.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
@@ -158,8 +158,7 @@ def analyse(
         warnings=placement.warnings,
     )
     if ENTRY in effects.modules and not is_hosted:
-        interfaces = {module.name: module.interface for module in modules}
-        effects.unused_modules = interfaces.keys() - reachable_from(interfaces[ENTRY], interfaces)
+        effects.unused_modules = _unused_modules(modules)
     for ref in program.library_values:
         if effects.library_suspends(ref.function):
             effects.value_arities.add(_library_arity(ref))
@@ -177,6 +176,14 @@ def analyse(
         effects.using_processes = _bound(program, modules, ())
     effects.inline_handlers = _inline_handlers(program, modules, effects.suspending)
     return effects
+
+
+def _unused_modules(modules: list[TypedModule]) -> set[str]:
+    interfaces = {module.name: module.interface for module in modules}
+    # The store and other nodes start these definitions without an import.
+    roots = [m for m in modules if m.name == ENTRY or m.actors or m.services or m.workflows]
+    used = (name for root in roots for name in reachable_from(root.interface, interfaces))
+    return interfaces.keys() - used
 
 
 def _calls_other_packages(program: ProgramFacts) -> bool:

@@ -504,11 +504,11 @@ class Collector:
             self.add_value(self.program.dispatch(ref), ref.arity, facts)
 
     def pass_dictionaries(self, node: tree.Node, facts: Facts) -> None:
-        """Record the methods in the dictionaries that `node` uses, which a callee may run."""
-        for instance, method in self.module.passed_methods(node) if self.module.resolved else ():
-            if isinstance(ref := method.function, FunctionRef):
+        """Record the function values in the dictionaries that `node` uses."""
+        for instance, _, method in self.module.passed_methods(node) if self.module.resolved else ():
+            if isinstance(ref := method.function, FunctionRef) and holds_values(instance.trait):
                 facts.values.add(unit := (ref.module, ref.name, ref.arity))
-                if holds_values(instance.trait) and instance.trait not in OPTIONAL_TRAITS:
+                if instance.trait not in OPTIONAL_TRAITS:
                     self.program.values[unit] = ref.arity
 
     def add_value(self, unit: Unit, arity: int, facts: Facts) -> None:

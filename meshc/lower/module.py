@@ -320,7 +320,7 @@ def _dictionary_names(module: ModuleContext) -> list[ast.stmt]:
         [*map(py.constant, instances)], [*map(py.name, instances.values())], **py.place
     )
     register = module.runtime(NAMED_DICTIONARIES, "register_dictionaries")
-    return [py.expression(py.call(register, [table]))]
+    return [py.expression(py.call(register, [py.name("__name__"), table]))]
 
 
 def _registration(module: ModuleContext) -> list[ast.stmt]:

@@ -279,7 +279,7 @@ class TypedModule:
             return self.conversions.get(node)
         return target_of(self.refs.get(node))
 
-    def passed_methods(self, node: syntax.Node) -> Iterator[tuple[Instance, PartialRef]]:
+    def passed_methods(self, node: syntax.Node) -> Iterator[tuple[Instance, str, PartialRef]]:
         """Yield the methods in the dictionaries that a node uses, and in those that they need."""
         stack = [*self.dictionaries.get(node, ()), *filter(None, [self.dispatch.get(node)])]
         if node in self.interpolated:
@@ -289,8 +289,8 @@ class TypedModule:
             instance = self.resolved.get(stack.pop())
             if instance is not None and instance not in seen:
                 seen.add(instance)
-                for method in instance.methods.values():
-                    yield instance, method
+                for name, method in instance.methods.items():
+                    yield instance, name, method
                     stack += method.passed
 
     def name_target(self, node: syntax.Node) -> Ref | None:

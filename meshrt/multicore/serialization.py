@@ -20,12 +20,14 @@ from typing import Any, Final
 from meshrt.library.functions import LIBRARY
 from meshrt.multicore.portable_functions import is_portable
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
+from meshrt.process.core.named_dictionaries import DICTIONARIES
 from meshrt.process.core.spawning import ActorStarter
 from meshrt.process.core.suspending import Suspending
 from meshrt.values.adt import Struct
 from meshrt.values.collections.range import Range
 from meshrt.values.containers import COMPOSITE, CONTAINERS, container_of
 from meshrt.values.decimal import Decimal, decimal_of
+from meshrt.values.dictionaries import Dictionary, NamedFunction
 
 # The default CPU time limit for serializing a value, in seconds.
 _ENCODE_TIMEOUT: Final = 0.02
@@ -162,6 +164,19 @@ _encoded_code: dict[int, tuple[CodeType, bytes]] = {}
 _decoded_code: dict[bytes, CodeType] = {}
 
 
+def _dictionary(value: Dictionary | NamedFunction) -> Any:
+    # The compiler knows which methods a portable function calls on values, but not the static ones.
+    if value.name not in DICTIONARIES or (isinstance(value, Dictionary) and not value.has_default):
+        raise NotPortable(f"the impl of {value.name}")
+    return _named_dictionary, (DICTIONARIES[value.name][0], value.name, *value.arguments)
+
+
+def _named_dictionary(module: str, name: str, *arguments: Any) -> Any:
+    import_module(module)
+    _, entry = DICTIONARIES[name]
+    return entry(*arguments) if arguments else entry
+
+
 def _global_function(module: str, name: str) -> Any:
     return getattr(sys.modules[module], name)
 
@@ -196,6 +211,7 @@ _REDUCERS: Final[dict[type, Callable[[Any], Any]]] = {
     Range: lambda value: (Range, (value.start, value.stop)),
     Decimal: lambda value: (decimal_of, (value.text(),)),
     FunctionType: _function,
+    **dict.fromkeys((Dictionary, NamedFunction), _dictionary),
     ActorStarter: lambda value: (ActorStarter, (value.entry,)),
     Suspending: lambda value: (Suspending, (value.generator,)),
     type: _as_usual,

@@ -83,7 +83,7 @@ class ClassDictionary(dict[str, "Callable[..., Any]"]):
         self._by_class = {}
 
     def defer(self, dictionary: Dictionary, find_class: Callable[[], type]) -> None:
-        """Like `add`, for a Python class that is imported only when a lookup needs it."""
+        """Like `add`, but only if a lookup fails, and only for a class without an impl."""
         self._deferred.append((find_class, dictionary))
 
     def find(self, cls: type) -> Dictionary | None:
@@ -92,7 +92,7 @@ class ClassDictionary(dict[str, "Callable[..., Any]"]):
             return self._by_class[cls]
         for find_class, dictionary in () if cls in self._impls else self._deferred:
             try:
-                self.add(dictionary, find_class())
+                self._impls.setdefault(find_class(), [dictionary])
             except Panic:
                 # The package is not installed, so the receiver is not one of its objects.
                 continue

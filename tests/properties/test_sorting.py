@@ -88,6 +88,6 @@ def test_min_and_max_return_the_first_of_equal_elements(values: list[Any]) -> No
     ):
         best = values[0] if values else None
         for value in numbers:
-            if best != best or order(value, best) == sign:
+            if best != best or order(value, best) * sign > 0:
                 best = value
         assert (chosen is NONE) if not values else (chosen._0 is best)

@@ -40,8 +40,8 @@ def impls(module: ModuleContext) -> Statements:
         if impl.is_registered and impl.methods and not is_unused:
             out.append(_implement(f, impl))
         dictionary = module.typed.dispatch.get(impl.definition)
-        if dictionary is not None and _is_called(f, impl) and not is_unused:
-            out.append(_add(f, impl, dictionary))
+        if dictionary is not None and _is_called(f, impl):
+            out += _add(f, impl, dictionary, is_fallback=is_unused)
         f.py.back(before)
     return out
 
@@ -91,15 +91,15 @@ def class_dictionaries(module: ModuleContext) -> Statements:
     return out
 
 
-def _add(f: Lowerer, impl: Impl, dictionary: Dictionary) -> ast.stmt:
-    """Return the statement that adds an impl to the default dictionary of its interface."""
+def _add(f: Lowerer, impl: Impl, dictionary: Dictionary, *, is_fallback: bool) -> Statements:
+    """Return the statements that add an impl to the default dictionary of its interface."""
     py, by_class = f.py, default_value(f, dictionary.trait)
     value, types = dictionary_value(f, dictionary), classes(f, impl)
-    if f.module.effects.has_lazy_globals and class_of(f.module, impl.target) is not None:
-        # Looking up the class would import its package.
-        find = py.lambda_(py.arguments([]), types[0])
-        return py.expression(py.method(by_class, "defer", [value, find]))
-    return py.expression(py.method(by_class, "add", [value, *types]))
+    # Looking up a Python class would import its package.
+    if is_fallback or (f.module.effects.has_lazy_globals and class_of(f.module, impl.target)):
+        finders = (py.lambda_(py.arguments([]), cls) for cls in types)
+        return [py.expression(py.method(by_class, "defer", [value, find])) for find in finders]
+    return [py.expression(py.method(by_class, "add", [value, *types]))]
 
 
 def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:

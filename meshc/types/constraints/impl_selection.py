@@ -12,7 +12,13 @@ from typing import TypeVar
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
-from meshc.types.constraints.impl_lookup import fits, impls_for, instance, trait_name
+from meshc.types.constraints.impl_lookup import (
+    fits,
+    impls_for,
+    instance,
+    match_arguments,
+    trait_name,
+)
 from meshc.types.constraints.solver import Context, Deferred, Pin
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
@@ -70,6 +76,14 @@ def _unknown(types: Sequence[Type]) -> list[TVar]:
 def matching_impls(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> list[ImplInfo]:
     """Return the impls of the trait `key` with the arguments `args` that may apply to `type_`."""
     return [impl for impl in impls_for(cx, key, type_) if all(map(fits, impl.args, args))]
+
+
+def covers(impl: ImplInfo, type_: Type) -> bool:
+    """Return whether an impl applies to `type_`, whatever its variables turn out to be."""
+    return not impl.is_partial or fits(
+        substitute(impl.target, match_arguments([(impl.target, type_)])),
+        substitute(type_, {part: TCon(f"<{part.id}>") for part in free_variables([type_])}),
+    )
 
 
 def select_impl(

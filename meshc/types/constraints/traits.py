@@ -565,7 +565,9 @@ class _Search:
             # The runtime tells equal values from greater ones with `==`.
             self.stack.append(_Goal(con, KEY))
         if (impl.is_partial and not impl.is_registered) or len(impls) > 1:
-            if self.span is not None and not impl.args and goal.trait not in _WEAK:
+            # Formatting any list must not select an impl for a list of numbers.
+            is_needed = goal.trait not in _WEAK or con.module or con.name in BUILT_IN_SUMS
+            if self.span is not None and not impl.args and is_needed:
                 apply = partial(
                     require_bounds_of,
                     self.cx,

@@ -20,6 +20,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, results_of
 from meshc.syntax.walk import children
 from meshc.types.declarations.local_bindings import Binding, local_bindings
+from meshc.types.environment.builtin_traits import OPTIONAL_TRAITS
 from meshc.types.environment.refs import (
     ClientRef,
     DynamicMethodRef,
@@ -159,6 +160,26 @@ class _Call(NamedTuple):
     calls_result: bool = False
 
 
+class PassedMethods:
+    """A filter for the methods in dictionaries, which run only if some code calls their name."""
+
+    def __init__(self) -> None:
+        self._called: set[str] = set()
+        self._waiting: dict[str, list[FunctionRef | LibraryRef]] = {}
+
+    def callees(self, use: Use) -> Iterator[FunctionRef | LibraryRef]:
+        """Yield the methods that become reachable, because `use` passes or calls them."""
+        if isinstance(use.ref, TraitRef | DynamicMethodRef):
+            name = use.ref.method if isinstance(use.ref, TraitRef) else use.ref.name
+            self._called.add(name)
+            yield from self._waiting.pop(name, ())
+        for instance, name, method in use.module.passed_methods(use.node):
+            if instance.trait in OPTIONAL_TRAITS or name in self._called:
+                yield method.function
+            else:
+                self._waiting.setdefault(name, []).append(method.function)
+
+
 class _Search:
     def __init__(
         self,
@@ -171,6 +192,7 @@ class _Search:
         self._with_values = with_values
         self._enters = enters
         self._also_calls = also_calls
+        self._passed = PassedMethods()
         # The stack has the work within one function, and the queue has the functions that follow.
         self._stack: list[_Site | _Call] = []
         self._queue: deque[_Site | _Call] = deque()
@@ -316,11 +338,13 @@ class _Search:
         """Yield the functions that a node calls without naming them."""
         if isinstance(use.ref, FunctionRef) and not _names_function(use.node, use.ref):
             yield use.ref
-        methods = [method for _, method in use.module.passed_methods(use.node)]
+        functions = [*self._passed.callees(use)]
         if isinstance(use.node, tree.Interpolation):
-            parts = (part for part in use.node.parts if not isinstance(part, str))
-            methods += filter(None, map(use.module.interpolated.get, parts))
-        yield from (m.function for m in methods if isinstance(m.function, FunctionRef))
+            for part in filter(use.module.interpolated.__contains__, use.node.parts):
+                assert not isinstance(part, str)
+                functions.append(use.module.interpolated[part].function)
+                functions += self._passed.callees(use._replace(node=part))
+        yield from (function for function in functions if isinstance(function, FunctionRef))
         if self._also_calls is not None:
             yield from self._also_calls(use)
 

@@ -16,7 +16,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.fields import field_type
 from meshc.types.constraints.impl_lookup import match_arguments
-from meshc.types.constraints.impl_selection import matching_impls
+from meshc.types.constraints.impl_selection import covers, matching_impls
 from meshc.types.constraints.json import JSON_TRAITS
 from meshc.types.constraints.late_checks import copy_of
 from meshc.types.constraints.simplification import simplify_bounds
@@ -101,7 +101,7 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span, depth: int) -> Non
         candidates = () if field_type(cx, type_, ref.name) else ref.traits
         impls = [i for method in candidates for i in matching_impls(cx, method.trait, type_, ())]
     elif trait == TEXT:
-        impls = text_impls(cx, type_)
+        impls = [impl for impl in text_impls(cx, type_) if covers(impl, type_)]
     else:
         impls = matching_impls(cx, trait, type_, args)
     built_in = {} if impls else built_in_methods(dictionary)

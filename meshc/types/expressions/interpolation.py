@@ -11,6 +11,7 @@ from functools import partial
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.impl_selection import covers
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
 from meshc.types.constraints.traits import has_implementation, require, text_impls
@@ -18,7 +19,7 @@ from meshc.types.dictionaries.elaboration import method_arguments
 from meshc.types.environment.refs import Dictionary, PartialRef
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
-from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, free_variables, prune
+from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, prune
 
 
 @rule(tree.Interpolation)
@@ -65,7 +66,7 @@ def _resolve(cx: Context, node: tree.Expr) -> None:
     pruned = prune(cx.types[node])
     impls = text_impls(cx, pruned) if isinstance(pruned, TCon) else []
     # Generic code can get a value that a partial impl does not cover.
-    if len(impls) != 1 or (impls[0].is_partial and free_variables([pruned])):
+    if len(impls) != 1 or not covers(impls[0], pruned):
         return
     overload = impls[0].method("to_string" if impls[0].trait.key == "Display" else "inspect")
     if overload is not None:

@@ -18,8 +18,11 @@ from meshrt.values.dictionaries import ClassDictionary, Dictionary, NamedFunctio
 
 F = TypeVar("F", bound=Callable[..., Any])
 
-DICTIONARIES: Final[dict[str, Any]] = {}
-"""The program's dictionaries by name. That of a generic type is a function that creates one."""
+DICTIONARIES: Final[dict[str, tuple[str, Any]]] = {}
+"""The program's dictionaries by name, each after the name of a Python module that defines it.
+
+That of a generic type is a function that creates one.
+"""
 
 SENT: Final = "<sent>"
 """The start of the key of a message type (`meshrt.process.core.message_types`)."""
@@ -31,9 +34,9 @@ class _Unknown(Exception):
     """A term does not denote a dictionary of this program. The argument is the reason."""
 
 
-def register_dictionaries(table: Mapping[str, Any]) -> None:
-    """Add the dictionaries of a module to `DICTIONARIES`."""
-    DICTIONARIES.update(table)
+def register_dictionaries(module: str, table: Mapping[str, Any]) -> None:
+    """Add the dictionaries of the Python module `module` to `DICTIONARIES`."""
+    DICTIONARIES.update((name, (module, entry)) for name, entry in table.items())
 
 
 def takes(function: F, *keys: str) -> F:
@@ -106,9 +109,9 @@ def _value(term: Any, depth: int) -> Any:
         case ("value", value):
             return portable(value) if isinstance(value, tuple) else value
         case ("name", str(name), tuple(parts)):
-            entry = DICTIONARIES.get(name)
-            if entry is None:
+            if name not in DICTIONARIES:
                 raise _Unknown(f"this build never uses {name[:200]}")
+            _, entry = DICTIONARIES[name]
             if isinstance(entry, Dictionary | NamedFunction):
                 return entry
             return entry(*_values(entry, [*parts], depth + 1))

@@ -16,6 +16,7 @@ from meshrt.loading.loader import install
 from meshrt.multicore import serialization
 from meshrt.multicore.serialization import NotPortable, decode, encode, is_portable
 from meshrt.process import NULL_PID, Process, Suspending, scheduler
+from meshrt.process.core.named_dictionaries import DICTIONARIES
 from meshrt.regex.pattern import Regex
 from meshrt.values import NONE, Atom, Err, Ok, Some
 from meshrt.values.collections.iter import Iter
@@ -25,6 +26,7 @@ from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import decimal_of
+from meshrt.values.dictionaries import Dictionary
 
 PROGRAM = """
 struct Item do
@@ -185,3 +187,16 @@ def test_value_that_is_slow_to_serialize_is_not_portable(monkeypatch: pytest.Mon
     monkeypatch.setattr(serialization, "thread_time", lambda: next(clock))
     with pytest.raises(NotPortable):
         encode(many)
+
+
+def test_dictionary_is_copied_by_name(monkeypatch: pytest.MonkeyPatch) -> None:
+    item = Dictionary("Shape for Int", {"area": lambda n: n})
+
+    def of_box(inner: Dictionary) -> Dictionary:
+        return Dictionary("Shape for Box", {"area": lambda box: inner["area"](box[0])}, inner)
+
+    monkeypatch.setitem(DICTIONARIES, item.name, ("math", item))
+    monkeypatch.setitem(DICTIONARIES, "Shape for Box", ("math", of_box))
+    assert round_trip(of_box(item))["area"]([3]) == 3
+    with pytest.raises(NotPortable, match="Shape for Int"):
+        round_trip(Dictionary(item.name, {}, has_default=False))

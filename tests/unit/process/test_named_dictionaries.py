@@ -30,7 +30,7 @@ takes(entry, *KEYS)
 
 @pytest.fixture(autouse=True)
 def registered(monkeypatch: pytest.MonkeyPatch) -> None:
-    table = {TIME.name: TIME, "Show for List": of_list}
+    table = {TIME.name: (__name__, TIME), "Show for List": (__name__, of_list)}
     monkeypatch.setattr(named_dictionaries, "DICTIONARIES", table)
 
 

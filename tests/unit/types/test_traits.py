@@ -275,7 +275,7 @@ def test_call_sites_pass_the_right_dictionaries(check: Any) -> None:
     )
     assert checked.report() == ""
     passed = {
-        node.name: [method.function for _, method in checked.typed.passed_methods(node)]
+        node.name: [method.function for *_, method in checked.typed.passed_methods(node)]
         for node in checked.typed.dictionaries
         if node.span.start > len(GENERIC)
     }

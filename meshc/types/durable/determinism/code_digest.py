@@ -174,7 +174,7 @@ class _Writer:
             self._types.append(type_)
             yield show_stored(type_)
         passed: list[object] = [d for d in module.dictionaries.get(node, ()) if d.trait in EVIDENCE]
-        passed += (method for _, method in module.passed_methods(node))
+        passed += (method for *_, method in module.passed_methods(node))
         yield ref, passed or None, module.coercions.get(node)
         self._note_structural_use(module, node, ref)
         match node:

@@ -26,6 +26,7 @@ from meshc.types.declarations.declarations import pattern_names
 from meshc.types.declarations.reachable_code import (
     FUNCTION_REFS,
     Modules,
+    PassedMethods,
     Step,
     Use,
     definitions_of,
@@ -99,6 +100,7 @@ class PossibleCode:
         self._queue: deque[Use] = deque()
         self._entered: set[tree.Node] = set()
         self._calls: dict[tree.Node, tree.Call | tree.Pipe] = {}
+        self._passed = PassedMethods()
         self._seen_types: set[int | Head] = set()
         self._classes: set[str] = set()
         self._generic_calls: dict[_Dispatch, Use] = {}
@@ -177,7 +179,7 @@ class PossibleCode:
     def _follow_syntax(self, use: Use) -> None:
         """Schedule the functions that a node calls without naming them."""
         node, module = use.node, use.module
-        self._pass(use, (method.function for _, method in module.passed_methods(node)))
+        self._pass(use, self._passed.callees(use))
         if isinstance(node, tree.Interpolation):
             for part in node.parts:
                 if not isinstance(part, str):
