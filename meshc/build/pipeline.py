@@ -232,13 +232,14 @@ def analyse_program(
     needs_main: bool = True,
     entry_last: bool = False,
     shared: ModuleCache | None = None,
+    is_interactive: bool = False,
     is_hosted: bool = False,
 ) -> Analysis:
     """Parse, resolve and type-check a program, or a module and its imports.
 
     `shared` implies `entry_last`, so that its modules cannot depend on the entry module.
-    `is_hosted` selects the build that a Python program imports. The other arguments and the errors
-    are those of `compile_program`.
+    `is_hosted` selects the build that a Python program imports, and `is_interactive` that of the
+    REPL. The other arguments and the errors are those of `compile_program`.
     """
     with compiling():
         project = load(inputs, shared.parsed if shared is not None else None)
@@ -246,7 +247,7 @@ def analyse_program(
         stop_on_errors(diagnostics)
         if needs_main:
             require_main(project, modules)
-        effects = analyse(modules, is_hosted=is_hosted)
+        effects = analyse(modules, is_hosted=is_hosted, is_interactive=is_interactive)
         diagnostics += effects.warnings
         return Analysis(modules, effects, diagnostics, package_name(inputs), inputs)
 

@@ -24,7 +24,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.effects.facts import ProgramFacts, Unit, facts_of
+from meshc.effects.facts import Facts, ProgramFacts, Unit, facts_of, holds_values
 from meshc.effects.python_placement import place_python
 from meshc.modules.naming import ENTRY
 from meshc.syntax import tree
@@ -128,6 +128,7 @@ def analyse(
     facts: Iterable[ProgramFacts] | None = None,
     *,
     is_hosted: bool = False,
+    is_interactive: bool = False,
 ) -> Effects:
     """Colour every function, actor and closure of a program.
 
@@ -136,8 +137,15 @@ def analyse(
         facts: The result of `facts_of` for each module, which the analysis modifies. If it is
             given, the analysis reads no function body, and any hashable value can replace a unit.
         is_hosted: Whether a Python program imports the program.
+        is_interactive: Whether the REPL can add impls after this code has been loaded. Dictionaries
+            then have the most general calling convention.
     """
     program = _collect(modules, facts)
+    for module in modules if is_interactive else ():
+        program.passes_optional = True
+        for trait in module.interface.traits.values():
+            for name in () if holds_values(trait.key) else trait.methods:
+                program.facts[program.dispatch(TraitRef(trait.key, name, 0))] = Facts(suspends=True)
     placement = place_python(program, modules)
     program.join_impls(modules)
     effects = Effects(

@@ -206,6 +206,7 @@ class TypedModule:
         conversions: The conversion function for each `?` that converts its error.
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
             or `Never` if the function is declared not to return.
+        generalizes_by_class: Whether a computed value can have several types, and looks up impls.
         errors: The number of errors, including follow-on errors that were not reported.
         linked_spawns: The equivalent `spawn` node for each `spawn_link` call.
         called_starts: The targets of `spawn` that are values and return a pid, so they are called.
@@ -257,6 +258,7 @@ class TypedModule:
     methods: list[Function] = field(default_factory=list)
     impls: list[Impl] = field(default_factory=list)
     errors: int = 0
+    generalizes_by_class: bool = False
     linked_spawns: dict[syntax.Call, syntax.Spawn] = field(default_factory=dict)
     called_starts: set[syntax.Expr] = field(default_factory=set)
     bound_kinds: dict[syntax.Receive | syntax.Messages, frozenset[str]] = field(

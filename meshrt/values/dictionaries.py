@@ -131,7 +131,12 @@ def method_or(
     if name in dictionary:
         return dictionary[name]
     # Only `compare` is optional.
-    from meshrt.values import EQUAL, GREATER, LESS
+    from meshrt.values import EQUAL, GREATER, LESS, equal
 
     less = dictionary["lt"]
-    return lambda a, b: LESS if less(a, b) else GREATER if less(b, a) else EQUAL
+    return lambda a, b: LESS if less(a, b) else GREATER if less(b, a) or not equal(a, b) else EQUAL
+
+
+def identity(value: Any) -> Any:
+    """Implement `From<T>` for `T` itself."""
+    return value

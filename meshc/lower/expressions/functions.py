@@ -42,6 +42,7 @@ from meshc.lower.matching.unpacking import can_unpack, declare_targets
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import as_generator
+from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.dictionaries.passing import parameters
@@ -429,6 +430,8 @@ def _define(
         if not isinstance(body[-1], ast.Return | ast.Continue | ast.Raise | ast.If):
             body.append(py.return_(None))
         body = as_loop(py, body)
+    if f.rebinds and f.dictionary_params:
+        _capture_dictionaries(f, body)
     body = prologue + body
     if f.suspends:
         body = as_generator(py, body)
@@ -444,6 +447,16 @@ def _define(
         terminating = f.runtime("meshrt.process", "terminating")
         function.decorator_list.append(py.name(terminating))
     return function
+
+
+def _capture_dictionaries(f: Lowerer, body: Statements) -> None:
+    """Make the generated lambdas keep their dictionaries, which a tail call can replace."""
+    for node in [node for statement in body for node in walk(statement)]:
+        if isinstance(node, ast.Lambda):
+            own = {arg.arg for arg in node.args.kwonlyargs}
+            names, values = _defaults(f, loaded_names(node) & set(f.dictionary_params) - own)
+            node.args.kwonlyargs = [*node.args.kwonlyargs, *names]
+            node.args.kw_defaults = [*node.args.kw_defaults, *values]
 
 
 def _tail(

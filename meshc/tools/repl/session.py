@@ -361,15 +361,15 @@ class Session:
 
     def _analyse_files(self, files: list[InputFile]) -> Analysis:
         inputs = Inputs(".", False, None, files, _ENTRY)
-        analysis = analyse_program(inputs, needs_main=False, shared=self._shared)
+        analysis = analyse_program(
+            inputs, needs_main=False, shared=self._shared, is_interactive=True
+        )
         # An input has only a part of the project, so it cannot provide the Python package.
         analysis.effects.bound.clear()
         # A later input can make a process that runs this code monitor another.
         analysis.effects.uses_system_messages = analysis.effects.uses_typed_monitors = True
         # It can also pass this code a value from another node.
         analysis.effects.decodes_terms = True
-        # It can also define an impl that this code must get as a dictionary.
-        analysis.effects.passes_optional = True
         # An input that starts a client must read the `let`s of the earlier inputs.
         analysis.effects.has_lazy_globals = False
         return analysis

@@ -22,7 +22,7 @@ from meshc.types.environment.scopes import Frame
 from meshc.types.environment.traits import ImplInfo, TraitInfo
 from meshc.types.expressions.functions import FunctionState, parameter_types
 from meshc.types.terms.subtypes import is_subtype
-from meshc.types.terms.term import TFun, TVar, Type, free_variables, prune, substitute
+from meshc.types.terms.term import Scheme, TFun, TVar, Type, free_variables, prune, substitute
 
 
 class MethodChecking(FunctionState):
@@ -51,7 +51,13 @@ class MethodChecking(FunctionState):
 
     @property
     def is_resolved(self) -> bool:
-        return not free_variables([self.type])
+        return not free_variables([self.subject.with_context(self.type)])
+
+    def generalise(self, cx: Context) -> None:
+        super().generalise(cx)
+        scheme = cx.generalise(self.subject.with_context(self.type))
+        if isinstance(scheme, Scheme):
+            self.subject.type = Scheme(scheme.variables, self.type, scheme.bounds)
 
 
 def method_bodies(cx: Context) -> list[MethodChecking]:
@@ -87,8 +93,7 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
         mapping[variable] = TVar(1)
     signature = substitute(method.type, mapping)
     assert isinstance(signature, TFun)
-    if method.has_self or self_type in free_variables([signature]):
-        bound.attach(cx, self_type, method.span)
+    bound.attach(cx, self_type, method.span)
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
     letters = zip(method.variable_names, method.variables, strict=True)
     names.update((letter, mapping[variable]) for letter, variable in letters)

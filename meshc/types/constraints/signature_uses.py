@@ -13,6 +13,7 @@ from functools import partial
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Constraint, Context, Generic, Obligation, SignatureUse
+from meshc.types.environment.functions import Overload
 from meshc.types.terms.schemes import deeper, instantiate_mapped, lower_blocked
 from meshc.types.terms.term import (
     Bound,
@@ -33,7 +34,11 @@ def instantiate_definition(
 ) -> tuple[Type, dict[TVar, Type] | None]:
     """Instantiate the type of a definition. The substitution is None for a monomorphic use."""
     if subject in cx.signatures and not isinstance(subject.type, Scheme):
-        return instantiate_signature(cx, subject.type, span, cx.signatures[subject])
+        whole = (
+            subject.with_context(subject.type) if isinstance(subject, Overload) else subject.type
+        )
+        _, mapping = instantiate_signature(cx, whole, span, cx.signatures[subject])
+        return substitute(subject.type, mapping), mapping
     return instantiate_mapped(subject.type, cx.level)
 
 
@@ -73,9 +78,9 @@ def complete_uses(cx: Context, level: int | None = None) -> None:
 
 
 def is_declared(type_: Type, parameters: Iterable[Type]) -> bool:
-    """Return whether a signature is generic, and all its variables are type parameters."""
-    variables = set(free_variables([type_]))
-    return bool(variables) and variables <= set(free_variables(parameters))
+    """Return whether there are type parameters, and a signature has no other variables."""
+    declared = set(free_variables(parameters))
+    return bool(declared) and declared.issuperset(free_variables([type_]))
 
 
 def _copy_bounds(cx: Context, use: SignatureUse) -> bool:

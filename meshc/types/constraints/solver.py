@@ -109,6 +109,7 @@ class Context:
         open: Constraints that are waiting for a type to become known.
         deferred: Checks to run after all types in the module are known.
         uses: The definition or scheme that each generic name instantiates, with the substitution.
+        computed_values: The schemes of the `let`s that take no dictionaries.
         decoded: The decoders that `Type.from_json` needs.
         generic_code: The definitions that can have dictionary parameters, with their extents.
         signatures: The members of the current recursive groups whose uses are not monomorphic,
@@ -124,6 +125,7 @@ class Context:
         checked_signatures: The methods and impls whose check against a type is in progress.
         has_early_use: Whether generic code has used an impl before its bounds were inferred, and
             lacks one of them.
+        has_restricted_let: Whether a `let` is monomorphic only because of an interface.
         conditional_impls: The orphan impls whose bodies require something of their arguments.
         met_goals: The trait requirements that types without arguments are known to meet.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
@@ -168,6 +170,7 @@ class Context:
         self.relating: set[tuple[ImplInfo, str]] = set()
         self.default_instances: dict[Hashable, tuple[Type, Type]] = {}
         self.uses: dict[tree.Node, tuple[Generic | LibraryInfo | Scheme, dict[TVar, Type]]] = {}
+        self.computed_values: set[Scheme] = set()
         self.decoded: list[tuple[tree.Node, Dictionary]] = []
         self.generic_code: list[tuple[Span, Generic]] = []
         self.signatures: dict[Generic, int] = {}
@@ -178,7 +181,7 @@ class Context:
         self.group_uses: list[tuple[tree.Node, Generic]] = []
         self.pending_methods: set[Overload] = set()
         self.checked_signatures: set[Hashable] = set()
-        self.has_early_use = False
+        self.has_early_use = self.has_restricted_let = False
         self.conditional_impls: frozenset[tree.ImplDef] = frozenset()
         self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}

@@ -52,6 +52,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    built_in_name,
     children,
     fits_anything,
     free_variables,
@@ -108,8 +109,8 @@ class TraitBound(Obligation):
     """Constraint that a type implements the trait with key `trait`.
 
     `args` and `associated` hold the trait arguments and associated types that are constrained so
-    far. `is_distinct` means that a `where` clause lists the trait several times, so unknown
-    arguments may turn out to differ.
+    far. `is_distinct` means that the type may have the trait several times, so unknown arguments
+    may turn out to differ.
     """
 
     __slots__ = ("args", "associated", "is_distinct", "trait")
@@ -169,9 +170,13 @@ class TraitBound(Obligation):
         at = self.span or span or Span(0, 0)
         if self.trait == "From" and self.args and self._converts_built_in(cx, type_, at):
             return
-        if not require(cx, type_, self.trait, at, self.origin, by_class=self.by_class):
-            return
         impls = impls_for(cx, self.trait, type_) if self.args or self.associated else []
+        # The requirements of an impl can depend on the trait's arguments.
+        is_selected = impls and self.args and not self.by_class
+        if not (
+            is_selected or require(cx, type_, self.trait, at, self.origin, by_class=self.by_class)
+        ):
+            return
         if impls and (self.args or len(impls) > 1):
             self._select(cx, type_, at)
         elif self.associated:
@@ -186,10 +191,10 @@ class TraitBound(Obligation):
 
     def _converts_built_in(self, cx: Context, target: Type, span: Span) -> bool:
         """Return whether a built-in conversion satisfies the bound, or the source must decide."""
-        entry = BUILT_IN_CONVERSIONS.get(getattr(target, "built_in", ""))
         source = prune(self.args[0])
-        if entry is None or not isinstance(source, TVar):
-            return entry is not None and getattr(source, "built_in", "") in entry[1]
+        if not isinstance(source, TVar):
+            _, sources = BUILT_IN_CONVERSIONS.get(built_in_name(target), (target, ()))
+            return built_in_name(source) in sources or resolve(source) == resolve(target)
         select = partial(self._select, cx, target, span)
         cx.wait(Deferred(source, (), lambda _: self.settle(cx, target, span), select), span)
         return True
@@ -198,7 +203,7 @@ class TraitBound(Obligation):
         """Apply the impl that the type arguments and trait arguments select."""
 
         def apply(impl: ImplInfo) -> None:
-            require_bounds_of(cx, impl, type_, span, self.origin, by_class=self.by_class)
+            require_bounds_of(cx, impl, type_, span, self.origin, self.args, by_class=self.by_class)
             relate(cx, type_, self.trait, self.args, self.associated, span)
 
         select_impl(cx, self.trait, type_, self.args, span, self.origin, apply, self.types())
@@ -288,11 +293,13 @@ def require(
         action = _NEEDS_TYPE.get(key, f"select the impl of {trait_name(key)} for {{}}")
         cx.error(
             "E0006",
-            f"an impl that the standard library calls cannot {action.format(show(lacking))}",
+            f"code that gets no type arguments cannot {action.format(show(lacking))}",
             span,
-            label="the standard library knows only the class of a value here",
+            label="only the class of the value is known at run time",
             labels=labels,
-            helps=["apply the impl directly to each value, or use a type without type parameters"],
+            helps=[
+                "call the impl or the function directly, outside of a collection or a stored value"
+            ],
         )
         return False
     if key == "Comparison":
@@ -583,18 +590,25 @@ class _Search:
             self.add_bounds(impl, con, goal.by_class)
         return True
 
-    def add_bounds(self, impl: ImplInfo, con: TCon, by_class: bool) -> None:
+    def add_bounds(
+        self, impl: ImplInfo, con: TCon, by_class: bool, args: tuple[Type, ...] = ()
+    ) -> None:
         """Add the bounds, declared or inferred, that `impl` puts on the arguments of `con`."""
         cx, span = self.cx, self.span
         if not impl.variables and not impl.is_partial:
             return
-        arguments = match_arguments([(impl.target, con)])
+        pattern, used = TTuple((impl.target, *impl.args[: len(args)])), TTuple((con, *args))
+        arguments = match_arguments([(pattern, used)])
         is_late = is_pending(cx, impl)
         others: list[tuple[TVar, Bound]] = []
         reason = Label(impl.header, "this impl needs it", impl.source)
-        for variable in deeper(impl.target, 0):
+        for variable in deeper(pattern, 0):
             for bound in variable.bounds or ():
-                if variable in arguments and isinstance(bound, TraitBound):
+                if (
+                    variable in arguments
+                    and isinstance(bound, TraitBound)
+                    and not (bound.args and span)
+                ):
                     goal = _Goal(arguments[variable], bound.trait, by_class or bound.by_class)
                     goal.reason = reason
                     self.stack.append(goal)
@@ -606,7 +620,7 @@ class _Search:
             return
         self.is_final &= not is_late
         if is_late and not by_class and cx.signatures.keys() >= set(impl.overloads()):
-            cx.unify(instantiate_signature(cx, impl.target, span)[0], con, span)
+            cx.unify(instantiate_signature(cx, pattern, span)[0], used, span)
             return
         if is_late:
             for weak, traits in _CALLED_FOR.items():
@@ -619,15 +633,15 @@ class _Search:
             return
         key = (impl, *_identity(con))
         if (others or impl.is_partial) and key not in cx.checked_signatures:
-            scheme = Scheme(tuple(deeper(impl.target, 0)), impl.target, tuple(others))
+            scheme = Scheme(tuple(deeper(pattern, 0)), pattern, tuple(others))
             target, mapping = instantiate_mapped(scheme, cx.level)
             if by_class:
                 look_up_by_class(mapping)
             cx.checked_signatures.add(key)
-            failure = cx.unify(target, con, span)
+            failure = cx.unify(target, used, span)
             cx.checked_signatures.remove(key)
             if failure is not None:
-                cx.mismatch(failure, target, con, span, labels=[reason], helps=[])
+                cx.mismatch(failure, children(target)[0], con, span, labels=[reason], helps=[])
 
 
 def _needs_type(trait: str, type_: Type) -> bool:
@@ -668,13 +682,21 @@ def _identity(type_: Type) -> tuple[Hashable, ...]:
 
 
 def require_bounds_of(
-    cx: Context, impl: ImplInfo, type_: Type, span: Span, origin: Label | None, *, by_class: bool
+    cx: Context,
+    impl: ImplInfo,
+    type_: Type,
+    span: Span,
+    origin: Label | None,
+    args: tuple[Type, ...] = (),
+    *,
+    by_class: bool,
 ) -> None:
-    """Require the arguments of `type_` to satisfy the bounds of its impl."""
+    """Require the arguments of `type_`, and those of the trait, to satisfy the impl's bounds."""
     con = prune(type_)
+    con = tuple_of(con) if isinstance(con, TTuple) else con
     if isinstance(con, TCon):
         search = _Search(cx, span, origin)
-        search.add_bounds(impl, con, by_class)
+        search.add_bounds(impl, con, by_class, args)
         for goal in search.stack:
             require(cx, goal.type, goal.trait, span, origin or goal.reason, by_class=goal.by_class)
 
@@ -765,6 +787,5 @@ def _help_lines(cx: Context, type_: Type, trait: str) -> list[str]:
         return [f"add `{trait}` to the `deriving(…)` clause of `{type_.name}`"]
     if trait in BUILT_IN and not (isinstance(type_, TCon) and type_.module is not None):
         return []
-    if isinstance(type_, TCon):
-        name = type_.name
+    _, name = head_of(type_) or (None, name)
     return [f"add `impl {trait} for {name}`"]

@@ -48,6 +48,7 @@ def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, 
             )
             > 1
         )
+        bound.is_distinct |= bound.trait in ("From", "TryFrom", "Into", "TryInto")
         items = [*bound.args, *filter(None, [bound.associated.get("Item")])]
         if bound.trait == "Iterable" and items:
             iterable = ItemBound(items[0], written.span)

@@ -49,6 +49,7 @@ from meshc.types.terms.term import (
     UNIT,
     TCon,
     TFun,
+    TTuple,
     TVar,
     Type,
     free_variables,
@@ -204,6 +205,7 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
         if target == ERROR:
             # The error in the alias is already reported.
             return None
+        target = tuple_of(target) if isinstance(target, TTuple) else target
         if isinstance(target, TCon):
             names = (*info.definition.type_params, *map(str, range(len(info.inferred))))
             params.update((parameter, TVar(1)) for parameter in names)

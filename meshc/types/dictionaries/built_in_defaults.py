@@ -17,8 +17,11 @@ def _constructor(type_: str, module: str, name: str) -> LibraryFunction:
     )
 
 
-# Each function is called without arguments.
+_IDENTITY = "T"
+
+# Each function but the first is called without arguments.
 _FUNCTIONS = {
+    _IDENTITY: _constructor(_IDENTITY, "meshrt.values.dictionaries", "identity"),
     "Int": _constructor("Int", "builtins", "int"),
     "Float": _constructor("Float", "builtins", "float"),
     "String": _constructor("String", "builtins", "str"),
@@ -52,6 +55,8 @@ def built_in_methods(dictionary: Dictionary) -> dict[str, LibraryRef]:
     if isinstance(ref := dictionary.method, DynamicMethodRef):
         info = passed_function(ref, type_)
         return {ref.name: LibraryRef(info.function)} if info else {}
+    if dictionary.trait == "From" and dictionary.args == (type_,):
+        return {"from": LibraryRef(_FUNCTIONS[_IDENTITY])}
     if dictionary.trait == "From" and isinstance(type_, TCon):
         info = library_function(f"{type_.built_in}.from")
         return {"from": LibraryRef(info.function)} if info else {}

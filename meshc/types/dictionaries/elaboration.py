@@ -25,7 +25,7 @@ from meshc.types.constraints.traits import find_missing_trait, has_rival, text_i
 from meshc.types.dictionaries.built_in_defaults import built_in_methods
 from meshc.types.dictionaries.passing import parameters, parameters_of
 from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS, WITHOUT_DEFAULT
-from meshc.types.environment.declarations import LibraryInfo
+from meshc.types.environment.declarations import GlobalInfo, LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
@@ -46,6 +46,7 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     TypeTooLarge,
+    children,
     free_variables,
     prune,
     resolve,
@@ -55,8 +56,8 @@ from meshc.types.terms.term import (
 _UNKNOWN = TVar(GENERIC)
 """A type that a use leaves open. Its dictionaries are the defaults."""
 
-_MAX_DEPTH = 100
-"""The length of a chain of instances that need each other. A longer one is taken to be infinite."""
+_MAX_SIZE = 2000
+"""The limit on the terms in a dictionary's types. It also ends an infinite chain of them."""
 
 
 def elaborate(cx: Context) -> None:
@@ -65,7 +66,9 @@ def elaborate(cx: Context) -> None:
     known: dict[object, Sequence[Dictionary]] = {}
     for node, (subject, mapping) in cx.uses.items():
         if subject not in known:
-            known[subject] = parameters_of(subject)
+            scheme = subject.type if isinstance(subject, GlobalInfo) else subject
+            is_computed = isinstance(scheme, Scheme) and scheme in cx.computed_values
+            known[subject] = () if is_computed else parameters_of(subject)
         passed = [d.map_types(partial(substitute, mapping=mapping)) for d in known[subject]]
         if passed and isinstance(subject, LibraryInfo) and passed[0].trait not in EVIDENCE:
             typed.dispatch[node] = passed[0]
@@ -85,13 +88,13 @@ def elaborate(cx: Context) -> None:
         method.passed = [dictionary.map_types(resolve) for dictionary in method.passed]
         needs += ((node, dictionary) for dictionary in method.passed)
     for node, dictionary in () if cx.errors else needs:
-        _resolve(cx, dictionary, node.span, 0)
+        _resolve(cx, dictionary, node.span)
     for node, dictionary in (*needs, *cx.decoded):
         if dictionary.is_static or dictionary.trait in WITHOUT_DEFAULT:
             _require_known(cx, node, dictionary)
 
 
-def _resolve(cx: Context, dictionary: Dictionary, span: Span, depth: int) -> None:
+def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
     """Record the instance for a dictionary and for all that it needs, unless defaults serve."""
     trait, type_, args = dictionary.trait, dictionary.type, dictionary.args
     if isinstance(type_, TVar) or trait in EVIDENCE:
@@ -105,10 +108,15 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span, depth: int) -> Non
     else:
         impls = matching_impls(cx, trait, type_, args)
     built_in = {} if impls else built_in_methods(dictionary)
-    if not (impls or built_in or trait not in OPTIONAL_TRAITS) or dictionary in cx.typed.resolved:
+    if not (impls or built_in or trait not in OPTIONAL_TRAITS):
         return
-    if depth > _MAX_DEPTH:
-        raise TypeTooLarge
+    terms = [*dictionary.types()]
+    for term in terms:
+        terms += children(term)
+        if len(terms) > _MAX_SIZE:
+            raise TypeTooLarge
+    if dictionary in cx.typed.resolved:
+        return
     if impls:
         impl, name = impls[0], ref.name if isinstance(ref, DynamicMethodRef) else ref
         methods = {
@@ -126,7 +134,7 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span, depth: int) -> Non
     )
     for method in methods.values():
         for needed in method.passed:
-            _resolve(cx, needed, span, depth + 1)
+            _resolve(cx, needed, span)
 
 
 def _is_found_by_class(cx: Context, impl: ImplInfo) -> bool:

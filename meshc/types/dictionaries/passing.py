@@ -92,13 +92,14 @@ def _rank(dictionary: Dictionary) -> int:
     return 1 + len(EVIDENCE) if dictionary.trait in OPTIONAL_TRAITS else 0
 
 
-def keep_monomorphic(type_: Type, level: int) -> None:
-    """Prevent generalization at `level` of the variables in `type_` that need dictionaries.
+def keep_monomorphic(cx: Context, type_: Type) -> None:
+    """Prevent generalization of the variables in `type_` that need dictionaries.
 
-    This is Haskell's monomorphism restriction: a computed value gets its dictionaries once. The
-    runtime can stand in for some of them, so their variables stay generic.
+    This is Haskell's monomorphism restriction: a computed value gets its dictionaries once. A
+    variable stays generic, and its impls are looked up by class, if it has only built-in traits, or
+    if the module does not check otherwise.
     """
-    for variable in deeper(type_, level):
+    for variable in deeper(type_, cx.level):
         if not variable.bounds:
             continue
         others = [bound for bound in variable.bounds if getattr(bound, "trait", None) != SENT]
@@ -107,12 +108,15 @@ def keep_monomorphic(type_: Type, level: int) -> None:
             for bound in others
             if isinstance(bound, Obligation) and (dictionary := bound.dictionary(variable))
         ]
-        if any(trait not in OPTIONAL_TRAITS for _, trait in needed):
-            lower_level(variable, level)
+        traits = {trait for _, trait in needed} - OPTIONAL_TRAITS
+        if traits.intersection(EVIDENCE) or (traits and not cx.typed.generalizes_by_class):
+            cx.has_restricted_let |= traits.isdisjoint(EVIDENCE)
+            lower_level(variable, cx.level)
             continue
         variable.bounds = others or None
-        for bound, _ in needed:
-            bound.by_class = True
+        for bound in others if needed else ():
+            if isinstance(bound, Obligation):
+                bound.by_class = True
 
 
 def local_function(

@@ -8,7 +8,7 @@ from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.environment.refs import FunctionRef
-from meshc.types.terms.term import Scheme, Type
+from meshc.types.terms.term import Scheme, TTuple, Type
 
 
 @dataclass(slots=True, eq=False)
@@ -32,6 +32,13 @@ class Overload:
     of: Type | None = None
     trait_args: tuple[Type, ...] = ()
     because: tuple[Span | None, ...] = ()
+
+    def with_context(self, type_: Type) -> Type:
+        """Return a type with all variables of `type_`, `of` and `trait_args`.
+
+        The signature of a static method need not mention the type parameters of its impl.
+        """
+        return type_ if self.of is None else TTuple((type_, self.of, *self.trait_args))
 
     @property
     def kind(self) -> str:

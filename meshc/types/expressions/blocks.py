@@ -146,9 +146,11 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
     restrict(cx, node.value, value)
     for bound, type_ in bindings.items():
         if not generic:
-            keep_monomorphic(type_, cx.level)
+            keep_monomorphic(cx, type_)
         scheme = env.names[bound] = cx.generalise(type_)
-        if isinstance(scheme, Scheme) and parameters(scheme):
+        if isinstance(scheme, Scheme) and not generic:
+            cx.computed_values.add(scheme)
+        elif isinstance(scheme, Scheme) and parameters(scheme):
             assert isinstance(pattern, tree.PName)
             cx.typed.generic_lets[pattern] = scheme
             cx.generic_code.append((node.span, local_function(cx, name, scheme)))

@@ -12,6 +12,7 @@ from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.origins import reasons
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Generic
+from meshc.types.constraints.traits import look_up_by_class
 from meshc.types.constraints.value_restriction import mark_actor_state
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.bounds import declare_generics
@@ -28,6 +29,7 @@ from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.expressions.type_parameters import check_type_parameters
 from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
+from meshc.types.terms.schemes import deeper
 from meshc.types.terms.subtypes import with_json
 from meshc.types.terms.term import (
     ERROR,
@@ -222,6 +224,9 @@ class FunctionState:
             check_type_parameters(cx, self.frame, self.subject.clauses[0])
             if self.subject.kind:
                 self._default_result(cx, self.subject.clauses[0])
+            if self.subject.ref.name == INPUT:
+                # The REPL computes the value before it knows the types of its uses.
+                look_up_by_class({variable: variable for variable in deeper(self.type, cx.level)})
             self.subject.because = reasons(self.type)
         else:
             check_type_parameters(cx, self.frame, self.subject.definition)

@@ -13,7 +13,7 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation
+from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation, import_help
 from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.refs import DynamicMethodRef, LibraryRef
 from meshc.types.environment.traits import TraitInfo, head_of
@@ -220,12 +220,9 @@ class _Use:
         self._fit(use_library(self.cx, self.node, self.library[1], self.span))
 
     def _of_parameter(self) -> None:
-        """Resolve the method for a type parameter. A static method needs a declared bound."""
+        """Resolve the method for a type parameter."""
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
-        if self.static and not has_bound(variable, self.traits[0].key):
-            self._report_unknown()
-            return
         self.cx.refs[self.node], type_ = bounded_method(
             self.cx, self.node, variable, self.traits[0], self.node.name
         )
@@ -270,7 +267,8 @@ class _Use:
             f"{show(subject_type)} does not implement {' or '.join(names)}",
             self.span,
             label=f"`{self.node.name}` is a method of {' and '.join(names)}",
-            helps=[f"add `impl {names[0]} for {show(subject_type)}`"],
+            helps=import_help(self.cx, subject_type, self.node.name)
+            or [f"add `impl {names[0]} for {(head_of(subject_type) or ('', ''))[1]}`"],
         )
         self._fit(ERROR)
 

@@ -330,7 +330,8 @@ def parameter_method(
     assert isinstance(node.object, tree.Name)
     variable = prune(env.frame.type_params[node.object.name])
     if not isinstance(variable, TVar):
-        return None
+        # This is `Self` in an impl.
+        return static_method(cx, node, variable, arity)
     return method_of_parameter(cx, node, variable, arity)
 
 

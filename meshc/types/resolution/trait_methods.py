@@ -195,7 +195,8 @@ def _bound_for_call(cx: Context, variable: TVar, trait: TraitInfo, span: Span) -
         parameters = free_variables(arg for bound in declared for arg in bound.args)
         rigid: dict[TVar, Type] = {part: TCon(f"<{part.id}>") for part in parameters}
         args = substitute(TTuple(used.args), rigid)
-        return [bound for bound in declared if fits(substitute(TTuple(bound.args), rigid), args)]
+        distinct = {substitute(TTuple(bound.args), rigid): bound for bound in declared}
+        return [bound for pattern, bound in distinct.items() if fits(pattern, args)]
 
     def select(bounds: list[TraitBound]) -> None:
         if len(bounds) > 1:

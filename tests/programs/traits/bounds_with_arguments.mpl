@@ -46,7 +46,27 @@ end
 
 fn doubled<E>(n :: Int) -> Int ! E where E: From<Int> = Ok(checked(n)? * 2)
 
+struct Logged<M> do
+  inner :: M
+end
+
+impl Handles<E> for Logged where M: Handles<E> do
+  fn handle(self, event) = Logged { inner: self.inner.handle(event) }
+end
+
+impl From<Bool> for Total do
+  fn from(_flag) = Total { n: -1 }
+end
+
+fn first<B>() -> List<B> where B: From<Int> = [B.from(1)]
+
+fn appended<A, B>(items :: List<B>, item :: A) -> List<B> where B: From<A> = items.append(
+  B.from(item)
+)
+
 fn main() do
+  let mixed :: List<Total> = appended(appended(first(), true), Total { n: 5 })
+  println("${mixed} ${fixed(Logged { inner: Total { n: 0 } })}")
   println("${both(Total { n: 0 }, 1, "a")} ${both(Total { n: 0 }, 1, 2)} ${fixed(Total { n: 0 })}")
   let totals :: List<Total> = convert([1])
   let floats :: List<Float> = convert([1])

@@ -431,3 +431,20 @@ def test_imports_decide_between_modules_with_the_same_last_name(tmp_path: Path) 
         ['"dbapi" :: String', "fn name() -> String"],
         "",
     )
+
+
+def test_stored_generic_function_calls_a_later_impl_that_suspends(tmp_path: Path) -> None:
+    inputs = [
+        "interface Show do fn show(self) -> String end",
+        'impl Show for Int do fn show(self) = "int" end',
+        "let shown = fn x -> x.show() end",
+        'impl Show for String do fn show(self) do\nTimer.sleep(1)\n"string"\nend end',
+        'shown(1) <> shown("a")',
+    ]
+    done = repl("\n".join(inputs) + "\n", tmp_path)
+    assert (done.stderr, done.stdout.splitlines()[-1]) == ("", '"intstring" :: String')
+
+
+def test_stored_generic_function_does_not_guess_an_encoding(tmp_path: Path) -> None:
+    done = repl("let text = fn x -> Json.encode(x) end\ntext(json { a: 1 })\n", tmp_path)
+    assert "cannot encode a Json as JSON" in done.stderr

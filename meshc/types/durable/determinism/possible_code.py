@@ -36,6 +36,7 @@ from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RUNTIME_TRAI
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import (
+    Dictionary,
     DynamicMethodRef,
     FunctionRef,
     GlobalRef,
@@ -180,6 +181,9 @@ class PossibleCode:
         """Schedule the functions that a node calls without naming them."""
         node, module = use.node, use.module
         self._pass(use, self._passed.callees(use))
+        if module.generalizes_by_class:
+            needed = [*module.dictionaries.get(node, ()), module.dispatch.get(node)]
+            self._look_up(use, (d for d in needed if d and free_variables([d.type])))
         if isinstance(node, tree.Interpolation):
             for part in node.parts:
                 if not isinstance(part, str):
@@ -246,8 +250,12 @@ class PossibleCode:
             return
         self._dispatched.add((impl, name))
         self._pass(use, [overload.ref])
-        # The runtime passes no dictionaries, so the method looks its impls up by class.
-        for needed in parameters(overload.type):
+        # The runtime passes no dictionaries.
+        self._look_up(use, parameters(overload.type))
+
+    def _look_up(self, use: Use, dictionaries: Iterable[Dictionary]) -> None:
+        """Schedule the methods that the defaults of dictionaries may find by class."""
+        for needed in dictionaries:
             if isinstance(needed.method, DynamicMethodRef):
                 for method in needed.method.traits:
                     self._generic_calls.setdefault((method.trait, method.method), use)
