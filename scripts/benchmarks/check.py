@@ -3,7 +3,7 @@
     ./scripts/bench check [--rounds N]
 
 It also shows how checking time scales with program length, and what a build of a large project
-costs after a one-line edit. The generated programs consist of
+costs after a one-line edit, a new file or a new impl. The generated programs consist of
 functions, clauses, sum types, closures, pipes and `case` expressions of realistic size. Each
 command runs in its own OS process. The results are median CPU times.
 """
@@ -13,7 +13,6 @@ from __future__ import annotations
 import argparse
 import os
 import platform
-import shutil
 import statistics
 import sys
 import tempfile
@@ -86,6 +85,33 @@ fn count{n}(items, found) do
 end
 """
 
+_BASE = """\
+pub struct Tag do
+  name :: String
+end
+
+pub interface Sized do
+  fn size(self) -> Int
+end
+
+pub fn offset() -> Int = 0
+"""
+_DISPLAY = '\nimpl Display for {} do\n  fn to_string(self) -> String = "text"\nend\n'
+_SIZED = "\nimpl Sized for {} do\n  fn size(self) -> Int = 1\nend\n"
+_LEAF = f"part{PROJECT_LINES // MODULE_LINES - 1}"
+
+# The text that each edit appends, by module. Each edit applies to the result of the previous one.
+_EDITS = {
+    "editing the leaf module": {_LEAF: " + 1"},
+    "editing the base module": {"base": " + 1"},
+    "adding an unused file": {"aside": "pub fn aside() = 1"},
+    "adding a file that main imports": {"extra": "pub fn extra() = 1", "main": "\nimport Extra"},
+    "adding an impl to the leaf module": {_LEAF: _SIZED.format("Item0")},
+    "adding a Display impl to the leaf module": {_LEAF: _DISPLAY.format("Order0")},
+    "adding an impl to the base module": {"base": _SIZED.format("Tag")},
+    "adding a Display impl to the base module": {"base": _DISPLAY.format("Tag")},
+}
+
 
 def program(lines: int) -> str:
     """Return the source of a program with approximately `lines` lines."""
@@ -98,11 +124,11 @@ def program(lines: int) -> str:
     return "\n".join(parts) + "\nfn main() do\n" + "\n".join(calls) + "\nend\n"
 
 
-def write_project(root: Path) -> dict[str, Path]:
-    """Write a project whose modules all import `Base`. Return the files to edit, by their role."""
-    root.mkdir()
+def write_project(root: Path) -> None:
+    """Write a project whose modules all import `Base`."""
+    root.mkdir(parents=True)
     count = PROJECT_LINES // MODULE_LINES
-    (root / "base.mpl").write_text("pub fn offset() -> Int = 0\n")
+    (root / "base.mpl").write_text(_BASE)
     for n in range(count):
         body = program(MODULE_LINES).replace("fn main()", "pub fn run()")
         text = f"import Base\n\n{body}\npub fn offset() -> Int = Base.offset() + 0\n"
@@ -110,7 +136,6 @@ def write_project(root: Path) -> dict[str, Path]:
     imports = "".join(f"import Part{n}\n" for n in range(count))
     calls = "".join(f"  Part{n}.run()\n" for n in range(count))
     (root / "main.mpl").write_text(f"{imports}\nfn main() do\n{calls}end\n")
-    return {"leaf": root / f"part{count - 1}.mpl", "base": root / "base.mpl"}
 
 
 def main(arguments: list[str]) -> int:
@@ -140,24 +165,26 @@ def main(arguments: list[str]) -> int:
     print(f"format, cached: {known:.3f} s")
     cold = builds.pop("cold")
     print(f"building {PROJECT_LINES:,} lines: {cold:.3f} s")
-    for role, edited in builds.items():
-        print(f"after editing the {role} module: {edited:.3f} s, {edited / cold:.0%} of that")
+    for edit, edited in builds.items():
+        print(f"after {edit}: {edited:.3f} s, {edited / cold:.0%} of that")
     return 0
 
 
 def _builds(folder: Path, rounds: int) -> dict[str, float]:
     """Return the median CPU seconds of a cold build, and of a build after each kind of edit."""
-    files = write_project(folder / "project")
-    command = [sys.executable, "-m", "meshc", "build", str(folder / "project")]
-    os.environ["XDG_CACHE_HOME"] = str(folder / "cache")
-    times: dict[str, list[float]] = {role: [] for role in ("cold", *files)}
-    for _ in range(rounds):
-        shutil.rmtree(folder / "cache", ignore_errors=True)
+    times: dict[str, list[float]] = {edit: [] for edit in ("cold", *_EDITS)}
+    for number in range(rounds):
+        project = folder / str(number) / "project"
+        write_project(project)
+        command = [sys.executable, "-m", "meshc", "build", str(project)]
+        os.environ["XDG_CACHE_HOME"] = str(project.with_name("cache"))
         times["cold"].append(seconds(command))
-        for role, file in files.items():
-            file.write_text(file.read_text().rstrip() + " + 1\n")
-            times[role].append(seconds(command))
-    return {role: statistics.median(samples) for role, samples in times.items()}
+        for edit, additions in _EDITS.items():
+            for module, text in additions.items():
+                file = project / f"{module}.mpl"
+                file.write_text((file.read_text().rstrip() if file.exists() else "") + text + "\n")
+            times[edit].append(seconds(command))
+    return {edit: statistics.median(samples) for edit, samples in times.items()}
 
 
 def _twice(command: str, file: Path, lines: int, rounds: int) -> tuple[list[float], list[float]]:
