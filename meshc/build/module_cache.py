@@ -59,6 +59,7 @@ def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
         effects.uses_system_messages,
         effects.uses_typed_monitors,
         frozenset(effects.dispatched),
+        frozenset(effects.implemented),
         effects.passes_optional,
         frozenset(effects.unused_modules),
     )

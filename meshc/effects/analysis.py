@@ -38,6 +38,7 @@ from meshc.types.environment.refs import (
     SupervisorRef,
     TraitRef,
 )
+from meshc.types.environment.traits import Head
 from meshc.types.resolution.typed_monitors import TYPED_MONITORS
 from meshc.types.typed import TypedModule
 from meshrt.library.functions import LibraryFunction
@@ -65,6 +66,9 @@ class Effects:
             If not, lowering omits these parameters.
         unused_modules: The modules that neither the entry module nor one with a process imports.
         traits: The module that declares each trait.
+        implemented: Each trait that has an impl, both alone and paired with the impl's target.
+        with_impls: The modules that have impls, except for the `unused_modules`.
+        with_globals: The modules that have top-level `let`s.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
         replayed_lets: None, unless the build only replays workflows. Such a build evaluates only
@@ -94,6 +98,9 @@ class Effects:
     passes_optional: bool = False
     unused_modules: set[str] = field(default_factory=set)
     traits: dict[str, str] = field(default_factory=dict)
+    implemented: set[str | tuple[str, Head]] = field(default_factory=set)
+    with_impls: list[str] = field(default_factory=list)
+    with_globals: list[str] = field(default_factory=list)
     remote_targets: set[ActorRef | SupervisorRef | FunctionRef] = field(default_factory=set)
     after_terminate: set[ActorRef] = field(default_factory=set)
     replayed_lets: set[tree.Let] | None = None
@@ -160,6 +167,7 @@ def analyse(
         after_terminate=program.after_terminate,
         passes_optional=program.passes_optional,
         traits=_declaring_modules(modules),
+        with_globals=[module.name for module in modules if module.globals],
         defers_imports=bool(placement.startup),
         worker_calls=placement.worker_calls,
         python_startup=placement.startup,
@@ -167,6 +175,11 @@ def analyse(
     )
     if ENTRY in effects.modules and not is_hosted:
         effects.unused_modules = _unused_modules(modules)
+    for module in modules:
+        for impl in module.impls:
+            effects.implemented |= {impl.trait, (impl.trait, (impl.target.module, impl.target.name))}
+        if module.impls and module.name not in effects.unused_modules:
+            effects.with_impls.append(module.name)
     for ref in program.library_values:
         if effects.library_suspends(ref.function):
             effects.value_arities.add(_library_arity(ref))

@@ -219,15 +219,14 @@ class ModuleContext:
 
     def has_impl(self, trait: str) -> bool:
         """Return whether the program implements a built-in trait for any type."""
-        modules = self.effects.modules.values()
-        return any(impl.trait == trait for module in modules for impl in module.impls)
+        return trait in self.effects.implemented
 
     def has_plain_keys(self, type_: Type | None) -> bool:
         """Return whether a type is a map or set whose keys can be used directly as dict keys."""
         return (
             isinstance(type_, TCon)
             and type_.built_in in ("Map", "Set")
-            and is_plain_key(type_.args[0], self.effects.modules)
+            and is_plain_key(type_.args[0], self.effects)
         )
 
     def reopen_function(self, function: ast.FunctionDef) -> Lowerer:

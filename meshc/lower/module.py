@@ -412,22 +412,17 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
         return []
     body: Statements = []
     imported_already = {source for source, _ in module.names.imports}
-    for other in effects.modules.values():
-        is_used = other.name not in effects.unused_modules
-        if ((other.impls and is_used) or effects.uses_processes) and other.name != typed.name:
-            # Import the module even if it is not referenced, so that its impls and remotely
-            # callable functions are registered.
-            name = python_name(other.name)
-            if name not in imported_already:
-                body.append(py.import_(name))
+    # Import a module even if it is not referenced, so that its impls and remotely callable
+    # functions are registered.
+    for other in effects.modules if effects.uses_processes else effects.with_impls:
+        if other != typed.name and python_name(other) not in imported_already:
+            body.append(py.import_(python_name(other)))
     inits: Statements = []
-    for other in effects.modules.values():
-        if not other.globals or effects.has_lazy_globals:
-            continue
-        if other.name == typed.name:
+    for other in () if effects.has_lazy_globals else effects.with_globals:
+        if other == typed.name:
             init: ast.expr = py.name("__mesh_init__")
         else:
-            package, name = python_name(other.name).rsplit(".", 1)
+            package, name = python_name(other).rsplit(".", 1)
             imported = module.names.import_name(package, name, name + "_module")
             init = py.attribute(py.name(imported), "__mesh_init__")
         inits.append(py.expression(py.call(init, [])))

@@ -57,7 +57,7 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
     type_name = definition.definition.name
     info = declaration(module, type_name)
     base = module.runtime("meshrt.values", "Variant")
-    is_plain = isinstance(info, SumInfo) and is_plain_sum(info, module.effects.modules)
+    is_plain = isinstance(info, SumInfo) and is_plain_sum(info, module.effects)
     for variant in definition.variants:
         slots = [f"_{i}" for i in range(variant.arity)]
         body: Statements = [

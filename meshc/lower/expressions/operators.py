@@ -168,7 +168,9 @@ def _text(value: ast.expr) -> str | ast.expr:
 def _is_singleton(f: Lowerer, node: tree.Expr) -> bool:
     """Return whether `node` is a variant without a payload that can be compared by identity."""
     ref = f.ref(node)
-    return isinstance(ref, VariantRef) and not ref.arity and not f.module.has_impl("Eq")
+    if not isinstance(ref, VariantRef) or ref.arity:
+        return False
+    return ("Eq", (ref.module, ref.type_name)) not in f.module.effects.implemented
 
 
 def _generic_comparison(
@@ -225,7 +227,7 @@ def _native(
     if op in _EQUALITY:
         if is_empty_list(right) and isinstance(left, ast.Name):
             return py.compare(py.storage(left, "start"), op, py.storage(left, "stop"))
-        if has_python_equality(type_, f.module.effects.modules):
+        if has_python_equality(type_, f.module.effects):
             return py.compare(left, op, right)
         if kind in ("Option", "Result") and _has_plain_payloads(f, left):
             return _equal_outcomes(f, op, left, right)
@@ -241,8 +243,8 @@ def _native(
 def _has_plain_payloads(f: Lowerer, outcome: ast.expr) -> bool:
     """Return whether comparing an Option or Result is free of side effects."""
     type_ = f.type_of(outcome)
-    modules = f.module.effects.modules
-    return isinstance(type_, TCon) and all(is_plain_key(part, modules) for part in type_.args)
+    effects = f.module.effects
+    return isinstance(type_, TCon) and all(is_plain_key(part, effects) for part in type_.args)
 
 
 def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast.expr:

@@ -41,7 +41,7 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
             is_stable(item) or is_stable(items) or is_unobservable(as_python(items))
         ):
             return ast.Compare(item, [ast.In()], [python_list(f, items)], **py.place)
-        case "List.frequencies", [items] if is_plain_key(_item(f, items), f.module.effects.modules):
+        case "List.frequencies", [items] if is_plain_key(_item(f, items), f.module.effects):
             counted = f.runtime("meshrt.std.list_groups", "frequencies_of")
             entries = py.call(counted, [python_list(f, items)])
             return py.call(f.runtime("meshrt.values.collections.map", "Map"), [entries])

@@ -5,11 +5,9 @@ Function names in this module call such types *plain*.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
+from meshc.effects import Effects
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.term import TCon, TTuple, Type
-from meshc.types.typed import TypedModule
 
 _ORDERED = frozenset({"Bool", "Int", "String"})
 
@@ -31,47 +29,42 @@ def has_plain_fields(info: StructInfo) -> bool:
     return bool(info.fields) and all(map(is_plain_type, info.fields.values()))
 
 
-def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
+def is_plain_sum(info: SumInfo, effects: Effects) -> bool:
     """Return whether the values of a sum type can be compared and hashed by identity."""
     return (
         info.python is None
         and "Eq" in info.derives
         and not any(variant.payload for variant in info.variants.values())
-        and not any(
-            impl.trait == "Hash"
-            and (impl.target.module, impl.target.name) == (info.module, info.name)
-            for module in modules.values()
-            for impl in module.impls
-        )
+        and ("Hash", (info.module, info.name)) not in effects.implemented
     )
 
 
-def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
+def is_plain_key(type_: Type | None, effects: Effects) -> bool:
     """Return whether values of a type can be used directly as the dict keys of a map or set.
 
     See `meshrt.values.collections.persistent_dict`. The result cannot change later, because the
     REPL does not let an impl replace a derived trait.
     """
     if isinstance(type_, TTuple):
-        return bool(type_.items) and all(is_plain_key(item, modules) for item in type_.items)
-    if not isinstance(type_, TCon) or type_.module is None or type_.module not in modules:
+        return bool(type_.items) and all(is_plain_key(item, effects) for item in type_.items)
+    if not isinstance(type_, TCon) or type_.module is None or type_.module not in effects.modules:
         return is_plain_type(type_)
-    info = modules[type_.module].interface.types.get(type_.name)
+    info = effects.modules[type_.module].interface.types.get(type_.name)
     if isinstance(info, SumInfo):
-        return is_plain_sum(info, modules)
+        return is_plain_sum(info, effects)
     return (
         isinstance(info, StructInfo) and has_plain_fields(info) and {"Eq", "Hash"} <= info.derives
     )
 
 
-def has_python_equality(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
+def has_python_equality(type_: Type | None, effects: Effects) -> bool:
     """Return whether Python's `==` is correct for a type, even if its collections are unboxed."""
     match type_:
         case TTuple(items) if items:
-            return all(has_python_equality(item, modules) for item in items)
+            return all(has_python_equality(item, effects) for item in items)
         case TCon("List", [item], None):
-            return has_python_equality(item, modules)
+            return has_python_equality(item, effects)
         case TCon("Map" | "Set", [key, *values], None):
-            are_equal = all(has_python_equality(value, modules) for value in values)
-            return are_equal and is_plain_key(key, modules)
-    return is_plain_key(type_, modules)
+            are_equal = all(has_python_equality(value, effects) for value in values)
+            return are_equal and is_plain_key(key, effects)
+    return is_plain_key(type_, effects)
