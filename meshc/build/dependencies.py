@@ -33,6 +33,9 @@ Address = tuple[Path, int]
 _OPEN = "open"
 """The digest of a fact that cannot be compared between builds."""
 
+_MISSING = "missing"
+"""The digest of a fact whose root does not exist."""
+
 
 class Omitted:
     """The placeholder for a part that a module's summary does not contain."""
@@ -56,8 +59,8 @@ class Facts:
         self._nodes: dict[tree.Node, Fingerprint] = {}
 
     def value(self, path: Path) -> Any:
-        """Return the fact at `path`, or None if its root or a dict entry is missing."""
-        value: Any = self.roots.get(path[0])
+        """Return the fact at `path`, or None if a dict entry is missing."""
+        value: Any = self.roots[path[0]]
         for step in path[1:]:
             if value is None or value.__class__ is Omitted:
                 break
@@ -72,6 +75,9 @@ class Facts:
     def digest(self, path: Path) -> object:
         """Return the entry of the fact at `path` in a trace."""
         if path not in self._digests:
+            if path[0] not in self.roots:
+                # An old trace can name a module that this build has not checked yet.
+                return _MISSING
             value = self.value(path)
             if value is not None and not isinstance(value, int):
                 structure = fingerprint(value, self._nodes)
@@ -81,6 +87,15 @@ class Facts:
                 value = structure.digest or _OPEN
             self._digests[path] = value
         return self._digests[path]
+
+    def addresses_in(self, paths: Iterable[Path]) -> dict[int, Address]:
+        """Return the address of every object in some facts that have been read, by its `id`."""
+        return {
+            id(part): (path, position)
+            for path in paths
+            if path in self._fingerprints
+            for position, part in enumerate(self._fingerprints[path].objects)
+        }
 
     def object_at(self, address: Address) -> object:
         """Return the object at an address."""
@@ -102,6 +117,10 @@ class Facts:
                 continue
             if fingerprint(self.value(path), self._nodes).digest != before.digest:
                 raise Uncacheable(f"another module has modified {path}")
+
+
+Names = dict[str, None]
+"""The names of some modules, in order."""
 
 
 def is_comparable(trace: Trace) -> bool:
@@ -132,6 +151,17 @@ class Recorder:
         vars(view).update(unrecorded)
         return cast("T", view)
 
+    def table(self, path: Path, copy: dict[Any, Any]) -> Mapping[Any, Any]:
+        """Return a view of a copy of the dict at `path`, to which the pass can add entries."""
+        return _TableView(self, path, copy)
+
+    def modules(self, path: Path, create: Callable[[str], T]) -> Mapping[str, T]:
+        """Return a mapping whose keys are the names in the `Names` at `path`.
+
+        The mapping calls `create` on the first access to each value.
+        """
+        return _LazyView(self, path, self._facts.value(path), create)
+
     def key(self, key: object) -> object:
         """Return the key under which the facts list `key`, which may be an AST node."""
         # A node without a key is in no set of facts.
@@ -141,29 +171,6 @@ class Recorder:
         """Raise Uncacheable if `keys` represent nodes of the module, which a pass cannot use."""
         if self._keys and not frozenset(self._keys.values()).isdisjoint(keys):
             raise Uncacheable("a pass iterates over facts about AST nodes")
-
-
-class LazyMapping(Mapping[str, T]):
-    """A mapping with fixed keys that calls `create` on the first access to each value."""
-
-    def __init__(self, keys: Iterable[str], create: Callable[[str], T]) -> None:
-        self._values: dict[str, T | None] = dict.fromkeys(keys)
-        self._create = create
-
-    def __getitem__(self, key: str) -> T:
-        value = self._values[key]
-        if value is None:
-            value = self._values[key] = self._create(key)
-        return value
-
-    def __contains__(self, key: object) -> bool:
-        return key in self._values
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._values)
-
-    def __len__(self) -> int:
-        return len(self._values)
 
 
 class _View:
@@ -187,7 +194,7 @@ class _ObjectView(_View):
         value, path = getattr(self._target, name), (*self._path, name)
         if isinstance(value, dict):
             value = _MappingView(self._recorder, path, value)
-        elif isinstance(value, set):
+        elif isinstance(value, set | frozenset):
             value = _SetView(self._recorder, path, value)
         elif isinstance(value, Interface):
             value = _ObjectView(self._recorder, path, value)
@@ -241,3 +248,33 @@ class _MappingView(_CollectionView, Mapping[Any, Any]):
 
     def items(self) -> Any:
         return self._read_all().items()
+
+
+class _TableView(_MappingView):
+    """A view of an index that the pass extends. Only a lookup is a dependency, not an addition."""
+
+    __slots__ = ()
+
+    def __setitem__(self, key: object, value: object) -> None:
+        self._target[key] = value
+
+    def setdefault(self, key: object, value: object) -> Any:
+        return self._target.setdefault(key, value)
+
+
+class _LazyView(_CollectionView, Mapping[str, Any]):
+    __slots__ = ("_create", "_values")
+
+    def __init__(
+        self, recorder: Recorder, path: Path, names: Names, create: Callable[[str], object]
+    ) -> None:
+        super().__init__(recorder, path, names)
+        self._create = create
+        self._values: dict[str, object] = {}
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._values:
+            if name not in self:
+                raise KeyError(name)
+            self._values[name] = self._create(name)
+        return self._values[name]

@@ -4,12 +4,14 @@ The results equal those of `meshc.build.pipeline`. A module is checked again if 
 fact that its last check has read, has changed. The same rule applies to its code. The passes see
 the rest of the program only through the views of `meshc.build.dependencies`, with these roots:
 
-    ("context", name)   the module's resolved imports, and the names of the modules before it
-    ("scope", name)     the modules and names that the module could import
+    ("context", name)   the module's resolved imports
+    ("earlier", name)   the names, traits and impls of the modules before it
+    ("scope", name)     the module's facts about the project, such as the names it could import
     ("summary", name)   the module without function bodies (`meshc.build.summaries`)
     ("version", name)   all inputs of the module's check, for passes that read its function bodies
     ("text", path)      the text of a source file
     ("names", name)     the Python names of the module's definitions
+    "modules"           the names of all modules
     "effects"           the result of effect analysis, which is repeated in every build
 """
 
@@ -19,12 +21,12 @@ import marshal
 from collections.abc import Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from itertools import takewhile
 from types import CodeType
 from typing import Any
 
 from meshc.build import pipeline
-from meshc.build.dependencies import Facts, LazyMapping, Omitted, Recorder, Trace, is_comparable
+from meshc.build.dependencies import Facts, Omitted, Recorder, Trace, is_comparable
+from meshc.build.earlier_modules import EarlierModules, RecordedInterfaces
 from meshc.build.fingerprints import Uncacheable, fingerprint
 from meshc.build.module_store import MAX_VARIANTS, Entry, ModuleStore
 from meshc.build.pipeline import CompilationFailed
@@ -42,8 +44,12 @@ from meshc.source import decode_source
 from meshc.syntax import tree
 from meshc.syntax.nesting_limit import may_exceed_python_limits
 from meshc.types import infer
+from meshc.types.environment.declarations import Interface
 from meshc.types.terms.term import TVar
 from meshc.types.typed import TypedModule
+
+# The attributes of a `ModuleScope` that describe the whole project. A check reads them by key.
+_PROJECT_TABLES = ("offers", "paths", "distances", "shared_wire_names")
 
 
 def compile_program(
@@ -125,6 +131,7 @@ class _Module:
     entry: Entry | None = None
     reader: Reader | None = None
     scope: ModuleScope = field(init=False)
+    earlier: EarlierModules = field(init=False)
     summary: TypedModule = field(init=False)
     trace: Trace = field(default_factory=dict)
     typed: TypedModule | None = None
@@ -257,8 +264,12 @@ class Build:
     def _check(self, module: _Module) -> list[Diagnostic]:
         """Set the summary of a module, from the cache if possible, and return its diagnostics."""
         scope, roots = module.scope, self._facts.roots
-        imports = replace(scope, source=None, tree=None, offers={}, paths={})  # type: ignore[arg-type]
-        roots["context", scope.name] = fingerprint((imports, list(self._modules))).digest
+        omitted: dict[str, Any] = dict.fromkeys(("source", "tree", *_PROJECT_TABLES))
+        roots["context", scope.name] = fingerprint(replace(scope, **omitted)).digest
+        roots["earlier", scope.name] = module.earlier = EarlierModules(
+            Interface(scope.name, imports=scope.visible),
+            {name: other.summary.interface for name, other in self._modules.items()},
+        )
         roots["scope", scope.name] = scope
         self._modules[scope.name] = module
         reader = module.reader
@@ -296,22 +307,20 @@ class Build:
             parsed, _ = parse_module(module.file, module.parsed.entry, self._inputs.single)
             module.parsed = replace(module.parsed, source=parsed.source, tree=parsed.tree)
             module.reader = None
-        earlier = list(takewhile(name.__ne__, self._modules))
 
         def with_bodies(other: str) -> TypedModule:
             recorder.record((("version", other),))
             return self._typed_module(self._modules[other])
 
         view = recorder.view(("scope", name), ModuleScope)
-        scope = replace(module.scope, source=module.parsed.source, tree=module.parsed.tree)
-        scope.offers, scope.paths = view.offers, view.paths
-        interfaces = {
-            other: recorder.view(("summary", other), TypedModule).interface for other in earlier
-        }
+        tables = {table: getattr(view, table) for table in _PROJECT_TABLES}
+        scope = replace(
+            module.scope, source=module.parsed.source, tree=module.parsed.tree, **tables
+        )
+        typed_before = recorder.modules((("earlier", name), "names"), with_bodies)
+        interfaces = RecordedInterfaces(name, module.earlier, recorder)
         with pipeline.depth_of(scope), self._links.recording(recorder):
-            module.typed, diagnostics = infer(
-                scope, LazyMapping(earlier, with_bodies), interfaces=interfaces
-            )
+            module.typed, diagnostics = infer(scope, typed_before, interfaces=interfaces)
         self.checked.append(name)
         return module.typed, diagnostics
 
@@ -336,6 +345,7 @@ class Build:
         facts = [self._deserialize(module.entry.facts) for module in modules if module.entry]
         effects = analyse([module.summary for module in modules], facts)
         self._facts.roots["effects"] = effects
+        self._facts.roots["modules"] = dict.fromkeys(self._modules)
         for name, module in self._modules.items():
             self._facts.roots["names", name] = plan(module.summary)
         return effects
@@ -343,7 +353,7 @@ class Build:
     def _code(self, module: _Module, disabled: frozenset[str], measured: bool) -> CodeType:
         """Return the code of a module, from the cache if possible."""
         assert module.entry is not None
-        options = ascii((sorted(disabled), measured, list(self._modules))).encode()
+        options = ascii((sorted(disabled), measured)).encode()
         for variant_options, trace, data in module.entry.variants:
             if variant_options == options and self._facts.holds(self._deserialize(trace)):
                 code: CodeType = marshal.loads(data)
@@ -352,14 +362,16 @@ class Build:
         if module.unit_keys is None:
             module.unit_keys = _unit_keys(typed.name, facts_of(typed))
         recorder = Recorder(self._facts, module.unit_keys)
-        modules = LazyMapping(
-            self._modules,
+        modules = recorder.modules(
+            ("modules",),
             lambda name: (
                 typed if name == typed.name else recorder.view(("summary", name), TypedModule)
             ),
         )
         effects = recorder.view("effects", Effects, modules=modules)
-        exports = LazyMapping(modules, lambda name: recorder.view(("names", name), Exports))
+        exports = recorder.modules(
+            ("modules",), lambda name: recorder.view(("names", name), Exports)
+        )
         with self._links.recording(recorder):
             code = pipeline.compile_module(
                 typed, effects, disabled, measured=measured, exports=exports

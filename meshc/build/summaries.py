@@ -138,6 +138,8 @@ class Writer(pickle.Pickler):
         self._links = links
         self._recorder = recorder
         self._addresses = links.facts.addresses if recorder else {}
+        # Another module may have reached an object first, through a fact that this one ignores.
+        self._preferred = links.facts.addresses_in(recorder.trace if recorder else ())
         self._built_in = built_in_positions()
         self._keys = keys
 
@@ -157,7 +159,7 @@ class Writer(pickle.Pickler):
         if cls is LibraryFunction:
             return _link, ("library", value.name)
         if self._recorder and identity in self._addresses:
-            address = self._addresses[identity]
+            address = self._preferred.get(identity) or self._addresses[identity]
             self._recorder.record(address[0])
             return _link, ("address", address)
         if cls is Span:

@@ -177,7 +177,8 @@ def analyse(
         effects.unused_modules = _unused_modules(modules)
     for module in modules:
         for impl in module.impls:
-            effects.implemented |= {impl.trait, (impl.trait, (impl.target.module, impl.target.name))}
+            head = impl.target.module, impl.target.name
+            effects.implemented |= {impl.trait, (impl.trait, head)}
         if module.impls and module.name not in effects.unused_modules:
             effects.with_impls.append(module.name)
     for ref in program.library_values:

@@ -108,7 +108,7 @@ def lower(
     module = ModuleContext(
         typed, effects, module_exports.globals, python, module_exports, {}, {}, bounds, [], enabled
     )
-    module.planned = exports or {}
+    module.planned = {} if exports is None else exports
     if measured:
         module.entries = entries(typed.source, typed.tree)
     if checked:

@@ -59,8 +59,6 @@ class ModuleScope:
 
     def reachable(self, modules: Iterable[str]) -> list[str]:
         """Return those of `modules` that this module could import, with the nearest ones last."""
-        if not self.distances:
-            return list(modules)
         steps = {module: self.distances.get(module, 0) for module in modules}
         return sorted((m for m in steps if steps[m] != UNREACHABLE), key=lambda m: -steps[m])
 

@@ -463,14 +463,6 @@ class _Search:
             # A derived implementation accepts a function in a field.
             return goal.holder is not None
         elif isinstance(part, TCon):
-            if (
-                trait in _CALLED_FOR
-                and not (part.args and (part.module or is_address(part)))
-                and not any(map(cx.world.traits.impls_of, _CALLED_FOR[trait]))
-            ):
-                # Without impls, only the elements of a collection can fail.
-                self._add_parts(goal, part.args)
-                return True
             return (
                 trait in (ZERO, SUM, STATIC)
                 or fits_anything(part)
@@ -561,11 +553,11 @@ class _Search:
         """Add the requirements of the impl for `con`. Return False if it would not be called."""
         if not impls:
             return True
-        impl = impls[0]
+        impl, traits = impls[0], self.cx.world.traits
         if goal.by_class and impl.trait.key in RUNTIME_TRAITS and not impl.is_registered:
             goal.bypassed = impl
             return False
-        if goal.by_class and impl.trait.key not in RUNTIME_TRAITS and has_rival(self.cx, impl):
+        if goal.by_class and impl.trait.key not in RUNTIME_TRAITS and traits.has_rival(impl):
             goal.needs_type = True
             return False
         if impl.trait.key == "Ord" and goal.by_class and impl.method("compare") is None:
@@ -652,12 +644,6 @@ def _needs_type(trait: str, type_: Type) -> bool:
     if trait == SUM:
         return name in ("Float", "Decimal")
     return trait != "ToJson" or name in SHARED_ENCODINGS
-
-
-def has_rival(cx: Context, impl: ImplInfo) -> bool:
-    """Return whether another impl of the same trait is for the same run-time class."""
-    others = cx.world.traits.impls_of(impl.trait.key)
-    return any(other.class_name == impl.class_name and other is not impl for other in others)
 
 
 def look_up_by_class(mapping: dict[TVar, Type] | None) -> None:
@@ -750,10 +736,10 @@ def has_builtin_impl(con: TCon, trait: str) -> bool:
 def import_help(cx: Context, type_: Type, name: str) -> list[str]:
     """Return the imports that would give a type the trait or the method called `name`."""
     return [
-        f"`impl {impl.title}` is in a module that this one does not import: add `import {module}`"
-        for module, interface in cx.world.program.items()
-        if module not in cx.world.others
-        for impl in interface.impls
+        f"`impl {impl.title}` is in a module that this one does not import: add `import {m.name}`"
+        for m in cx.world.program.having("impls")
+        if m.name not in cx.world.others
+        for impl in m.impls
         if impl.head == head_of(type_) and name in (impl.trait.name, *impl.names())
     ]
 

@@ -6,6 +6,7 @@ This pass reports E0007, E0026, E0040 and E0041 before any body is checked.
 from __future__ import annotations
 
 import re
+from itertools import permutations
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
@@ -165,8 +166,8 @@ def is_conditional(impl: ImplInfo) -> bool:
 
 def check_coherence(cx: Context) -> None:
     """Report the impls that overlap, although each was unique in its own module (E0026)."""
-    for impl in (impl for other in cx.world.others.values() for impl in other.impls):
-        for other in cx.world.traits.impls(impl.trait.key, impl.head):
+    for key, head in cx.world.traits.contested:
+        for impl, other in permutations(cx.world.traits.impls(key, head), 2):
             if other.module < impl.module and _overlap(impl, other):
                 imports = (item for item in cx.scope.tree.items if isinstance(item, tree.Import))
                 cx.error(

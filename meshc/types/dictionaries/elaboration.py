@@ -21,7 +21,7 @@ from meshc.types.constraints.json import JSON_TRAITS
 from meshc.types.constraints.late_checks import copy_of
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import find_missing_trait, has_rival, text_impls
+from meshc.types.constraints.traits import find_missing_trait, text_impls
 from meshc.types.dictionaries.built_in_defaults import built_in_methods
 from meshc.types.dictionaries.passing import parameters, parameters_of
 from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS, WITHOUT_DEFAULT
@@ -141,7 +141,7 @@ def _is_found_by_class(cx: Context, impl: ImplInfo) -> bool:
     """Return whether the class of a receiver selects each method of an impl."""
     if impl.trait.key in OPTIONAL_TRAITS:
         return impl.is_registered
-    return all(map(impl.has_self, _names(impl))) and not has_rival(cx, impl)
+    return all(map(impl.has_self, _names(impl))) and not cx.world.traits.has_rival(impl)
 
 
 def _names(impl: ImplInfo) -> list[str]:

@@ -111,7 +111,7 @@ def _check_name(cx: Context, service: ServiceInfo, name: str, row: StructInfo, s
         help_ = f"rename `{row.name}`" + " in its `@stored`" * row.has_stored_name
         report(cx, f"a view cannot have the name `{name}`", span, problem, help_)
         return
-    for module in (*cx.world.program.values(), cx.world.current):
+    for module in (*cx.world.program.having("view_names"), cx.world.current):
         if (other := module.view_names.get(name)) is not None:
             report(
                 cx,

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import ChainMap
+from collections.abc import Iterable, Mapping
+from copy import copy
 from functools import cached_property
 
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
@@ -21,6 +23,29 @@ from meshc.types.terms.term import TCon
 from meshrt.library.types import LIBRARY_TYPES
 
 
+class Interfaces:
+    """The interfaces of the checked modules. A cache depends on the results of these queries."""
+
+    def __init__(self, by_name: Mapping[str, Interface]) -> None:
+        self.by_name = by_name
+
+    def having(self, attribute: str) -> list[Interface]:
+        """Return the interfaces in which an attribute is true or not empty."""
+        return [module for module in self.by_name.values() if getattr(module, attribute)]
+
+    def traits(self, names: Iterable[str] | None) -> Traits:
+        """Return a new index of the traits and impls of some modules, or of all for None."""
+        traits = Traits()
+        for trait in BUILT_IN_TRAITS.values():
+            traits.add_trait(trait)
+        for name in self.by_name if names is None else names:
+            for trait in self.by_name[name].traits.values():
+                traits.add_trait(trait)
+            for impl in self.by_name[name].impls:
+                traits.add_impl(impl)
+        return traits
+
+
 class GlobalEnv:
     """All declarations available while checking a module.
 
@@ -35,27 +60,20 @@ class GlobalEnv:
         modules: The module itself and the `others`.
     """
 
-    def __init__(
-        self, current: Interface, program: Mapping[str, Interface], *, sees_all: bool = False
-    ) -> None:
+    def __init__(self, current: Interface, program: Interfaces, *, sees_all: bool = False) -> None:
         self.current = current
         self.program = program
-        names = program if sees_all else reachable_from(current, program)[:-1]
-        self.others = others = {name: program[name] for name in names}
-        self.modules = {current.name: current, **others}
-        self.traits = Traits()
-        for trait in BUILT_IN_TRAITS.values():
-            self.traits.add_trait(trait)
-        for interface in others.values():
-            for trait in interface.traits.values():
-                self.traits.add_trait(trait)
-            for impl in interface.impls:
-                self.traits.add_impl(impl)
+        names = program.by_name if sees_all else reachable_from(current, program.by_name)[:-1]
+        self.others = {name: program.by_name[name] for name in names}
+        self.modules: Mapping[str, Interface] = {current.name: current, **self.others}
+        self.traits = program.traits(None if sees_all else self.others)
 
     @cached_property
     def whole(self) -> GlobalEnv:
         """The environment with the impls of all checked modules, which the runtime may call."""
-        world = GlobalEnv(self.current, self.program, sees_all=True)
+        world = copy(self)
+        world.modules = ChainMap(self.modules, self.program.by_name)  # type: ignore[arg-type]
+        world.traits = self.program.traits(None)
         for impl in self.current.impls:
             world.traits.add_impl(impl)
         return world

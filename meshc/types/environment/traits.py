@@ -179,15 +179,20 @@ def head_of(type_: Type) -> Head | None:
     return None
 
 
+@dataclass(eq=False)
 class Traits:
-    """Lookup indexes over all traits and impls that are available to a module."""
+    """Lookup indexes over all traits and impls that are available to a module.
 
-    def __init__(self) -> None:
-        self.by_key: dict[str, TraitInfo] = {}
-        self.by_method: dict[str, list[TraitInfo]] = {}
-        self._impls: dict[tuple[str, Head], list[ImplInfo]] = {}
-        self._of_trait: dict[str, list[ImplInfo]] = {}
-        self._of_method: dict[tuple[str, Head], list[ImplInfo]] = {}
+    `contested` holds the (trait key, type constructor) pairs that have impls in several modules.
+    """
+
+    by_key: dict[str, TraitInfo] = field(default_factory=dict)
+    by_method: dict[str, list[TraitInfo]] = field(default_factory=dict)
+    contested: dict[tuple[str, Head], None] = field(default_factory=dict)
+    _impls: dict[tuple[str, Head], list[ImplInfo]] = field(default_factory=dict)
+    _of_trait: dict[str, list[ImplInfo]] = field(default_factory=dict)
+    _of_class: dict[tuple[str, str], list[ImplInfo]] = field(default_factory=dict)
+    _of_method: dict[tuple[str, Head], list[ImplInfo]] = field(default_factory=dict)
 
     def add_trait(self, trait: TraitInfo) -> None:
         earlier = self.by_key.get(trait.key)
@@ -208,10 +213,14 @@ class Traits:
 
     def add_impl(self, impl: ImplInfo) -> None:
         head = impl.head
-        self._impls.setdefault((impl.trait.key, head), []).append(impl)
+        impls = self._impls.setdefault((impl.trait.key, head), [])
+        impls.append(impl)
+        if impls[0].module != impl.module:
+            self.contested[impl.trait.key, head] = None
         if impl.trait.extension is not None:
             self._impls.setdefault((impl.trait.extension, head), []).append(impl)
         self._of_trait.setdefault(impl.trait.key, []).append(impl)
+        self._of_class.setdefault((impl.trait.key, impl.class_name), []).append(impl)
         for name in impl.names():
             self._of_method.setdefault((name, head), []).append(impl)
 
@@ -222,6 +231,13 @@ class Traits:
     def impls_of(self, key: str) -> list[ImplInfo]:
         """Return all impls of a trait."""
         return self._of_trait.get(key, [])
+
+    def has_impls(self, key: str) -> bool:
+        return key in self._of_trait
+
+    def has_rival(self, impl: ImplInfo) -> bool:
+        """Return whether another impl of the same trait is for the same run-time class."""
+        return any(i is not impl for i in self._of_class.get((impl.trait.key, impl.class_name), ()))
 
     def with_method(self, name: str, head: Head) -> list[ImplInfo]:
         """Return the impls for a type constructor that have a method called `name`."""

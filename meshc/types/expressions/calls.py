@@ -261,9 +261,8 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return arity_of(value.type)
         return None
     if isinstance(callee, tree.Field) and is_module_name(cx, env, callee.object):
-        traits = cx.world.traits.by_key.values()
         is_library = library_function(f"{qualifier_name(callee.object)}.{callee.name}") is not None
-        if not is_library and any(callee.name in trait.methods for trait in traits):
+        if not is_library and callee.name in cx.world.traits.by_method:
             # A method is resolved later, and a second use would overwrite the call's target.
             return arity
         errors = len(cx.diagnostics)

@@ -137,12 +137,12 @@ def check_clustered_routes(cx: Context) -> None:
 
 
 def _check_counts(cx: Context) -> None:
+    own_routes = sorted(cx.typed.clustered_routes.values(), key=lambda route: route.span)
     routes_by_handler = {
         route.handler: route
-        for other in cx.world.program.values()
+        for other in (cx.world.program.having("clustered_routes") if own_routes else ())
         for route in other.clustered_routes
     }
-    own_routes = sorted(cx.typed.clustered_routes.values(), key=lambda route: route.span)
     for route in own_routes:
         first = routes_by_handler.setdefault(route.handler, route)
         if first.count != route.count:

@@ -24,15 +24,12 @@ from meshc.types.terms.term import STRING, TEXT, TCon, TFun, Type, prune
 
 @rule(tree.Interpolation)
 def _interpolation(cx: Context, env: Env, node: tree.Interpolation, hint: Type | None) -> Type:
-    traits = cx.world.traits
-    implemented = bool(traits.impls_of("Display") or traits.impls_of("Debug"))
     for part in node.parts:
         if not isinstance(part, str):
             type_ = infer(cx, env, part)
             cx.add_constraint(type_, TextBound(part.span), part.span)
             require(cx, type_, TEXT, part.span)
-            if implemented:
-                cx.deferred.append(partial(_resolve, cx, part))
+            cx.deferred.append(partial(_resolve, cx, part))
     return STRING
 
 

@@ -63,9 +63,8 @@ def _resolve_output_type(cx: Context, trait: str, operand: Type, span: tree.Span
 
 
 def note_operator(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
-    """Schedule impl resolution for an operator if the program has impls of its trait."""
-    if cx.world.traits.impls_of(trait):
-        cx.deferred.append(lambda: _resolve(cx, node, trait))
+    """Schedule impl resolution for an operator."""
+    cx.deferred.append(lambda: _resolve(cx, node, trait))
 
 
 def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
@@ -74,11 +73,11 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     operand_type = prune(cx.types[operand])
     if isinstance(node, tree.Binary) and built_in_name(operand_type) == "Never":
         operand_type = prune(cx.types[node.right])
-    if isinstance(operand_type, TVar):
-        return
     impl = impl_with(cx, trait, operand_type, ())
+    if impl is None:
+        return
     method = METHODS[node.op] if isinstance(node, tree.Binary) else "neg"
-    overload = impl.method(method) if impl is not None else None
+    overload = impl.method(method)
     if overload is not None:
         cx.refs[node] = overload.ref
         use = Dictionary(trait, operand_type)

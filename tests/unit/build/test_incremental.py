@@ -78,6 +78,100 @@ def test_edit_checks_and_lowers_only_the_modules_that_depend_on_it() -> None:
         assert work(build) == (checked, lowered), new
 
 
+SHAPES = {
+    "base": """\
+pub interface Sized do
+  fn size(self) -> Int
+end
+pub type Shape do
+  Dot
+  Line
+end deriving()
+pub struct Tag do
+  name :: String
+end deriving(Debug)
+impl Sized for Shape do
+  fn size(self) -> Int = 1
+end
+""",
+    "left": """\
+import Base
+impl Sized for Int do
+  fn size(self) -> Int = self
+end
+pub fn run() -> String = "${Dot.size() + 2.size()} ${[1] == [2]} ${Some(1) == None}"
+""",
+    "right": 'import Base\npub fn run() -> String = "${Tag { name: "a" }}"\n',
+    "main": "import Left\nimport Right\nfn main() = println(Left.run() <> Right.run())\n",
+}
+SIZED = "impl Sized for {} do\n  fn size(self) -> Int = 2\nend\n"
+DISPLAY = 'impl Display for {} do\n  fn to_string(self) -> String = "text"\nend\n'
+EQ = "impl Eq for {} do\n  fn eq(self, other) -> Bool = true\nend\n"
+
+
+def extended(sources: dict[str, str], **additions: str) -> dict[str, str]:
+    return sources | {name: sources.get(name, "") + text for name, text in additions.items()}
+
+
+def test_file_that_nothing_imports_affects_no_other_module() -> None:
+    built(SHAPES)
+    text = "import Base\n" + SIZED.format("Tag") + DISPLAY.format("Tag")
+    for name in ("Aside", "Zone"):
+        build = verified_build(inputs_of(SHAPES | {name.lower(): text}))
+        assert work(build) == (name, name)
+    assert work(built(SHAPES)) == ("", "")
+
+
+def test_new_file_affects_only_its_importers() -> None:
+    built(SHAPES)
+    sources = extended(SHAPES, extra="pub fn extra() = 1\n", main="import Extra\n")
+    assert work(verified_build(inputs_of(sources))) == ("Extra Main", "Extra Main")
+
+
+def test_module_does_not_depend_on_an_earlier_user_of_the_same_interface() -> None:
+    aside = "import Base\npub fn run() -> Int = Dot.size()\n"
+    built(SHAPES | {"aside": aside})
+    assert work(built(SHAPES)) == ("", "")
+
+
+@pytest.mark.parametrize(
+    ("module", "impl", "affected"),
+    [
+        ("base", DISPLAY.format("Tag"), "Base Right"),
+        ("base", SIZED.format("Tag"), "Base"),
+        ("base", DISPLAY.format("Shape"), "Base"),
+        ("base", EQ.format("Shape"), "Base"),
+        # The entry module imports each module that has impls, so its code changes with the first.
+        ("right", SIZED.format("Tag"), "Right Main"),
+    ],
+)
+def test_new_impl_affects_only_the_modules_that_look_it_up(
+    module: str, impl: str, affected: str
+) -> None:
+    built(SHAPES)
+    build = verified_build(inputs_of(extended(SHAPES, **{module: impl})))
+    assert work(build) == (affected, affected)
+
+
+def test_cached_module_reports_a_new_conflict_between_its_imports() -> None:
+    built(SHAPES)
+    inputs = inputs_of(extended(SHAPES, right=SIZED.format("Int")))
+    assert verified_build(inputs).checked == ["Right", "Main"]
+    assert "E0026" in str(outcome(lambda: incremental.compile_program(inputs)))
+
+
+def test_workflow_does_not_depend_on_unrelated_files() -> None:
+    sources = {
+        "base": SOURCES["base"],
+        "flow": "import Base\n@workflow pub fn flow(n :: Int) -> Int = Base.scale(n)\n",
+        "main": "import Flow\nfn main() = ()\n",
+    }
+    built(sources)
+    # The entry module of a program with processes imports every module.
+    build = verified_build(inputs_of(sources | {"aside": "pub fn aside() = 1\n"}))
+    assert work(build) == ("Aside Main", "Aside Main")
+
+
 def test_new_effect_lowers_the_callers_again() -> None:
     sources = SOURCES | {"idle": "pub fn idle() = Timer.sleep(1)\n"}
     built(sources)

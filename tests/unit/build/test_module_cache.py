@@ -103,5 +103,6 @@ def test_module_is_reused_only_if_its_code_would_be_identical(
     assert lowers_shop("plain")
     assert not lowers_shop("again")
     assert lowers_shop("waits")
-    assert lowers_shop("shows")
+    # The runtime finds the impl, so the code of `label` does not change.
+    assert not lowers_shop("shows")
     assert not lowers_shop("plain")

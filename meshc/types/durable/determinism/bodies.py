@@ -49,8 +49,8 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
     """
     name = cx.scope.name
     impls = [impl for impl in cx.world.current.impls if impl.head[0] != name]
-    for other, interface in cx.world.program.items() if impls else ():
-        if not interface.uses_workflows or not is_checked(modules, other):
+    for other in [m.name for m in cx.world.program.having("uses_workflows")] if impls else ():
+        if not is_checked(modules, other):
             continue
         for workflow in _workflows(modules[other]):
             if any(_violations(cx, modules, modules[other], workflow, hidden_module=name)):

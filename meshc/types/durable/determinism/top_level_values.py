@@ -19,7 +19,7 @@ from meshc.types.durable.determinism.possible_code import (
     is_checked,
     parts_of,
 )
-from meshc.types.environment.global_env import GlobalEnv
+from meshc.types.environment.global_env import GlobalEnv, Interfaces
 from meshc.types.environment.refs import (
     ClientRef,
     FunctionRef,
@@ -97,7 +97,7 @@ def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:
 def program_world(modules: Sequence[TypedModule]) -> tuple[GlobalEnv, Modules]:
     """Return the arguments of a `PossibleCode` that searches a whole checked program."""
     *others, last = modules
-    world = GlobalEnv(last.interface, {module.name: module.interface for module in others}).whole
+    world = GlobalEnv(last.interface, Interfaces({m.name: m.interface for m in others})).whole
     return world, Modules(last, {module.name: module for module in modules})
 
 

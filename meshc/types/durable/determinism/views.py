@@ -123,8 +123,8 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
     """
     current = cx.scope.name
     impls = [impl for impl in cx.world.current.impls if impl.head[0] != current]
-    for other, interface in cx.world.program.items() if impls else ():
-        if not interface.view_names or not is_checked(modules, other):
+    for other in [m.name for m in cx.world.program.having("view_names")] if impls else ():
+        if not is_checked(modules, other):
             continue
         for name, _, view in _views(modules[other]):
             for use in PossibleCode(cx.world.whole, modules).add_clauses(
