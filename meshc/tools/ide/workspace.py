@@ -2,10 +2,10 @@
 
 A workspace computes the diagnostics, symbols and types of source files, and recomputes only the
 parts that a change affects. Unchanged top-level items reuse their ASTs (`meshc.syntax.item_cache`).
-A module is rechecked when its source or the interface of a visible module changes
-(`module_interface`), or a module whose bodies its check has read. Modules are checked one at a
-time, so a query about a file need not wait for its importers. The results always equal those of a
-fresh workspace with the same sources.
+A module is rechecked when its source or the interface of a module that it imports, even
+indirectly, changes (`module_interface`), or a module whose bodies its check has read. Modules are
+checked one at a time, so a query about a file need not wait for its importers. The results always
+equal those of a fresh workspace with the same sources.
 """
 
 from __future__ import annotations
@@ -38,6 +38,8 @@ from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.types import infer
 from meshc.types.environment.declarations import Interface
+from meshc.types.environment.global_env import Interfaces, reachable_from
+from meshc.types.environment.traits import Traits
 from meshc.types.inference_cache import InferenceCache
 from meshc.types.invalidation import Declared, changed_names, type_names, words
 from meshc.types.main_check import missing_main
@@ -113,12 +115,27 @@ class _Needs(NamedTuple):
     """The inputs of a module's type check, other than its own source.
 
     `explained` holds names that other modules define or that their syntax errors hide. These names
-    affect only error messages.
+    affect only error messages. `program` describes all earlier modules, which few checks read.
     """
 
     environment: tuple[object, ...]
     imported: Declared
     explained: tuple[object, ...]
+    program: tuple[object, ...] = ()
+
+
+class _WatchedInterfaces(Interfaces):
+    """The interfaces before a module. `reads_program` tells whether a query covered all of them."""
+
+    reads_program = False
+
+    def having(self, attribute: str) -> list[Interface]:
+        self.reads_program = True
+        return super().having(attribute)
+
+    def traits(self, names: Iterable[str] | None) -> Traits:
+        self.reads_program |= names is None
+        return super().traits(names)
 
 
 @dataclass(slots=True, eq=False)
@@ -132,6 +149,7 @@ class _Checked:
     needs: _Needs
     analysis: Analysis
     inspected: dict[str, TypedModule]
+    reads_program: bool
     names: set[str] | None = None
 
     def holds(self, tree: object, needs: _Needs, before: Mapping[str, TypedModule]) -> bool:
@@ -139,6 +157,8 @@ class _Checked:
         if any(before.get(name) is not module for name, module in self.inspected.items()):
             return False
         if self.tree is not tree or self.needs.environment != needs.environment:
+            return False
+        if self.reads_program and self.needs.program != needs.program:
             return False
         typed = self.analysis.typed
         if typed.errors and self.needs != needs:
@@ -403,11 +423,12 @@ class Workspace:
             others = (label.source for d in cached.diagnostics for label in d.labels)
             if not import_problems and all(s is None or s is module.source for s in others):
                 return replace(cached, modules=before, scope=scope)
+        interfaces = _WatchedInterfaces({name: other.interface for name, other in before.items()})
         try:
             groups = self._files[module.relative].groups
             groups.environment = (needs.environment, scope.unresolved, scope.incomplete)
             groups.imported = needs.imported
-            typed, wrong = infer(scope, before, groups if self._incremental else None)
+            typed, wrong = infer(scope, before, groups if self._incremental else None, interfaces)
         except RecursionError:
             interface = Interface(scope.name, lost=scope.tree.lost)
             typed = TypedModule(scope.name, scope.source, scope.tree, interface)
@@ -425,7 +446,9 @@ class Workspace:
             self._open.add(scope.name)
         elif not import_problems:
             inspected = {name: before[name] for name in typed.inspected}
-            self._checked[module.relative] = _Checked(module.tree, needs, analysis, inspected)
+            self._checked[module.relative] = _Checked(
+                module.tree, needs, analysis, inspected, interfaces.reads_program
+            )
         return analysis
 
 
@@ -453,6 +476,14 @@ def _needs(
         ):
             for name, meaning in meanings.items():
                 names[name] = f"{names.get(name, '')}\n{module}: {meaning}"
+    shapes = {
+        name: (name, closed[name].shape) if name in closed else module
+        for name, module in before.items()
+    }
+    interfaces = {name: module.interface for name, module in before.items()}
+    related = reachable_from(Interface(scope.name, imports=scope.visible), interfaces)[:-1]
+    # Such an impl can add methods to the interface of another module.
+    related += [n for n, m in interfaces.items() if any(i.trait.undeclared for i in m.impls)]
     environment = (
         scope.names,
         scope.qualifiers,
@@ -464,11 +495,7 @@ def _needs(
         scope.shared_names,
         scope.shared_wire_names,
         scope.entry,
-        tuple(
-            (name, closed[name].shape) if name in closed else module
-            for name, module in before.items()
-        ),
+        tuple(shapes[name] for name in related),
     )
-    return _Needs(
-        environment, names, (scope.offers, *(fingerprint.lost for fingerprint in closed.values()))
-    )
+    explained = (scope.offers, *(fingerprint.lost for fingerprint in closed.values()))
+    return _Needs(environment, names, explained, tuple(shapes.values()))

@@ -74,3 +74,13 @@ def test_importers_are_checked_again_only_if_the_interface_changes(
     after = project.analyses()["main.mpl"]
     assert after.typed is not before["main.mpl"].typed
     assert {found.code for found in after.diagnostics} == {"E0001"}
+
+
+def test_file_that_nothing_imports_affects_no_other_module(workspace: WorkspaceFactory) -> None:
+    project = workspace(f'{MAIN}\n\nfn main() = println("")\n', other=OTHER)
+    before = project.analyses()
+    text = "interface Sized do\n  fn size(self) -> Int\nend\n"
+    project.change("aside.mpl", "aside.mpl", text)
+    assert all(project.analyses()[name].typed is before[name].typed for name in before)
+    project.remove("aside.mpl")
+    assert all(project.analyses()[name].typed is before[name].typed for name in before)
