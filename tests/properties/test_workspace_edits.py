@@ -12,8 +12,10 @@ from meshc.diagnostics.json import render_json
 from meshc.discovery import InputFile, Inputs, discover
 from meshc.tools.ide.workspace import Workspace
 from meshc.types.terms.print import show
+from tests.properties.project_edits import EditedProject
 from tests.properties.source_edits import ROOT, edited
-from tests.support.tiers import sampled
+from tests.support.builds import inputs_of
+from tests.support.tiers import examples, sampled, sampled_seeds
 
 PROJECTS = [
     *("samples/shapes.mpl", "samples/chat", "meshc/cli/templates/todo_api", "tests/soak"),
@@ -72,6 +74,22 @@ def compare(path: str, seed: int, count: int) -> list[str]:
 @pytest.mark.parametrize("path", sampled(PROJECTS, 4))
 def test_incremental_analysis_matches_fresh_analysis(path: str) -> None:
     assert compare(path, 1, 12) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", sampled_seeds(range(8), every=8))
+def test_analysis_matches_fresh_analysis_after_files_imports_and_impls_change(seed: int) -> None:
+    project = EditedProject(Random(seed))
+    workspace = Workspace(inputs_of(project.sources()))
+    for _ in range(examples(60)):
+        project.edit()
+        inputs = inputs_of(project.sources())
+        for removed in {*workspace.files} - {file.relative for file in inputs.files}:
+            workspace.remove(removed)
+        for file in inputs.files:
+            workspace.change(file.relative, file.display_path, file.data.decode())
+        incremental, expected = facts(workspace), facts(Workspace(inputs))
+        assert incremental == expected, difference(incremental, expected)
 
 
 if __name__ == "__main__":
