@@ -1,0 +1,105 @@
+"""The division of a program into files changes neither its acceptance nor its output."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
+from meshc.diagnostics import render
+from meshc.discovery import ProjectError
+from tests.fuzz.soundness.cases import CORPUS_MUTANT, case_for
+from tests.fuzz.soundness.execution import execute
+from tests.properties import module_layouts as layouts
+from tests.support import tiers
+from tests.support.builds import inputs_of
+
+PROGRAMS = Path(__file__).parents[1] / "programs"
+CPU_SECONDS = 5.0
+REJECTED = "rejected"
+
+# These programs define modules of their own, or can observe the names of their modules.
+UNSUITABLE = re.compile(r"^\s*(import|from|module) |@|\b(Node|Process\.info|hash)\b", re.MULTILINE)
+WRITTEN = sorted(
+    str(path.relative_to(PROGRAMS))
+    for folder in ("traits", "types")
+    for path in (PROGRAMS / folder).glob("*.mpl")
+    if not UNSUITABLE.search(path.read_text())
+)
+
+
+def behaviour(sources: dict[str, str]) -> tuple[object, str]:
+    """Return `REJECTED` or the exit status and output of a program, and its error messages."""
+    try:
+        program, _ = compile_program(inputs_of(sources))
+    except CompilationFailed as failed:
+        return REJECTED, "".join(render(d) for d in failed.diagnostics if d.severity == "error")
+    except ProjectError as error:
+        return REJECTED, str(error)
+    (run,) = execute([program], [CPU_SECONDS])
+    return (run.status, run.output), run.errors
+
+
+def variants(source: str, random: Random) -> Iterator[tuple[str, dict[str, str]]]:
+    """Yield equivalent projects for a single-file program, each with a description."""
+    items = layouts.items_of(source)
+    if items is None:
+        return
+    modules = layouts.partition(items, random)
+    names = layouts.module_names(len(modules) - 1, random)
+    yield "split", layouts.sources_of(modules, names)
+    names = layouts.module_names(len(modules) - 1, random)
+    sources = layouts.sources_of(modules, names)
+    yield "renamed", sources
+    unused = {random.choice(["aside", "zone"]): layouts.imitation(items, random)}
+    for _ in range(3):
+        text = layouts.orphan(modules, names, random)
+        if is_valid(sources | {"main": "fn main() = ()\n", "orphan": text}):
+            # The two copies conflict, but no module imports both.
+            unused |= {"another": text, "zzz": text}
+            break
+    yield "with unused modules", sources | unused
+
+
+def is_valid(sources: dict[str, str]) -> bool:
+    try:
+        analyse_program(inputs_of(sources))
+    except CompilationFailed:
+        return False
+    return True
+
+
+def assert_same_in_every_layout(source: str, random: Random) -> None:
+    expected, messages = behaviour({"main": source})
+    for change, sources in variants(source, random):
+        actual, errors = behaviour(sources)
+        files = "".join(f"--- {name}.mpl\n{text}" for name, text in sources.items())
+        assert actual == expected, f"{change}:\n{expected}\n{actual}\n{messages}{errors}\n{files}"
+
+
+@pytest.mark.parametrize("path", tiers.sampled(WRITTEN, every=25))
+def test_layout_does_not_change_a_test_program(path: str) -> None:
+    assert_same_in_every_layout((PROGRAMS / path).read_text(), Random(path))
+
+
+@pytest.mark.parametrize("seed", tiers.sampled_seeds(range(32), every=32))
+def test_layout_does_not_change_a_generated_program(seed: int) -> None:
+    random = Random(seed)
+    for _ in range(tiers.examples(20)):
+        case = case_for(random.getrandbits(32))
+        # A mutant may never finish.
+        if case.origin not in ("mutant", CORPUS_MUTANT) and not UNSUITABLE.search(case.source):
+            assert_same_in_every_layout(case.source, random)
+
+
+def test_unused_interface_does_not_capture_a_library_method() -> None:
+    source = """\
+fn allowed(roles, role) = roles.contains(role)
+fn main() = println("${allowed(["admin-readonly"], "admin")}")
+"""
+    for seed in range(4):
+        assert_same_in_every_layout(source, Random(seed))
