@@ -5,6 +5,7 @@ program        the compiled program
 cache          caches programs between runs
 incremental    compiles only the modules that an edit affects
 dependencies   records the facts that a pass reads about the rest of the program
+earlier_modules answers queries about the modules that are checked before a module
 fingerprints   hashes the compiler's data by its structure
 summaries      serializes modules without their function bodies
 module_store   caches modules between runs

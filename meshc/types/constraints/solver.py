@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from typing import Literal
 
 from meshc.diagnostics.diagnostic import Diagnostic, Fix, Label
 from meshc.modules.scope import ModuleScope
@@ -71,6 +72,9 @@ JSON_REMEDIES = (
 
 _MAX_QUOTED_LENGTH = 30
 
+LetRule = Literal["none", "built-in", "all"]
+"""The traits that a computed value looks up by class, so that it can stay generic."""
+
 Generic = Overload | ActorInfo | SupervisorInfo | ClientInfo | GlobalInfo
 """A definition that can have dictionary parameters."""
 
@@ -125,7 +129,7 @@ class Context:
         checked_signatures: The methods and impls whose check against a type is in progress.
         has_early_use: Whether generic code has used an impl before its bounds were inferred, and
             lacks one of them.
-        has_restricted_let: Whether a `let` is monomorphic only because of an interface.
+        let_rule, other_let_rules: The rule of this check, and those that would change a type.
         conditional_impls: The orphan impls whose bodies require something of their arguments.
         met_goals: The trait requirements that types without arguments are known to meet.
         local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
@@ -181,7 +185,9 @@ class Context:
         self.group_uses: list[tuple[tree.Node, Generic]] = []
         self.pending_methods: set[Overload] = set()
         self.checked_signatures: set[Hashable] = set()
-        self.has_early_use = self.has_restricted_let = False
+        self.has_early_use = False
+        self.let_rule: LetRule = "built-in"
+        self.other_let_rules: set[LetRule] = set()
         self.conditional_impls: frozenset[tree.ImplDef] = frozenset()
         self.met_goals: set[Hashable] = set()
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}

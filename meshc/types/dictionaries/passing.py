@@ -95,28 +95,26 @@ def _rank(dictionary: Dictionary) -> int:
 def keep_monomorphic(cx: Context, type_: Type) -> None:
     """Prevent generalization of the variables in `type_` that need dictionaries.
 
-    This is Haskell's monomorphism restriction: a computed value gets its dictionaries once. A
-    variable stays generic, and its impls are looked up by class, if it has only built-in traits, or
-    if the module does not check otherwise.
+    This is Haskell's monomorphism restriction: a computed value gets its dictionaries once. It can
+    stay generic if it looks impls up by class instead. `cx.let_rule` selects the traits that do.
     """
     for variable in deeper(type_, cx.level):
         if not variable.bounds:
             continue
         others = [bound for bound in variable.bounds if getattr(bound, "trait", None) != SENT]
-        needed = [
-            (bound, dictionary.trait)
-            for bound in others
-            if isinstance(bound, Obligation) and (dictionary := bound.dictionary(variable))
-        ]
-        traits = {trait for _, trait in needed} - OPTIONAL_TRAITS
-        if traits.intersection(EVIDENCE) or (traits and not cx.typed.generalizes_by_class):
-            cx.has_restricted_let |= traits.isdisjoint(EVIDENCE)
+        obligations = [bound for bound in others if isinstance(bound, Obligation)]
+        traits = {needed.trait for bound in obligations if (needed := bound.dictionary(variable))}
+        stays_generic = traits.isdisjoint(EVIDENCE) and (
+            cx.let_rule == "all" or (cx.let_rule == "built-in" and traits <= OPTIONAL_TRAITS)
+        )
+        if traits and traits.isdisjoint(EVIDENCE):
+            cx.other_let_rules.add("none" if stays_generic else "all")
+        if traits and not stays_generic:
             lower_level(variable, cx.level)
             continue
         variable.bounds = others or None
-        for bound in others if needed else ():
-            if isinstance(bound, Obligation):
-                bound.by_class = True
+        for bound in obligations if traits else ():
+            bound.by_class = True
 
 
 def local_function(

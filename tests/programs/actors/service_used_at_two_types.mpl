@@ -2,12 +2,15 @@ service Writer do
   fn init(first) -> String do
     Json.encode(first)
   end
+
   call Write(x) do |kept|
     (kept, Json.encode([x]))
   end
+
   call Find(map, key) do |kept|
     (kept, Map.get(map, key))
   end
+
   call Same(x) do |kept|
     (kept, x)
   end

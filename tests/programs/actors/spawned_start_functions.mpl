@@ -52,7 +52,7 @@ fn main() do
   let print_reply = fn ->
     receive do
       text -> println(text)
-    after 5000 -> println("lost")
+      after 5000 -> println("lost")
     end
   end
   for start in [worker, start_worker, start_slowly, fn to, n -> spawn(worker, to, n * 10) end] do

@@ -31,7 +31,11 @@ end deriving(Display)
 
 fn main() do
   let token = Token { text: "abc" }
-  let login = Login { token: token, earlier: [Some(token)], password: Password { text: "hunter2" } }
+  let login = Login {
+    token: token,
+    earlier: [Some(token)],
+    password: Password { text: "hunter2" }
+  }
   println(login.inspect())
   println("${(login, token)}")
   println("${[token].inspect()} ${[token]} ${Header { token: token }}")

@@ -14,11 +14,19 @@ end
 fn shown(value) = value.show()
 
 fn swap<A, B>(a :: A, b :: B, n :: Int, done :: List<Iter<String>>) -> List<Iter<String>> do
-  if n == 0 do done else swap(b, a, n - 1, done.append(Iter.from([a]).map(shown))) end
+  if n == 0 do
+    done
+  else
+    swap(b, a, n - 1, done.append(Iter.from([a]).map(shown)))
+  end
 end
 
 fn nest<T>(value :: T, n :: Int) -> String do
-  if n == 0 do Json.encode(value) else nest([value], n - 1) end
+  if n == 0 do
+    Json.encode(value)
+  else
+    nest([value], n - 1)
+  end
 end
 
 fn main() do
