@@ -146,8 +146,8 @@ def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
     if isinstance(type_, Scheme) and type_ in cx.local_functions:
         return use_generic(cx, node, cx.local_functions[type_])
     used, mapping = cx.instance_at(node, type_)
-    if mapping and isinstance(type_, Scheme) and type_.bounds:
-        cx.uses[node] = type_, mapping
+    if mapping and isinstance(type_, Scheme):
+        cx.uses[node], cx.typed.instances[node] = (type_, mapping), mapping
     return used
 
 

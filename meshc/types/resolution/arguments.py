@@ -355,8 +355,7 @@ def check_argument(
     hint = sql_hint(cx, callee, at - len(cx.operands.get(callee, ())), parameter)
     actual = as_sql_value(cx, argument.node, infer_argument(cx, env, argument, hint), hint)
     ref = cx.refs.get(callee)
-    is_timeout = _TIMEOUTS.get(library_name(target_of(ref))) == at
-    if is_timeout and argument.node is not None and is_infinity(argument.node):
+    if argument.node.__class__ is tree.Atom and is_infinity(argument.node) and _is_timeout(ref, at):
         # Lowering turns an atom of this type into the largest Int.
         actual = cx.types[argument.node] = INT
     if type_arguments is not None:
@@ -366,7 +365,7 @@ def check_argument(
     if failure is not None and not (library_name(ref) in _ACCEPTS_NUMBER and prune(actual) == INT):
         text = cx.source.text[slice(*argument.span)]
         helps = monitor_help(ref, actual, text) if at == 0 else []
-        if is_timeout:
+        if _is_timeout(ref, at):
             helps = [TIMEOUT_HELP]
         elif at and isinstance(ref, ClientRef) and not has_service_pid(actual):
             helps = instance_notes(cx.types.get(callee, ERROR))
@@ -382,6 +381,10 @@ def check_argument(
             or _heading(cx, callee, parameter),
             annotation=_annotate_parameters(cx, callee, at, argument.node, actual),
         )
+
+
+def _is_timeout(ref: Ref | None, at: int) -> bool:
+    return _TIMEOUTS.get(library_name(target_of(ref))) == at
 
 
 def only_signals(ref: Ref | None) -> bool:

@@ -20,6 +20,8 @@ meshrt.std.load()
 
 # The result type depends on the index, which must therefore be a literal.
 BY_ARGUMENT = frozenset({"Tuple.nth"})
+# These examples pass other SQL values than Strings, which only a direct call converts.
+CONVERTING = frozenset({"Query.having", "Query.where_between", "Query.where_op", "Sql.value"})
 
 
 def arity(entry: LibraryFunction) -> int:
@@ -55,7 +57,7 @@ def test_indirect_calls_match_direct_calls(tmp_path: Path) -> None:
     calls: list[str] = []
     expected: list[str] = []
     for entry in entries(process=False):
-        if entry.name in BY_ARGUMENT:
+        if entry.name in BY_ARGUMENT | CONVERTING:
             continue
         for at in range(len(list(variants(entry, 0)))):
             number = len(calls)
