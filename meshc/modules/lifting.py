@@ -68,9 +68,14 @@ _NAMED = (
 _ALLOWED_AT_TOP = tuple(kind for kind in DEFINITIONS if kind is not tree.ModuleDef)
 
 
-def lift_definitions(source: Source, module: tree.Module) -> tuple[tree.Module, list[Diagnostic]]:
-    """Lift all definitions to the top level. Return the new AST and any name errors."""
-    if not _has_inner(source, module):
+def lift_definitions(
+    source: Source, module: tree.Module, *, has_errors: bool = False
+) -> tuple[tree.Module, list[Diagnostic]]:
+    """Lift all definitions to the top level. Return the new AST and any name errors.
+
+    `has_errors` means that the parser has repaired the source, as it does a misspelt keyword.
+    """
+    if not (has_errors or _has_inner(source, module)):
         return module, []
     lifter = _Lifter(source)
     return lifter.file(module), lifter.diagnostics

@@ -125,7 +125,7 @@ def parse_module(
     source_tree, diagnostics = parse(source, item_cache)
     module_tree, test_errors = rewrite_tests(source, source_tree)
     diagnostics = diagnostics + test_errors
-    module_tree, misnamed = lift_definitions(source, module_tree)
+    module_tree, misnamed = lift_definitions(source, module_tree, has_errors=bool(diagnostics))
     name = module_name(file.relative)
     module = ProjectModule(
         ENTRY if is_entry else name,
