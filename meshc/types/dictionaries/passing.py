@@ -146,7 +146,7 @@ def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
     if isinstance(type_, Scheme) and type_ in cx.local_functions:
         return use_generic(cx, node, cx.local_functions[type_])
     used, mapping = cx.instance_at(node, type_)
-    if mapping and isinstance(type_, Scheme):
+    if mapping and isinstance(type_, Scheme) and type_ not in cx.computed_values:
         cx.uses[node], cx.typed.instances[node] = (type_, mapping), mapping
     return used
 
