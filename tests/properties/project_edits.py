@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from random import Random
 
-# `«a¦b»` is a choice between texts. The first ones form a valid program. An option that starts with
+# `«a¦b»` chooses between strings. The first ones form a valid program. An option that starts with
 # `!` can break it, so the next edit reverts that option.
 TEMPLATES = {
     "base": """\

@@ -53,7 +53,7 @@ def instantiate_signature(
 
 
 def complete_uses(cx: Context, level: int | None = None) -> None:
-    """Give the recorded uses all bounds of their definitions, and apply defaults.
+    """Add all bounds of their definitions to the recorded uses, and apply defaults.
 
     `level` is set for a group of local functions, which is about to be generalized at that level.
 

@@ -734,7 +734,7 @@ def has_builtin_impl(con: TCon, trait: str) -> bool:
 
 
 def import_help(cx: Context, type_: Type, name: str) -> list[str]:
-    """Return the imports that would give a type the trait or the method called `name`."""
+    """Return the imports that would provide the trait or the method called `name`."""
     return [
         f"`impl {impl.title}` is in a module that this one does not import: add `import {m.name}`"
         for m in cx.world.program.having("impls")

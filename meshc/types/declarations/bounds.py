@@ -31,7 +31,7 @@ def declare_generics(
 def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, Type]) -> None:
     """Attach the bounds of a `where` clause to the type parameters in `params`.
 
-    Call this before converting other annotations, because the bounds give `T.Item` its meaning.
+    Call this before converting other annotations, because the bounds define `T.Item`.
     """
     bounds = sorted(bounds, key=lambda bound: len(bound.subject))
     for written in bounds:

@@ -1,6 +1,6 @@
 """The types of String parameters in the comparisons of SQLite.
 
-PostgreSQL gives a String parameter the type of the value that it is compared with, but SQLite does
+PostgreSQL casts a String parameter to the type of the value it is compared with, but SQLite does
 so only for a column with a type (https://sqlite.org/datatype3.html, "Affinity Of Expressions").
 `sum(cents) > '5'` is therefore never true. Binding a number would break `lower(code) = '5'`, and
 SQLite reports no type for an expression. So the rewritten statement chooses when it runs:
@@ -203,7 +203,7 @@ class Rewriter:
         return is_computed and self._types(other) == {"text"}
 
     def _is_converted_by(self, other: Operand, kind: Kind, path: tuple[str, ...] = ()) -> bool:
-        """Return whether `other` is a column that itself gives a parameter the right type."""
+        """Return whether `other` is a column that itself converts a parameter to the right type."""
         name = column_name(other)
         storages = self._columns.get(name, set())
         if not name or Storage.ANY in storages:

@@ -176,7 +176,7 @@ class DictVersion:
 
     def _replace(self, entries: dict[Any, Any], undo_log: UndoLog) -> None:
         """Make this version the owner of another dict with its content. This needs the claim."""
-        # The two slots cannot change in one step, so other threads read a stand-in meanwhile.
+        # The two slots cannot change in one step, so concurrent threads read a placeholder.
         stand_in = _new(DictVersion)
         stand_in.entries = entries
         stand_in._undo_log = undo_log
