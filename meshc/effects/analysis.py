@@ -64,11 +64,13 @@ class Effects:
         dispatched: The (trait, method) pairs that generic code calls.
         passes_optional: Whether a dictionary of the `OPTIONAL_TRAITS` can differ from its default.
             If not, lowering omits these parameters.
-        unused_modules: The modules that neither the entry module nor one with a process imports.
+        unused_modules: The modules that neither the entry module nor another root imports.
+        loaded_modules: The modules whose code can run. These include the `unused_modules` only if
+            another node or Python code can call them by name.
         traits: The module that declares each trait.
         implemented: Each trait that has an impl, both alone and paired with the impl's target.
         with_impls: The modules that have impls, except for the `unused_modules`.
-        with_globals: The modules that have top-level `let`s.
+        with_globals: The `loaded_modules` that have top-level `let`s.
         remote_targets: The functions, actors and supervisors that are started on other nodes.
         after_terminate: The actors that an actor with a `terminate` clause tail-calls.
         replayed_lets: None, unless the build only replays workflows. Such a build evaluates only
@@ -97,6 +99,7 @@ class Effects:
     dispatched: set[tuple[str, str]] = field(default_factory=set)
     passes_optional: bool = False
     unused_modules: set[str] = field(default_factory=set)
+    loaded_modules: list[str] = field(default_factory=list)
     traits: dict[str, str] = field(default_factory=dict)
     implemented: set[str | tuple[str, Head]] = field(default_factory=set)
     with_impls: list[str] = field(default_factory=list)
@@ -147,7 +150,11 @@ def analyse(
         is_interactive: Whether the REPL can add impls after this code has been loaded. Dictionaries
             then have the most general calling convention.
     """
-    program = _collect(modules, facts)
+    facts = list(map(facts_of, modules) if facts is None else facts)
+    is_standalone = not (is_hosted or is_interactive) and any(m.name == ENTRY for m in modules)
+    unused, is_open = _find_unused(modules, facts) if is_standalone else (set(), True)
+    loaded = [module for module in modules if is_open or module.name not in unused]
+    program = _collect(facts)
     for module in modules if is_interactive else ():
         program.passes_optional = True
         for trait in module.interface.traits.values():
@@ -167,14 +174,14 @@ def analyse(
         after_terminate=program.after_terminate,
         passes_optional=program.passes_optional,
         traits=_declaring_modules(modules),
-        with_globals=[module.name for module in modules if module.globals],
+        unused_modules=unused,
+        loaded_modules=[module.name for module in loaded],
+        with_globals=[module.name for module in loaded if module.globals],
         defers_imports=bool(placement.startup),
         worker_calls=placement.worker_calls,
         python_startup=placement.startup,
         warnings=placement.warnings,
     )
-    if ENTRY in effects.modules and not is_hosted:
-        effects.unused_modules = _unused_modules(modules)
     for module in modules:
         for impl in module.impls:
             head = impl.target.module, impl.target.name
@@ -200,12 +207,28 @@ def analyse(
     return effects
 
 
-def _unused_modules(modules: list[TypedModule]) -> set[str]:
+def _find_unused(modules: list[TypedModule], facts: list[ProgramFacts]) -> tuple[set[str], bool]:
+    """Return the modules that no root imports, and whether code outside the program can call them.
+
+    The roots are the entry module and the modules with definitions that start without an import.
+    """
     interfaces = {module.name: module.interface for module in modules}
-    # The store and other nodes start these definitions without an import.
-    roots = [m for m in modules if m.name == ENTRY or m.actors or m.services or m.workflows]
-    used = (name for root in roots for name in reachable_from(root.interface, interfaces))
-    return interfaces.keys() - used
+
+    def imported_by(roots: Iterable[TypedModule]) -> set[str]:
+        return {name for root in roots for name in reachable_from(root.interface, interfaces)}
+
+    pairs = list(zip(modules, facts, strict=True))
+    used = imported_by(m for m, own in pairs if m.name == ENTRY or own.has_durable_roots)
+    is_open = any(
+        own.has_durable_roots
+        or not own.library_names.isdisjoint(_STARTING_NODES)
+        or _calls_other_packages(own)
+        for module, own in pairs
+        if module.name in used
+    )
+    if is_open:
+        used |= imported_by(module for module in modules if module.actors or module.services)
+    return interfaces.keys() - used, is_open
 
 
 def _calls_other_packages(program: ProgramFacts) -> bool:
@@ -233,7 +256,7 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
     These units may suspend, spawn or send, directly or through a callee. All other units can be
     called from any thread.
     """
-    program = _collect(modules)
+    program = _collect(map(facts_of, modules))
     program.join_impls(modules)
     return _bound(program, modules, effects.suspending)
 
@@ -269,11 +292,9 @@ _STARTING_NODES = ("Node.start", "Node.start_from_env", "Sim.run")
 _SUBSCRIBING = ("Process.monitor", "Process.trap_exit", "Node.monitor", *TYPED_MONITORS)
 
 
-def _collect(
-    modules: list[TypedModule], facts: Iterable[ProgramFacts] | None = None
-) -> ProgramFacts:
+def _collect(facts: Iterable[ProgramFacts]) -> ProgramFacts:
     program = ProgramFacts()
-    for module_facts in map(facts_of, modules) if facts is None else facts:
+    for module_facts in facts:
         program.merge(module_facts)
     return program
 

@@ -414,7 +414,7 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
     imported_already = {source for source, _ in module.names.imports}
     # Import a module even if it is not referenced, so that its impls and remotely callable
     # functions are registered.
-    for other in effects.modules if effects.uses_processes else effects.with_impls:
+    for other in effects.loaded_modules if effects.uses_processes else effects.with_impls:
         if other != typed.name and python_name(other) not in imported_already:
             body.append(py.import_(python_name(other)))
     inits: Statements = []

@@ -103,3 +103,25 @@ fn main() = println("${allowed(["admin-readonly"], "admin")}")
 """
     for seed in range(4):
         assert_same_in_every_layout(source, Random(seed))
+
+
+def test_unused_impl_adds_no_method_to_an_undeclared_interface() -> None:
+    sources = {
+        "base": "impl Named for Int do\n  fn name(self) = 1\nend\n",
+        "main": 'import Base\nfn main() = println("${List.map([1], describe)}")\n',
+    }
+    unused = "import Base\nimpl Named for Bool do\n  fn describe(self) = 2\nend\n"
+    assert behaviour(sources | {"extra": unused}) == behaviour(sources)
+
+
+@pytest.mark.parametrize("body", ['println("done")', "spawn(fn -> () end)"])
+def test_unused_module_imports_no_python_package(body: str) -> None:
+    sources = {"main": f"fn main() = {body}\n"}
+    unused = '@python("no_such_package.load")\nfn load() -> Int\nlet loaded = load()\n'
+    assert behaviour(sources | {"extra": unused}) == behaviour(sources)
+
+
+def test_node_evaluates_the_lets_of_a_module_that_only_other_nodes_call() -> None:
+    main = 'fn join() = Node.start("a@localhost:4370", "cookie")\nfn main() = println("main")\n'
+    (_, output), _ = behaviour({"main": main, "extra": 'let ready = println("extra")\n'})
+    assert output.split() == ["extra", "main"]

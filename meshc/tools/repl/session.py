@@ -370,8 +370,6 @@ class Session:
         analysis.effects.uses_system_messages = analysis.effects.uses_typed_monitors = True
         # It can also pass this code a value from another node.
         analysis.effects.decodes_terms = True
-        # An input sees the impls of the modules that it does not import.
-        analysis.effects.unused_modules.clear()
         # An input that starts a client must read the `let`s of the earlier inputs.
         analysis.effects.has_lazy_globals = False
         return analysis
