@@ -190,7 +190,7 @@ def test_layout_is_parsed_with_every_newline_style(source: str, tree_text: str) 
 
 
 REJECTED = [
-    "fn adder() do⏎ fn x -> x + 1 end⏎end",
+    "module Adder do⏎ fn x -> x + 1 end⏎end",
     "Jar⏎{ lid: 1 }",
     "f(a⏎ b)",
     "case x do⏎ 1 -> 2; _ -> 3⏎end",

@@ -1,4 +1,4 @@
-fn adder() do
+module Adder do
   fn x -> x + 1 end
 end
 
