@@ -30,7 +30,7 @@ from meshc.types.environment.refs import (
     local_keys,
     target_of,
 )
-from meshc.types.terms.term import METHOD, TCon, prune
+from meshc.types.terms.term import METHOD, UNIT, TCon, TVar, built_in_name, prune
 from meshc.types.typed import PythonCall, Service, TypedModule
 from meshrt.library.types import LIBRARY_TYPES
 from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
@@ -398,7 +398,8 @@ class Collector:
         # The target runs in another process, so its effects do not count here. Spawning a
         # supervisor suspends until its children have started.
         facts.suspends |= isinstance(self.module.refs.get(spawn.target), SupervisorRef)
-        if spawn.target in self.module.called_starts:
+        result = prune(self.module.spawned_values.get(spawn.target, UNIT))
+        if isinstance(result, TVar) or built_in_name(result) == "Pid":
             # A start function runs in this process.
             facts.suspends = facts.is_slow = True
             facts.value_calls.add(len(spawn.args))

@@ -43,9 +43,9 @@ _TABLES = (
         "dispatch",
     ),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
-    *("coercions", "foreign"),
+    *("coercions", "foreign", "spawned_values"),
 )
-_SETS = ("open_sends", "timed_calls", "durable_names", "called_starts")
+_SETS = ("open_sends", "timed_calls", "durable_names")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
 
 Subject = Overload | ActorInfo | ServiceInfo

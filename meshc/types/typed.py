@@ -209,7 +209,7 @@ class TypedModule:
         generalizes_by_class: Whether a computed value can have several types, and looks up impls.
         errors: The number of errors, including follow-on errors that were not reported.
         linked_spawns: The equivalent `spawn` node for each `spawn_link` call.
-        called_starts: The targets of `spawn` that are values and return a pid, so they are called.
+        spawned_values: The result type of each value that `spawn` calls if that type is a pid.
         bound_kinds: The kinds of system message that the ordinary patterns of a `receive` match
             too, because its mailbox is untyped.
         open_sends: The sends whose message type is known only at run time.
@@ -260,7 +260,7 @@ class TypedModule:
     errors: int = 0
     generalizes_by_class: bool = False
     linked_spawns: dict[syntax.Call, syntax.Spawn] = field(default_factory=dict)
-    called_starts: set[syntax.Expr] = field(default_factory=set)
+    spawned_values: dict[syntax.Expr, Type] = field(default_factory=dict)
     bound_kinds: dict[syntax.Receive | syntax.Messages, frozenset[str]] = field(
         default_factory=dict
     )

@@ -150,7 +150,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType(
             "Decimal",
             ("meshrt.values.decimal.Decimal",),
-            traits=_ORDERED | _JSON | _SUMS | {"Number"},
+            traits=_ORDERED | _JSON | _SUMS | {"Number", "Default"},
             fixed=_SUMS | {"Eq", "Ord", "Display"},
             is_scalar=True,
             is_receiver=True,

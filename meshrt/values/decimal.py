@@ -56,7 +56,7 @@ def _load_exact() -> _Exact:
     return _exact
 
 
-def decimal_of(digits: str | int) -> Decimal:
+def decimal_of(digits: str | int = 0) -> Decimal:
     """Create a Decimal from an int, or from digits with an optional sign and decimal point."""
     return Decimal((_exact or _load_exact()).number(digits))
 

@@ -31,6 +31,7 @@ from meshc.types.terms.term import (
     DESCRIPTOR,
     SENT,
     SHARED_ENCODINGS,
+    STARTED,
     ZERO,
     TCon,
     TVar,
@@ -99,7 +100,7 @@ def default_value(f: Lowerer, trait: str) -> ast.expr:
         return f.py.name(f.runtime("meshrt.json.decode", "json_to_unknown"))
     if trait == "ToJson":
         return f.py.name(f.runtime("meshrt.json.encode", "json_value"))
-    if not trait or trait in EVIDENCE or trait in OPTIONAL_TRAITS:
+    if trait in ("", STARTED, *EVIDENCE) or trait in OPTIONAL_TRAITS:
         return f.py.constant(None)
     if "." not in trait:
         return f.py.name(f.runtime(DICTIONARIES, "UNKNOWN"))

@@ -33,7 +33,6 @@ from meshc.types.environment.refs import (
     Dictionary,
     FunctionRef,
     GlobalRef,
-    Instance,
     LibraryRef,
     LocalRef,
     PartialRef,
@@ -189,7 +188,7 @@ def _define_instance(
         arguments = [py.constant(name), evidence_value(f, dictionary), *params]
         value = py.call(f.runtime(DICTIONARIES, "named"), arguments)
     else:
-        arguments = [py.constant(name), _methods(f, module.typed.resolved[dictionary]), *params]
+        arguments = [py.constant(name), _methods(f, dictionary), *params]
         options = [] if _has_default(f, dictionary) else [("has_default", py.constant(False))]
         value = py.call(f.runtime(DICTIONARIES, "Dictionary"), arguments, options)
     signature = py.arguments([])
@@ -202,7 +201,11 @@ def _define_instance(
     return global_name
 
 
-def _methods(f: Lowerer, instance: Instance) -> ast.expr:
+def _methods(f: Lowerer, dictionary: Dictionary) -> ast.expr:
+    instance, type_ = f.module.typed.resolved[dictionary], dictionary.type
+    if dictionary.trait == "Row" and isinstance(type_, TCon) and type_.module is not None:
+        from_row = static_value(f, StaticRef(type_.module, type_.name, "from_row"), None)
+        return ast.Dict([f.py.constant("from_row")], [from_row], **f.py.place)
     methods = ast.Dict([], [], **f.py.place)
     for name, method in instance.methods.items():
         # A lambda reads its dictionaries when it is called, so they can refer to each other.

@@ -56,6 +56,7 @@ from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
+    Dictionary,
     DynamicMethodRef,
     FunctionRef,
     GlobalRef,
@@ -66,7 +67,7 @@ from meshc.types.environment.refs import (
     TraitRef,
 )
 from meshc.types.mailboxes.uses import message_type
-from meshc.types.terms.term import Type
+from meshc.types.terms.term import STARTED, UNIT, Type, built_in_name, prune
 from meshc.types.typed import RemoteStart
 
 Operands = list["tree.Expr | ast.expr"]
@@ -515,9 +516,14 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     if isinstance(node.target, tree.Closure):
         f.module.discarded_results[node.target] = END_PROCESS
     values = f.values([node.target, *node.args], out)
-    if node.target in f.module.typed.called_starts:
+    result = prune(f.module.typed.spawned_values.get(node.target, UNIT))
+    evidence = f.dictionary_scope.methods.get(Dictionary(STARTED, result))
+    if evidence is not None or built_in_name(result) == "Pid":
         start = f.py.name(f.runtime("meshrt.process", "start_value"))
-        return apply(f, start, [f.py.constant(link), *values], True, takes_me=True)
+        returns_pid: ast.expr = f.py.constant(True)
+        if evidence is not None:
+            returns_pid = f.py.compare(f.py.name(evidence), "is not", f.py.constant(None))
+        return apply(f, start, [returns_pid, f.py.constant(link), *values], True, takes_me=True)
     return f.py.call(f.runtime("meshrt.process", f"spawn_value{suffix}"), values)
 
 

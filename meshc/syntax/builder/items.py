@@ -381,7 +381,7 @@ def _interface(cx: TreeBuilder, n: Node) -> InterfaceDef:
 
 
 def _signature(cx: TreeBuilder, n: Node) -> MethodSignature:
-    _, name, params, result, body = n.children
+    _, name, generics, params, result, where, body = n.children
     return MethodSignature(
         cx.span(n),
         cx.word(name.start),
@@ -389,6 +389,8 @@ def _signature(cx: TreeBuilder, n: Node) -> MethodSignature:
         build_plain_params(cx, params, "an interface method"),
         _result_type(cx, result),
         cx.optional(body),
+        build_type_params(cx, generics),
+        build_bounds(cx, where),
     )
 
 

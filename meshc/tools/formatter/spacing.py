@@ -41,7 +41,7 @@ SPACING: Final[dict[str, str]] = {
     "variant_label": "__",
     "alias": "___.__",
     "associated": "__",
-    "signature": "__.__",
+    "signature": "__..___",
     "colon_param": "_._",
     "associated_type": "____",
     "terminate": "__",

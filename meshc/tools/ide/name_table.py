@@ -242,7 +242,8 @@ class _Walk:
         for method in node.methods:
             self.add(method.name_span, self.global_("method", method.name, key), DEFINITION, method)
             within = dict(inner)
-            self.visit_all(method.params, within)
+            self.type_parameters(method, within)
+            self.visit_all((*method.params, *method.bounds), within)
             self.visit(method.result, within)
             self.visit(method.body, within)
 

@@ -482,8 +482,6 @@ def _needs(
     }
     interfaces = {name: module.interface for name, module in before.items()}
     related = reachable_from(Interface(scope.name, imports=scope.visible), interfaces)[:-1]
-    # Such an impl can add methods to the interface of another module.
-    related += [n for n, m in interfaces.items() if any(i.trait.undeclared for i in m.impls)]
     environment = (
         scope.names,
         scope.qualifiers,

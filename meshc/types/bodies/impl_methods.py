@@ -11,6 +11,7 @@ from __future__ import annotations
 from functools import partial
 
 from meshc.types.bodies.impl_signatures import ExpectedSignature
+from meshc.types.constraints.impl_lookup import instantiate_method
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
@@ -89,13 +90,10 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
         mapping[variable] = TVar(1)
         if not key.startswith(f"{name}:"):
             bound.associated[key] = mapping[variable]
-    for variable in method.variables:
-        mapping[variable] = TVar(1)
-    signature = substitute(method.type, mapping)
-    assert isinstance(signature, TFun)
+    signature = instantiate_method(cx, method, mapping, overload.clauses[0].name_span)
     bound.attach(cx, self_type, method.span)
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
-    letters = zip(method.variable_names, method.variables, strict=True)
+    letters = zip(method.variable_names, method.variables, strict=False)
     names.update((letter, mapping[variable]) for letter, variable in letters)
     frame = Frame("function", signature.result, type_params=names, level=cx.level)
     assert trait.definition is not None
@@ -112,7 +110,7 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
     frame = Frame("function", cx.fresh(), type_params=names, level=cx.level)
     declare_generics(cx, frame, first)
     method = None if impl.trait.undeclared else impl.trait.methods.get(name)
-    expected = ExpectedSignature(impl, method) if method is not None else None
+    expected = ExpectedSignature(cx, impl, method) if method is not None else None
     if expected is not None and not expected.check_parameters(cx, overload):
         expected = None
     if first.result is not None:

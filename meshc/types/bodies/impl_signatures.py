@@ -10,13 +10,14 @@ is checked against those.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import chain, repeat
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import count
-from meshc.types.constraints.impl_lookup import fits
+from meshc.types.constraints.impl_lookup import fits, instantiate_method
 from meshc.types.constraints.late_checks import requirements
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.impls import format_impl_trait
@@ -28,7 +29,6 @@ from meshc.types.terms.term import (
     ERROR,
     GENERIC,
     UNINHABITED,
-    TFun,
     TVar,
     Type,
     free_variables,
@@ -46,7 +46,7 @@ class ExpectedSignature:
         variables: The method's own type variables by name. The caller chooses their types.
     """
 
-    def __init__(self, impl: ImplInfo, method: TraitMethod) -> None:
+    def __init__(self, cx: Context, impl: ImplInfo, method: TraitMethod) -> None:
         trait = impl.trait
         mapping: dict[TVar, Type] = {trait.self_type: impl.target}
         mapping.update(zip(trait.params, impl.args, strict=True))
@@ -54,14 +54,13 @@ class ExpectedSignature:
             default = impl.target if key in trait.optional else TVar(1)
             mapping[variable] = impl.associated.get(key, default)
         mapping.update((variable, TVar(1)) for variable in trait.implied.values())
-        mapping.update((variable, TVar(1)) for variable in method.variables)
-        type_ = substitute(method.type, mapping)
-        assert isinstance(type_, TFun)
         self.impl = impl
         self.method = method
-        self.type = type_
+        self.type = instantiate_method(cx, method, mapping, impl.header)
         letters = zip(method.variable_names, method.variables, strict=False)
         self.variables = {letter: mapping[variable] for letter, variable in letters}
+        self._own = [mapping[variable] for variable in method.variables]
+        self._declared = [{*requirements(v)} if isinstance(v, TVar) else set() for v in self._own]
         implied = [mapping[variable] for variable in trait.implied.values()]
         self._chosen_by_impl = [impl.target, *impl.args, *impl.associated.values(), *implied]
 
@@ -136,8 +135,11 @@ class ExpectedSignature:
         """
         span = overload.clauses[0].name_span
         taken = set(free_variables(self._chosen_by_impl))
+        names = chain(self.variables, repeat("an associated type"))
         promised = self._bounds_of_default()
-        for (name, type_), default in zip(self.variables.items(), promised, strict=False):
+        for type_, name, allowed, default in zip(
+            self._own, names, self._declared, promised, strict=False
+        ):
             variable = prune(type_)
             # `check_type_parameters` reports a type parameter that the method declares.
             is_declared = any(prune(part) is variable for part in declared)
@@ -154,7 +156,7 @@ class ExpectedSignature:
                 )
                 continue
             taken.add(variable)
-            allowed = requirements(default) if isinstance(default, TVar) else {}
+            allowed.update(requirements(default) if isinstance(default, TVar) else ())
             for key, bound in requirements(variable).items():
                 # Each call checks this bound against the impl (`SignatureBound`).
                 if key not in allowed and key != "ToJson":
@@ -164,11 +166,8 @@ class ExpectedSignature:
                         f"`{self.impl.trait.name}` promises",
                         bound.span or span,
                         label=bound.reason(),
-                        labels=[*bound.labels(), *self._labels(f"`{name}` can be any type")],
-                        helps=[
-                            f"make the method work for every `{name}`, or replace `{name}` in the "
-                            "interface with an associated type"
-                        ],
+                        labels=[*bound.labels(), *self._labels(f"the caller chooses `{name}`")],
+                        helps=[f"add `where {name}: …` to the method in the interface"],
                     )
                     break
 

@@ -22,7 +22,7 @@ from meshc.types.constraints.errors import type_label
 from meshc.types.constraints.solver import Context, Generic
 from meshc.types.constraints.value_restriction import mark_stateful
 from meshc.types.declarations.annotations import written_type
-from meshc.types.declarations.bounds import declare_generics
+from meshc.types.declarations.bounds import associated_types, declare_generics
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo, service_term
 from meshc.types.environment.refs import ClientRef, library_name
 from meshc.types.environment.scopes import Env, Frame
@@ -234,6 +234,9 @@ class ServiceChecking:
         """Make the pid carry the variables of the state. Call this before generalizing."""
         definition, clients = self.service.definition, self.service.clients
         declared = free_variables(self._generics.type_params.values())
+        for variable in declared:
+            # A type parameter determines its associated types.
+            declared += (v for v in associated_types(variable) if v not in declared)
         mark_stateful(cx, TTuple(tuple(declared)))
         variables = [] if self.service.entity else deeper(self.state, -1)
         if not variables:

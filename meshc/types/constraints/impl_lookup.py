@@ -3,12 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.solver import Context
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RESERVED_KEYS
-from meshc.types.environment.traits import OMITTED_ARGUMENT, ImplInfo, TraitInfo, head_of
+from meshc.types.environment.traits import (
+    OMITTED_ARGUMENT,
+    ImplInfo,
+    TraitInfo,
+    TraitMethod,
+    head_of,
+)
 from meshc.types.terms.schemes import deeper, instantiate_mapped
 from meshc.types.terms.subtypes import are_related
 from meshc.types.terms.term import (
@@ -288,3 +295,18 @@ def element(con: TCon) -> Type | None:
     if con.name in ("List", "Set", "Map", "Iter") and con.args:
         return con.args[0]
     return INT if con.name == "Range" else None
+
+
+def instantiate_method(
+    cx: Context, method: TraitMethod, mapping: dict[TVar, Type], span: Span
+) -> TFun:
+    """Return the type of an interface's method, and add its own variables to `mapping`."""
+    mapping.update((variable, cx.fresh()) for variable in method.variables)
+    for variable, bound in method.bounds:
+        assert isinstance(bound, Obligation)
+        cx.add_constraint(
+            mapping[variable], bound.map_types(partial(substitute, mapping=mapping)), span
+        )
+    type_ = substitute(method.type, mapping)
+    assert isinstance(type_, TFun)
+    return type_

@@ -64,7 +64,9 @@ class ItemBound(Obligation):
         return "it is iterated over here"
 
     def map_types(self, change: Callable[[Type], Type]) -> ItemBound:
-        return ItemBound(change(self.item), None, self.origin)
+        bound = ItemBound(change(self.item), None, self.origin)
+        bound.is_written = self.is_written
+        return bound
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
         return f"{subject}: Iterable<{show(self.item)}>"

@@ -41,6 +41,7 @@ from meshc.types.terms.term import (
     KEY,
     SENT,
     SHARED_ENCODINGS,
+    STARTED,
     STATIC,
     SUM,
     TEXT,
@@ -82,8 +83,8 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR, SENT, STATIC})
-_PASSED = frozenset({*EVIDENCE, "Default", "From", "TryFrom", "Into", "TryInto"})
+_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
+_PASSED = frozenset({*EVIDENCE, STARTED, "Row", "Default", "From", "TryFrom", "Into", "TryInto"})
 _CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
 _OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
 """The trait that a built-in or derived implementation requires of the components."""
@@ -464,7 +465,7 @@ class _Search:
             return goal.holder is not None
         elif isinstance(part, TCon):
             return (
-                trait in (ZERO, SUM, STATIC)
+                trait in (ZERO, SUM, STATIC, STARTED)
                 or fits_anything(part)
                 or self._reduce_named(goal, part)
             )

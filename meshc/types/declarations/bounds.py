@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import partial
 
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
@@ -10,10 +11,16 @@ from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound
-from meshc.types.declarations.annotations import report_type_argument_count, written_type
+from meshc.types.declarations.annotations import (
+    exported_elsewhere,
+    may_be_unresolved,
+    report_type_argument_count,
+    written_type,
+)
+from meshc.types.environment.builtin_traits import RESERVED_KEYS
 from meshc.types.environment.scopes import Frame
 from meshc.types.terms.print import show
-from meshc.types.terms.term import TVar, Type, prune
+from meshc.types.terms.term import TVar, Type, free_variables, prune
 
 
 def declare_generics(
@@ -67,9 +74,29 @@ def declare_bounds(cx: Context, bounds: Iterable[tree.Bound], params: dict[str, 
             cx.add_constraint(subject, bound, written.span)
 
 
+def associated_types(variable: TVar) -> list[TVar]:
+    """Return the variables in the associated types that the bounds of `variable` mention."""
+    bounds = variable.bounds or ()
+    types = [bound.item for bound in bounds if isinstance(bound, ItemBound)]
+    pairs = (pair for b in bounds if isinstance(b, TraitBound) for pair in b.associated.items())
+    return free_variables([*types, *(type_ for key, type_ in pairs if ":" not in key)])
+
+
+def _check_declared(cx: Context, written: tree.Bound) -> None:
+    """Warn about a bound that names no interface, so that no type can satisfy it (W0014)."""
+    name = written.trait[-1]
+    if not (name in RESERVED_KEYS or find_trait(cx, written.trait) or may_be_unresolved(cx, name)):
+        closest = suggest(name, [trait.name for trait in cx.world.traits.by_key.values()])
+        helps = exported_elsewhere(cx, name) or ([suggestion_for(closest)] if closest else [])
+        message, label = f"interface `{name}` is not declared", "no type satisfies this bound"
+        cx.error("W0014", message, written.span, label=label, helps=helps, warning=True)
+
+
 def _bound(cx: Context, written: tree.Bound, params: dict[str, Type]) -> TraitBound:
     """Return a bound without the arguments that its trait does not have, and report those."""
     trait, name = find_trait(cx, written.trait), written.trait[-1]
+    if trait is None:
+        cx.deferred.append(partial(_check_declared, cx, written))
     bound = TraitBound(trait.key if trait else name, written.span)
     args = tuple(written_type(cx, arg, params) for arg in written.args)
     needed = len(trait.params) + (trait.key == "Iterable") if trait else 0

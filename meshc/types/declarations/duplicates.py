@@ -28,6 +28,8 @@ def check_duplicates(cx: Context) -> None:
             types.append((item.name, item.name_span))
         if isinstance(item, _Generic):
             _check_parameters(cx, item)
+        for method in item.methods if isinstance(item, tree.InterfaceDef | tree.ImplDef) else ():
+            _check_parameters(cx, method)
         if isinstance(item, tree.StructDef):
             fields = [(field.name, field.span) for field in item.fields]
             _check(cx, fields, f"field `{{}}` of `{item.name}`", {})
@@ -85,7 +87,7 @@ _GenericType = tree.StructDef | tree.SumDef | tree.AliasDef | tree.InterfaceDef
 _Generic = _GenericType | tree.FunctionDef | tree.ActorDef | tree.ServiceDef
 
 
-def _check_parameters(cx: Context, item: _Generic) -> None:
+def _check_parameters(cx: Context, item: _Generic | tree.MethodSignature) -> None:
     for at, name in enumerate(item.type_params):
         if name in item.type_params[:at]:
             cx.error(

@@ -108,7 +108,7 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
         params[f"Self.{name}"] = impl.associated[name] = written_type(cx, annotation, params)
     impl.has_bound_types = any(b.types() for v in variables for b in v.bounds or ())
     _declare_methods(cx, impl)
-    if trait.undeclared:
+    if trait.undeclared and trait.module == impl.module:
         _infer_trait(cx, impl)
     cx.world.current.impls.append(impl)
     if unique:

@@ -9,14 +9,17 @@ from meshc.syntax.walk import descendants
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import find_type, type_variables, written_type
+from meshc.types.declarations.bounds import declare_bounds
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import OMITTED_ARGUMENT, TraitInfo, TraitMethod
+from meshc.types.terms.schemes import deeper
 from meshc.types.terms.term import (
     GENERIC,
     TCon,
     TFun,
+    TTuple,
     TVar,
     Type,
     children,
@@ -141,11 +144,20 @@ def trait_params(trait: TraitInfo) -> dict[str, Type]:
 def _method(
     cx: Context, trait: TraitInfo, signature: tree.MethodSignature, params: dict[str, Type]
 ) -> TraitMethod:
-    type_exprs = [param.annotation for param in signature.params] + [signature.result]
-    method_variables = undefined_letters(
-        cx, [annotation for annotation in type_exprs if annotation], params
-    )
-    params = {**params, **method_variables}
+    written = [*(param.annotation for param in signature.params), signature.result]
+    own = type_variables(signature.type_params)
+    named = dict(zip(signature.type_params, own, strict=True))
+    named |= undefined_letters(cx, [*filter(None, written)], params | named)
+    params = params | named
+    outer = trait_params(trait)
+    for bound in signature.bounds:
+        if bound.subject[0] in outer.keys() - named.keys():
+            message = f"`{signature.name}` can have bounds only on its own type parameters"
+            help_ = "move the bound to the impls, or to the functions that call the method"
+            cx.error("E0070", message, bound.span, label="this is the interface's", helps=[help_])
+            break
+    else:
+        declare_bounds(cx, signature.bounds, params)
     has_self = takes_self(signature.params)
     types: list[Type] = []
     for at, param in enumerate(signature.params):
@@ -160,6 +172,10 @@ def _method(
     else:
         result = trait.implied.setdefault(f"{signature.name}:result", TVar(GENERIC))
     type_ = TFun(tuple(types), result)
+    variables = [v for v in deeper(TTuple(tuple(named.values())), -1) if v not in outer.values()]
+    bounds = [(v, b.general(cx.source) or b) for v in variables for b in v.bounds or ()]
+    for variable in variables:
+        variable.level, variable.bounds = GENERIC, None
     # Each impl chooses the arguments that an annotation such as `List` omits.
     omitted = [variable for variable in free_variables([type_]) if variable.level != GENERIC]
     for at, variable in enumerate(omitted):
@@ -170,9 +186,10 @@ def _method(
         type_,
         has_self,
         signature.body is None,
-        tuple(method_variables.values()),
+        tuple(dict.fromkeys([*named.values(), *variables])),
         signature.name_span,
-        tuple(method_variables),
+        tuple(named),
+        tuple(bounds),
     )
 
 
@@ -188,10 +205,7 @@ def takes_self(params: tuple[tree.Param, ...]) -> bool:
 def undefined_letters(
     cx: Context, annotations: Sequence[tree.Node], params: dict[str, Type]
 ) -> dict[str, TVar]:
-    """Return the implicit type variables of a method: undefined names of one uppercase letter.
-
-    Interfaces have no syntax for declaring a method's type parameters.
-    """
+    """Return the implicit type variables of a method: undefined names of one uppercase letter."""
     variables: dict[str, TVar] = {}
     for node in (node for root in reversed(annotations) for node in descendants(root)):
         if isinstance(node, tree.TypeName) and len(node.path) == 1 and not node.args:

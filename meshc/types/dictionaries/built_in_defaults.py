@@ -26,6 +26,7 @@ _FUNCTIONS = {
     "Float": _constructor("Float", "builtins", "float"),
     "String": _constructor("String", "builtins", "str"),
     "Bool": _constructor("Bool", "builtins", "bool"),
+    "Decimal": _constructor("Decimal", "meshrt.values.decimal", "decimal_of"),
     "Option": _constructor("Option", "meshrt.values", "NoneVariant"),
 }
 

@@ -40,12 +40,14 @@ from meshc.types.terms.term import (
     CONCRETE,
     GENERIC,
     NEVER,
+    STARTED,
     TEXT,
     Scheme,
     TTuple,
     TVar,
     Type,
     TypeTooLarge,
+    built_in_name,
     children,
     free_variables,
     prune,
@@ -98,6 +100,8 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
     """Record the instance for a dictionary and for all that it needs, unless defaults serve."""
     trait, type_, args = dictionary.trait, dictionary.type, dictionary.args
     if isinstance(type_, TVar) or trait in EVIDENCE:
+        return
+    if trait == STARTED and built_in_name(type_) != "Pid":
         return
     ref = dictionary.method
     if isinstance(ref, DynamicMethodRef):

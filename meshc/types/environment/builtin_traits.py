@@ -26,6 +26,7 @@ from meshc.types.terms.term import (
     TFun,
     TVar,
     Type,
+    map_of,
     option_of,
     result_of,
 )
@@ -102,6 +103,12 @@ _TRAITS = (
     _trait("Iterable", _method("iter", returns=_ITER), associated={"Item": _ITEM, "Iter": _ITER}),
 )
 BUILT_IN_TRAITS: dict[str, TraitInfo] = {trait.name: trait for trait in _TRAITS}
+
+_FROM_ROW = _method(
+    "from_row", map_of(STRING, STRING), returns=result_of(_SELF, STRING), static=True
+)
+ROW = _trait("Row", _FROM_ROW)
+"""The trait of `deriving(Row)`. It has no impls, so only a bound refers to it."""
 
 BUILT_IN_CONVERSIONS: dict[str, tuple[TCon, frozenset[str]]] = {
     "Float": (FLOAT, frozenset({"Int"})),

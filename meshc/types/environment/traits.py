@@ -16,7 +16,7 @@ from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.environment.functions import Functions, Overload
-from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
+from meshc.types.terms.term import Bound, TCon, TFun, TTuple, TVar, Type, prune
 from meshrt.library.types import LIBRARY_TYPES
 
 Head = tuple[str | None, str]
@@ -43,7 +43,8 @@ class TraitMethod:
         has_self: False for a static function.
         variables: The method's own type variables.
         span: The span of the method's name.
-        variable_names: The names of `variables` in a project's interface.
+        variable_names: The names of the first `variables`. The others are their associated types.
+        bounds: The bounds of `variables` that its `where` clause declares.
     """
 
     name: str
@@ -53,6 +54,7 @@ class TraitMethod:
     variables: tuple[TVar, ...] = ()
     span: Span | None = None
     variable_names: tuple[str, ...] = ()
+    bounds: tuple[tuple[TVar, Bound], ...] = ()
 
 
 @dataclass(slots=True, eq=False)

@@ -40,6 +40,7 @@ from meshc.types.terms.term import (
     NEVER,
     PID,
     SENT,
+    STARTED,
     UNINHABITED,
     UNIT,
     TCon,
@@ -216,11 +217,8 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
 
     # An actor value has the type of a function that returns its pid, and so has any wrapper of it.
     # Only a call is certain to produce a pid of that type.
-    def record() -> None:
-        if built_in_name(result) == "Pid":
-            cx.typed.called_starts.add(node.target)
-
-    cx.deferred.append(record)
+    cx.typed.spawned_values[node.target] = result
+    require(cx, result, STARTED, node.span)
     return result if built_in_name(result) == "Pid" else PID
 
 

@@ -262,5 +262,5 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
         first = node.clauses[0]
         parameter_types(cx, frame, clause.params, params, first.params)
         infer_clause(cx, inner, clause, params, result_hint, first)
-    settle_exits(cx, frame)
+    settle_exits(cx, frame, result_hint)
     return TFun(params, frame.result)

@@ -196,12 +196,12 @@ def _help_lines(frame: Frame, kind: str) -> str:
 # ---------------------------------------------------------------- inferred result types
 
 
-def settle_exits(cx: Context, frame: Frame) -> None:
+def settle_exits(cx: Context, frame: Frame, hint: Type | None = None) -> None:
     """Determine the result type of an unannotated function after its body is inferred.
 
     If the function uses `?`, every exit point must be an Option or a Result, matching the operand
     of `?`. A `()` is wrapped as `Some(())` or `Ok(())`. The final value of `main` or of an actor is
-    unused, so it can have any type.
+    unused, so it can have any type. Errors are converted to the error type of the expected `hint`.
     """
     if not frame.early:
         for end in sorted(frame.ends, key=lambda end: prune(end.type) != UNIT):
@@ -227,6 +227,12 @@ def settle_exits(cx: Context, frame: Frame) -> None:
             cx.unify(frame.result, ERROR, first.span)
             return
         cx.unify(frame.result, _wrap(cx, kind, cx.fresh()), first.span)
+        if hint is not None and kind == _kind_of(hint) == "Result":
+            own, expected = (prune(children(prune(type_))[1]) for type_ in (frame.result, hint))
+            is_known = not isinstance(expected, TVar) or has_bound(expected, "From")
+            converts = not all(fits(expected, o.args[-1], converts=True) for _, o in operands)
+            if isinstance(own, TVar) and is_known and (converts or isinstance(expected, TVar)):
+                cx.unify(own, expected, first.span)
     for node, operand_type in operands:
         _check_early_return(cx, frame, node, operand_type)
 

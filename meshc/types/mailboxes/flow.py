@@ -37,7 +37,7 @@ from meshc.types.resolution.process_callbacks import CALLBACK_MODULES
 from meshc.types.resolution.sendable import may_hold_function
 from meshc.types.resolution.typed_monitors import SUBSCRIPTIONS
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, GENERIC, Scheme, TFun, TVar, Type
+from meshc.types.terms.term import ERROR, GENERIC, UNIT, Scheme, TFun, TVar, Type, built_in_name
 from meshc.types.terms.term import children as subterms
 from meshc.types.typed import TypedModule
 
@@ -271,7 +271,7 @@ class _Flow:
 
     def _spawn(self, spawn: tree.Spawn, node: tree.Node, scope: _Scope) -> _Uses:
         called = self._value(spawn.target, spawn, scope)
-        if spawn.target in self._module.called_starts:
+        if built_in_name(self._module.spawned_values.get(spawn.target, UNIT)) == "Pid":
             self._body.runs |= called
         values = [self._value(argument, spawn, scope) for argument in spawn.args]
         passed = _NONE.union(*values)

@@ -14,6 +14,7 @@ from __future__ import annotations
 from functools import partial
 from typing import get_args
 
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.types.constraints.bytes_like import DataBound
 from meshc.types.constraints.impl_lookup import find_trait, impls_for
@@ -31,11 +32,12 @@ from meshc.types.declarations.annotations import (
     declared_sum,
     find_struct_or_sum,
     find_type,
+    written_type,
 )
 from meshc.types.declarations.declarations import exported_value, qualified_variant
 from meshc.types.dictionaries.built_in_defaults import built_in_default
 from meshc.types.dictionaries.passing import use_generic, use_library, use_local
-from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, ROW
 from meshc.types.environment.declarations import (
     SHARED_VARIANTS,
     ActorInfo,
@@ -79,7 +81,9 @@ from meshc.types.terms.term import (
     TVar,
     Type,
     arity_of,
+    built_in_name,
     prune,
+    result_of,
 )
 from meshc.types.typed import RemoteOperation
 from meshrt.library.types import LIBRARY_TYPES
@@ -313,7 +317,9 @@ def _is_type_or_trait(cx: Context, name: str) -> bool:
 
 
 def is_type_parameter(env: Env, node: tree.Expr) -> bool:
-    """Return whether `node` names a type parameter of an enclosing function."""
+    """Return whether `node` names a type parameter in scope, or an associated type of one."""
+    if isinstance(node, tree.Field):
+        return node.name[:1].isupper() and is_type_parameter(env, node.object)
     return (
         isinstance(node, tree.Name)
         and node.name in env.frame.type_params
@@ -324,15 +330,32 @@ def is_type_parameter(env: Env, node: tree.Expr) -> bool:
 def parameter_method(
     cx: Context, env: Env, node: tree.Field, arity: int | None = None
 ) -> Type | None:
-    """Return the type of `T.f` if `T` is a type parameter whose bounds provide `f`, or None."""
+    """Return the type of `T.f` if `T` is a type parameter, or None if it is something else."""
     if not is_type_parameter(env, node.object):
         return None
-    assert isinstance(node.object, tree.Name)
-    variable = prune(env.frame.type_params[node.object.name])
-    if not isinstance(variable, TVar):
-        # This is `Self` in an impl.
-        return static_method(cx, node, variable, arity)
-    return method_of_parameter(cx, node, variable, arity)
+    name = qualifier_name(node.object)
+    written = tree.TypeName(node.object.span, tuple(name.split(".")), ())
+    subject = prune(written_type(cx, written, env.frame.type_params))
+    if not isinstance(subject, TVar):
+        type_ = ERROR if subject is ERROR else _method_of_type(cx, node, subject, arity)
+    elif node.name == "from_row" and has_bound(subject, ROW.key):
+        cx.refs[node], type_ = bounded_method(cx, node, subject, ROW, node.name)
+    elif node.name == "from_json" and has_bound(subject, "Json"):
+        decode = library_function("Json.decode")
+        assert decode is not None
+        type_ = use(cx, node, decode)
+        cx.unify(type_, TFun((STRING,), result_of(subject, STRING)), node.span)
+    else:
+        type_ = method_of_parameter(cx, node, subject, arity)
+    if type_ is not None or is_module_name(cx, env, node.object):
+        return type_
+    traits = cx.world.traits.by_method.get(node.name, ())
+    closest = suggest(node.name, cx.world.traits.by_method)
+    helps = [f"add `where {name}: {trait.name}`" for trait in traits[:1]]
+    helps = helps or [suggestion_for(closest)] if closest else helps
+    message, label = f"no method `{node.name}` on type {name}", "no bound or impl provides it"
+    cx.error("E0030", message, node.name_span, label=label, helps=helps)
+    return ERROR
 
 
 def member(
@@ -402,20 +425,23 @@ def _qualified_method(
         type_ = info.term(tuple(cx.fresh() for _ in info.variables))
     elif qualifier in LIBRARY_TYPES:
         type_ = TCon(qualifier, tuple(cx.fresh() for _ in LIBRARY_TYPES[qualifier].parameters))
-    if type_ is not None:
-        method_type = static_method(cx, node, type_, arity)
-        if method_type is not None:
-            return method_type
-        if node.name == _DEFAULT and qualifier in LIBRARY_TYPES and info is None:
-            use = _use_default(cx, node, arity)
-            cx.unify(use, TFun((), type_), node.span)
-            return use
+    if type_ is not None and (method_type := _method_of_type(cx, node, type_, arity)) is not None:
+        return method_type
     trait = find_trait(cx, (qualifier,))
     if trait is None or node.name not in trait.methods:
         return None
     if trait.key == "Default" and node.name == _DEFAULT:
         return _use_default(cx, node, arity)
     return free_method(cx, node, [trait], arity)
+
+
+def _method_of_type(cx: Context, node: tree.Field, type_: Type, arity: int | None) -> Type | None:
+    """Return the type of a method of a known type, or of a library type's `default`, or None."""
+    method_type = static_method(cx, node, type_, arity)
+    if method_type is None and node.name == _DEFAULT and built_in_name(type_):
+        method_type = _use_default(cx, node, arity)
+        cx.unify(method_type, TFun((), type_), node.span)
+    return method_type
 
 
 def _member_value(cx: Context, qualifier: str, name: str) -> Value | None:

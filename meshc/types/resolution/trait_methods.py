@@ -18,7 +18,7 @@ from meshc.types.constraints.dynamic_dispatch import (
     has_rivals,
     open_method,
 )
-from meshc.types.constraints.impl_lookup import fits, trait_name
+from meshc.types.constraints.impl_lookup import fits, instantiate_method, trait_name
 from meshc.types.constraints.impl_selection import when_decided
 from meshc.types.constraints.signatures import SignatureBound
 from meshc.types.constraints.solver import Context
@@ -166,12 +166,10 @@ def bounded_method(
     for key, trait_variable in (*trait.associated.items(), *trait.implied.items()):
         if trait_variable in used:
             mapping[trait_variable] = bound.associated.setdefault(key, _shallow(cx, variable))
+    type_ = instantiate_method(cx, method, mapping, span)
     for trait_variable in method.variables:
-        mapping[trait_variable] = cx.fresh()
         # Any impl may run, including one that spawns a process for values of this type.
         mark_stateful(cx, mapping[trait_variable])
-    type_ = substitute(method.type, mapping)
-    assert isinstance(type_, TFun)
     signature = SignatureBound(dictionary_key, bound.args, method.name, type_, span)
     signature.is_open = bool(method.variables) or any(v in used for v in trait.implied.values())
     if signature.is_open or method.name in trait.defaults:

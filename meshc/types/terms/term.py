@@ -206,6 +206,9 @@ need the zero value of Int, Float or Bool.
 SUM = "<sum>"
 """Pseudo-trait on the result type of a sum, in addition to `ZERO`. Every type satisfies it."""
 
+STARTED = "<started>"
+"""Pseudo-trait on the result type of a spawned value. Only a pid has a dictionary for it."""
+
 METHOD = "<method>"
 """The trait of a dictionary for a method that only standard library types have."""
 

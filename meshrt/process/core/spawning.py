@@ -139,12 +139,15 @@ def spawn_value_link(function: Callable[..., Any], *arguments: Any) -> Process:
 
 
 def start_value(
-    me: Process, link: bool, function: Callable[..., Pid], *arguments: Any
+    me: Process, returns_pid: bool, link: bool, function: Callable[..., Any], *arguments: Any
 ) -> Generator[Any, Any, Pid]:
     """Call an actor value, or another function value that returns a pid, and return that pid.
 
+    If `returns_pid` is false, as it can be in generic code, spawn the function instead.
     If `link` is true, link the pid to `me`. An actor value is linked before it starts.
     """
+    if not returns_pid:
+        return (spawn_value_link if link else spawn_value)(function, *arguments)
     if function.__class__ is Suspending:
         pid = function.generator(me, *arguments)
         if isinstance(pid, GeneratorType):

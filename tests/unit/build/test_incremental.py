@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import pickle
+import sys
 from pathlib import Path
 
 import pytest
@@ -17,6 +18,7 @@ from meshc.build.summaries import Links, Reader, Writer, without_tables
 from meshc.cache_directory import cache_directory
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.source import Source
+from meshc.types.constraints.solver import Context
 from meshc.types.typed import TypedModule
 from tests.support import forking
 from tests.support.builds import inputs_of, outcome, verified_build
@@ -312,15 +314,16 @@ end
     assert work(built(sources)) == ("Base Main", "Base Main")
 
 
-def test_program_that_modifies_another_module_compiles_without_the_cache() -> None:
-    # The impls of an undeclared interface add their methods to the first one's declaration.
-    impl = "pub struct {0} do\n  x :: Int\nend\nimpl Named for {0} do\n  fn {1}(self) = 1\nend\n"
-    inputs = inputs_of(
-        {
-            "base": impl.format("A", "a"),
-            "main": "import Base\n" + impl.format("B", "b") + "fn main() = ()\n",
-        }
-    )
+def test_program_that_modifies_another_module_compiles_without_the_cache(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def modify_imports(cx: Context) -> None:
+        for other in cx.world.others.values():
+            other.traits["Named"].undeclared = True
+
+    monkeypatch.setattr(sys.modules["meshc.types.infer"], "check_coherence", modify_imports)
+    base = "interface Named do\n  fn name(self) -> Int\nend\n"
+    inputs = inputs_of({"base": base, "main": "import Base\nfn main() = ()\n"})
     with pytest.raises(Uncacheable, match="modified"):
         Build(inputs, ModuleStore()).compile()
     assert outcome(lambda: incremental.compile_program(inputs)) == outcome(
