@@ -355,6 +355,7 @@ class Collector:
                         self.pass_dictionaries(part, facts)
                         facts.calls.add((meant.module, meant.name, meant.arity))
                     elif not isinstance(part, str):
+                        self.pass_dictionaries(part, facts)
                         facts.may_call_impls |= self.may_call_impl(part)
             elif kind is tree.Binary or kind is tree.Unary or kind is tree.Try:
                 ref = self.module.target(at)

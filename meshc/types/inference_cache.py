@@ -43,7 +43,7 @@ _TABLES = (
         "dispatch",
     ),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
-    *("coercions", "foreign", "spawned_values"),
+    *("coercions", "foreign", "spawned_values", "formatted"),
 )
 _SETS = ("open_sends", "timed_calls", "durable_names")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)

@@ -107,7 +107,11 @@ def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
 def _uniform_substitution(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
     """Return a substitution for the `candidates` that have the same built-in type in every use."""
     substitution: dict[TVar, Type] = {}
-    overloaded = {head_of(d.type) for d in typed.resolved if d.trait in OPTIONAL_TRAITS}
+    overloaded = {
+        head_of(d.type)
+        for d, instance in typed.resolved.items()
+        if d.trait in OPTIONAL_TRAITS and not (instance.is_structure and free_variables([d.type]))
+    }
     while candidates:
         # Iterate to a fixed point, because a callee's types depend on those of its callers.
         use_types: dict[TVar, Type | None] = {}

@@ -203,6 +203,7 @@ class TypedModule:
             that serves callers without types.
         resolved: The contents of each dictionary for a known type, except where defaults serve.
         interpolated: The impl method that formats each interpolated expression, if it has one.
+        formatted: The dictionary for each other interpolated expression that has parts.
         conversions: The conversion function for each `?` that converts its error.
         endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped,
             or `Never` if the function is declared not to return.
@@ -250,6 +251,7 @@ class TypedModule:
     dictionaries: dict[syntax.Node, list[Dictionary]] = field(default_factory=dict)
     dispatch: dict[syntax.Node, Dictionary] = field(default_factory=dict)
     resolved: dict[Dictionary, Instance] = field(default_factory=dict)
+    formatted: dict[syntax.Node, Dictionary] = field(default_factory=dict)
     interpolated: dict[syntax.Expr, PartialRef] = field(default_factory=dict)
     conversions: dict[syntax.Try, FunctionRef | LibraryRef | TraitRef] = field(default_factory=dict)
     endings: dict[syntax.Block | syntax.Return, Literal["Ok", "Some", "Never"]] = field(
@@ -283,7 +285,8 @@ class TypedModule:
 
     def passed_methods(self, node: syntax.Node) -> Iterator[tuple[Instance, str, PartialRef]]:
         """Yield the methods in the dictionaries that a node uses, and in those that they need."""
-        stack = [*self.dictionaries.get(node, ()), *filter(None, [self.dispatch.get(node)])]
+        own = self.dispatch.get(node), self.formatted.get(node)
+        stack = [*self.dictionaries.get(node, ()), *filter(None, own)]
         if node in self.interpolated:
             stack += self.interpolated[node].passed
         seen: set[Instance] = set()
@@ -292,7 +295,8 @@ class TypedModule:
             if instance is not None and instance not in seen:
                 seen.add(instance)
                 for name, method in instance.methods.items():
-                    yield instance, name, method
+                    if not instance.is_structure:
+                        yield instance, name, method
                     stack += method.passed
 
     def name_target(self, node: syntax.Node) -> Ref | None:

@@ -97,7 +97,7 @@ def display(value: Any) -> str:
     leaf = _LEAF_TEXT.get(cls)
     if leaf is not None:
         return leaf(value)
-    return _write([value])
+    return write([value])
 
 
 def inspect(value: Any) -> str:
@@ -107,14 +107,14 @@ def inspect(value: Any) -> str:
         return f'"{value}"'
     layout = getattr(cls, "mesh_debug_layout", None)
     if layout is None:
-        return _write([value], is_debug=True)
+        return write([value], is_debug=True)
     if cls.mesh_inspect is not None:
         text: str = cls.mesh_inspect(value)
         return text
-    return _write(value.mesh_lay_out(layout), is_debug=True)
+    return write(value.mesh_lay_out(layout), is_debug=True)
 
 
-def _write(tokens: list[Any], *, is_debug: bool = False) -> str:
+def write(tokens: list[Any], *, is_debug: bool = False) -> str:
     """Join the text of `tokens`. With `is_debug`, an `impl Debug` takes precedence over Display."""
     out: list[str] = []
     stack = tokens[::-1]
@@ -134,7 +134,7 @@ def _write(tokens: list[Any], *, is_debug: bool = False) -> str:
             out.append(impl(value))
             continue
         if not is_debug and "Display" not in getattr(cls, "mesh_derives", ("Display",)):
-            out.append(_write([value], is_debug=True))
+            out.append(write([value], is_debug=True))
             continue
         tokens_of = getattr(cls, "mesh_tokens", None)
         if tokens_of is not None:

@@ -155,7 +155,8 @@ def is_default(f: Lowerer, passed: Dictionary) -> bool:
     if trait not in EVIDENCE:
         if isinstance(type_, TVar):
             return parameter_for(f, passed) is None
-        return passed not in f.module.typed.resolved
+        instance = f.module.typed.resolved.get(passed)
+        return instance is None or (instance.is_structure and not f.module.effects.passes_optional)
     if trait == SENT:
         return message_descriptor(f, type_) == "None"
     if trait == "FromJson":

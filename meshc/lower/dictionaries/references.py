@@ -33,6 +33,7 @@ from meshc.types.environment.refs import (
     Dictionary,
     FunctionRef,
     GlobalRef,
+    Instance,
     LibraryRef,
     LocalRef,
     PartialRef,
@@ -44,10 +45,11 @@ from meshc.types.environment.refs import (
     VariantRef,
 )
 from meshc.types.terms.print import show_identity
-from meshc.types.terms.term import SENT, Scheme, TCon, TFun, TVar, Type, free_variables
+from meshc.types.terms.term import DEBUG_TEXT, SENT, Scheme, TCon, TFun, TVar, Type, free_variables
 from meshrt.library.functions import LibraryFunction
 from meshrt.library.types import LIBRARY_TYPES
 
+TYPED_TEXT = "meshrt.values.typed_text"
 NAMED_DICTIONARIES = "meshrt.process.core.named_dictionaries"
 
 _BUILT_IN_CONSTANTS = {
@@ -188,9 +190,14 @@ def _define_instance(
         arguments = [py.constant(name), evidence_value(f, dictionary), *params]
         value = py.call(f.runtime(DICTIONARIES, "named"), arguments)
     else:
-        arguments = [py.constant(name), _methods(f, dictionary), *params]
+        instance = module.typed.resolved[dictionary]
         options = [] if _has_default(f, dictionary) else [("has_default", py.constant(False))]
-        value = py.call(f.runtime(DICTIONARIES, "Dictionary"), arguments, options)
+        if instance.is_structure:
+            maker, methods = f.runtime(TYPED_TEXT, "Structure"), _part_dictionaries(f, instance)
+            options.append(("is_debug", py.constant(instance.trait == DEBUG_TEXT)))
+        else:
+            maker, methods = f.runtime(DICTIONARIES, "Dictionary"), _methods(f, dictionary)
+        value = py.call(maker, [py.constant(name), methods, *params], options)
     signature = py.arguments([])
     add_dictionaries(f, signature, taken)
     module.instance_definitions.append(
@@ -214,6 +221,14 @@ def _methods(f: Lowerer, dictionary: Dictionary) -> ast.expr:
         methods.keys.append(f.py.constant(name))
         methods.values.append(suspending(f, value) if is_wrapped else value)
     return methods
+
+
+def _part_dictionaries(f: Lowerer, structure: Instance) -> ast.expr:
+    """Return the argument `parts` of a `meshrt.values.typed_text.Structure`."""
+    py, variants = f.py, structure.methods
+    parts = (py.tuple_([dictionary_value(f, d) for d in v.passed]) for v in variants.values())
+    table = ast.Dict([*map(py.constant, variants)], [*parts], **py.place)
+    return py.lambda_(py.arguments([]), table)
 
 
 def _has_default(f: Lowerer, dictionary: Dictionary) -> bool:
@@ -284,9 +299,12 @@ def overloaded_function(f: Lowerer, node: tree.Node, ref: LibraryRef) -> ast.exp
     dictionary = f.module.typed.dispatch.get(node)
     if dictionary is None or not f.module.emitted([dictionary]) or is_default(f, dictionary):
         return None
-    name = f.py.constant(ref.function.name.rpartition(".")[2])
-    arguments = [dictionary_value(f, dictionary), name, target(f, ref)]
-    return f.py.call(f.runtime(DICTIONARIES, "method_or"), arguments)
+    py, value, function = f.py, dictionary_value(f, dictionary), target(f, ref)
+    if ref.function.name.startswith("IO.inspect"):
+        bind = py.name(f.module.names.import_name("functools", "partial"))
+        return py.call(bind, [function], [("dictionary", value)])
+    name = "to_string" if dictionary.trait == "Display" else ref.function.name.rpartition(".")[2]
+    return py.call(f.runtime(DICTIONARIES, "method_or"), [value, py.constant(name), function])
 
 
 def overloaded_operation(

@@ -6,9 +6,11 @@ import ast
 
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements, value_rule
+from meshc.lower.dictionaries.parameters import is_default
 from meshc.lower.dictionaries.references import (
     call_function,
     call_method,
+    dictionary_value,
     overloaded_operation,
     reference,
     struct_class,
@@ -73,8 +75,11 @@ def interpolation(f: Lowerer, node: tree.Interpolation, out: Statements) -> ast.
 
 
 def _overloaded_text(f: Lowerer, node: tree.Expr, value: ast.expr) -> ast.expr | None:
-    """Return the string form of a value of a type parameter, if a dictionary may provide it."""
+    """Return the string form of a value, if a dictionary may provide it."""
     custom = call_method(f, "to_string")
+    structure = f.module.typed.formatted.get(node)
+    if structure is not None and not is_default(f, structure):
+        return custom(dictionary_value(f, structure), [value])
     return overloaded_operation(
         f, TEXT, f.type_of(node), [value], lambda values: text(f, values[0], None), custom
     )

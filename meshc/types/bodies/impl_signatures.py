@@ -19,6 +19,7 @@ from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits, instantiate_method
 from meshc.types.constraints.late_checks import requirements
+from meshc.types.constraints.signatures import SignatureBound
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.impls import format_impl_trait
 from meshc.types.environment.functions import Overload
@@ -158,8 +159,8 @@ class ExpectedSignature:
             taken.add(variable)
             allowed.update(requirements(default) if isinstance(default, TVar) else ())
             for key, bound in requirements(variable).items():
-                # Each call checks this bound against the impl (`SignatureBound`).
-                if key not in allowed and key != "ToJson":
+                # Each call checks these two bounds against the impl (`SignatureBound`).
+                if key not in allowed and key != "ToJson" and not isinstance(bound, SignatureBound):
                     cx.error(
                         "E0070",
                         f"method `{self.method.name}` requires more of `{name}` than "

@@ -17,6 +17,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import DataBound
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.solver import Context, Obligation
+from meshc.types.constraints.text import FORMATTING
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.environment.builtin_traits import EVIDENCE
 from meshc.types.environment.declarations import LibraryInfo
@@ -151,10 +152,10 @@ def _info(function: LibraryFunction) -> LibraryInfo:
     info = _infos.get(function)
     if info is None:
         type_ = _with_key_bounds(function.name, parse_signature(function.signature))
-        # Only the method of a trait can call a dictionary. Other functions look impls up by class.
+        # Only formatting and the method of a trait can call a dictionary. The rest uses classes.
         owner = function.name.partition(".")[0]
         for _, bound in type_.bounds if isinstance(type_, Scheme) else ():
-            if isinstance(bound, TraitBound) and bound.trait not in (owner, *EVIDENCE):
+            if isinstance(bound, TraitBound) and bound.trait not in (owner, *EVIDENCE, *FORMATTING):
                 bound.by_class = True
         info = _infos[function] = LibraryInfo(function, type_)
     return info

@@ -23,6 +23,7 @@ from meshc.types.constraints.json_mixes import report_encoded_mix
 from meshc.types.constraints.late_checks import check_later, is_pending
 from meshc.types.constraints.signature_uses import instantiate_signature
 from meshc.types.constraints.solver import Context, Deferred, Obligation
+from meshc.types.constraints.text import FORMATTING, TEXTS, formatted_parts, part_trait
 from meshc.types.environment.builtin_traits import (
     BUILT_IN_CONVERSIONS,
     EVIDENCE,
@@ -37,6 +38,7 @@ from meshc.types.terms.schemes import deeper, instantiate_mapped
 from meshc.types.terms.subtypes import is_mixed
 from meshc.types.terms.term import (
     CONCRETE,
+    DEBUG_TEXT,
     DESCRIPTOR,
     KEY,
     SENT,
@@ -83,11 +85,11 @@ ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
-_WEAK = frozenset({ZERO, SUM, TEXT, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
+_WEAK = frozenset({ZERO, SUM, TEXT, DEBUG_TEXT, KEY, DESCRIPTOR, SENT, STATIC, STARTED})
 _PASSED = frozenset({*EVIDENCE, STARTED, "Row", "Default", "From", "TryFrom", "Into", "TryInto"})
-_CALLED_FOR = {TEXT: ("Display", "Debug"), KEY: ("Eq", "Hash")}
-_OF_PARTS = {"Display": TEXT, "Debug": TEXT, **{name: name for name in (*_STRUCTURAL, TEXT, KEY)}}
-"""The trait that a built-in or derived implementation requires of the components."""
+_CALLED_FOR = {TEXT: ("Display", "Debug"), DEBUG_TEXT: ("Debug", "Display"), KEY: ("Eq", "Hash")}
+_OF_PARTS = frozenset({*FORMATTING, *_STRUCTURAL, KEY})
+"""The traits whose built-in and derived implementations use those of the components."""
 
 # `Map.get` also needs a zero, but without one it panics instead of giving a wrong result.
 _NEEDS_TYPE = {
@@ -298,9 +300,7 @@ def require(
             span,
             label="only the class of the value is known at run time",
             labels=labels,
-            helps=[
-                "call the impl or the function directly, outside of a collection or a stored value"
-            ],
+            helps=["call the impl directly, or keep what it needs to know in a field of the value"],
         )
         return False
     if key == "Comparison":
@@ -458,7 +458,7 @@ class _Search:
         elif trait in JSON_TRAITS:
             lacking = _find_missing_json(cx, part, trait, self.span, self.origin)
             if lacking is not None:
-                goal.type = lacking[0]
+                goal.type = lacking
                 return False
         elif isinstance(part, TFun) and trait in _CALLED_FOR:
             # A derived implementation accepts a function in a field.
@@ -494,12 +494,8 @@ class _Search:
                     return False
         if trait == "Ord" and con.built_in in cx.reordered_sums and self.span is not None:
             _report_reordered(cx, con.name, self.span)
-        if trait == TEXT:
-            impls = text_impls(cx, con)
-            # Inside a derived Debug, the runtime prefers the `impl Debug` of a component.
-            for impl in impls_for(cx, "Debug", con) if goal.by_class else ():
-                if impl.is_registered and impl not in impls:
-                    self.add_bounds(impl, con, True)
+        if trait in TEXTS:
+            impls = text_impls(cx, con, trait)
         elif trait == KEY:
             goal.by_class = True
             if not self._apply_impls(goal, con, impls_for(cx, "Hash", con)):
@@ -528,27 +524,32 @@ class _Search:
             return _has(self.cx, con, "Eq") or bool(impls_for(self.cx, "Eq", con))
         return goal.trait == "Ord" and con.built_in in ("Bool", "Atom")
 
+    def _part(self, goal: _Goal, part: Type, holder: str | None, reason: Label | None) -> _Goal:
+        """Return the goal for a component. Only formatting can pass it a dictionary."""
+        if goal.trait not in FORMATTING:
+            return _Goal(part, goal.trait, True, holder, reason)
+        by_class = goal.by_class or not formatted_parts(self.cx, goal.type)
+        return _Goal(part, part_trait(self.cx, goal.type, goal.trait), by_class, holder, reason)
+
     def _add_parts(self, goal: _Goal, parts: tuple[Type, ...]) -> None:
-        trait = _OF_PARTS[goal.trait]
-        self.stack += (_Goal(part, trait, True, goal.holder, goal.reason) for part in parts[::-1])
+        self.stack += (self._part(goal, part, goal.holder, goal.reason) for part in parts[::-1])
 
     def _add_fields(self, goal: _Goal, con: TCon) -> None:
         """Add the goals for the fields of a project's type, or else for the type arguments."""
         info = self.cx.world.type_of(con) if con.module is not None else None
-        if not isinstance(info, StructInfo | SumInfo) or (
-            isinstance(info, SumInfo) and info.python is not None
-        ):
+        if not isinstance(info, StructInfo | SumInfo) or getattr(info, "python", None):
             self._add_parts(goal, con.args)
             return
         self.expansions[info] = self.expansions.get(info, 0) + 1
         if self.expansions[info] > _MAX_EXPANSIONS:
+            goal.by_class = True
             self._add_parts(goal, con.args)
             return
         mapping = dict(zip(info.variables, con.args, strict=False))
         for description, type_, span in reversed(info.components()):
             reason = Label(span, f"`{info.name}` needs it for {description}", info.source)
             part = substitute(type_, mapping) if mapping else type_
-            self.stack.append(_Goal(part, _OF_PARTS[goal.trait], True, info.name, reason))
+            self.stack.append(self._part(goal, part, info.name, reason))
 
     def _apply_impls(self, goal: _Goal, con: TCon, impls: list[ImplInfo]) -> bool:
         """Add the requirements of the impl for `con`. Return False if it would not be called."""
@@ -655,10 +656,11 @@ def look_up_by_class(mapping: dict[TVar, Type] | None) -> None:
                 bound.by_class = True
 
 
-def text_impls(cx: Context, type_: Type) -> list[ImplInfo]:
-    """Return the impls that may format a known type: those of Display, or else of Debug."""
+def text_impls(cx: Context, type_: Type, trait: str = TEXT) -> list[ImplInfo]:
+    """Return the impls that may format a known type for `TEXT` or `DEBUG_TEXT`."""
+    first, second = (impls_for(cx, key, type_) for key in _CALLED_FOR[trait])
     is_derived = not isinstance(type_, TCon) or type_.module is None or _has(cx, type_, "Display")
-    return impls_for(cx, "Display", type_) or ([] if is_derived else impls_for(cx, "Debug", type_))
+    return first or ([] if is_derived and trait == TEXT else second)
 
 
 def _identity(type_: Type) -> tuple[Hashable, ...]:
@@ -690,7 +692,7 @@ def require_bounds_of(
 
 def _find_missing_json(
     cx: Context, type_: Type, trait: str, span: Span | None, origin: Label | None
-) -> tuple[Type, str] | None:
+) -> Type | None:
     """Implement `find_missing_trait` for the JSON traits, whose requirements vary by component."""
     # Entries are (type, required trait, enclosing Map if the type is a key).
     stack: list[tuple[Type, str, Type | None]] = [(type_, trait, None)]
@@ -705,11 +707,11 @@ def _find_missing_json(
             if span is not None:
                 TraitBound(required, span, origin).attach(cx, part, span)
         elif isinstance(part, TFun) or (required == "ToJson" and is_mixed(part)):
-            return part, trait
+            return part
         elif not (isinstance(part, TCon) and fits_anything(part)):
             parts = json_parts(cx, part, required)
             if parts is None:
-                return keyed or part, trait
+                return keyed or part
             for inner, trait_of_inner in reversed(parts):
                 stack.append((inner, trait_of_inner, part if trait_of_inner == "JsonKey" else None))
     return None

@@ -42,6 +42,7 @@ from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
+    DEBUG_TEXT,
     ERROR,
     GENERIC,
     KEY,
@@ -60,7 +61,7 @@ from meshc.types.terms.term import (
 )
 from meshrt.library.types import LIBRARY_TYPES
 
-_UNIVERSAL = ("Display", "Debug", "Eq", "Hash", TEXT, KEY, SENT)
+_UNIVERSAL = ("Display", "Debug", "Eq", "Hash", TEXT, DEBUG_TEXT, KEY, SENT)
 """The traits that the runtime can provide for any value."""
 
 

@@ -340,9 +340,9 @@ class _Search:
             yield use.ref
         functions = [*self._passed.callees(use)]
         if isinstance(use.node, tree.Interpolation):
-            for part in filter(use.module.interpolated.__contains__, use.node.parts):
-                assert not isinstance(part, str)
-                functions.append(use.module.interpolated[part].function)
+            for part in (part for part in use.node.parts if not isinstance(part, str)):
+                if part in use.module.interpolated:
+                    functions.append(use.module.interpolated[part].function)
                 functions += self._passed.callees(use._replace(node=part))
         yield from (function for function in functions if isinstance(function, FunctionRef))
         if self._also_calls is not None:

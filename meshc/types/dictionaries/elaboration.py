@@ -9,6 +9,7 @@ Inference has checked all bounds, so the only error here is a type that stays un
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from functools import partial
 
@@ -21,6 +22,8 @@ from meshc.types.constraints.json import JSON_TRAITS
 from meshc.types.constraints.late_checks import copy_of
 from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.stdlib_signatures import library_function
+from meshc.types.constraints.text import FORMATTING, TEXTS, formatted_parts, part_trait
 from meshc.types.constraints.traits import find_missing_trait, text_impls
 from meshc.types.dictionaries.built_in_defaults import built_in_methods
 from meshc.types.dictionaries.passing import parameters, parameters_of
@@ -34,14 +37,13 @@ from meshc.types.environment.refs import (
     LibraryRef,
     PartialRef,
 )
-from meshc.types.environment.traits import ImplInfo
+from meshc.types.environment.traits import ImplInfo, head_of
 from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.term import (
     CONCRETE,
     GENERIC,
     NEVER,
     STARTED,
-    TEXT,
     Scheme,
     TTuple,
     TVar,
@@ -60,6 +62,9 @@ _UNKNOWN = TVar(GENERIC)
 
 _MAX_SIZE = 2000
 """The limit on the terms in a dictionary's types. It also ends an infinite chain of them."""
+
+_MAX_STRUCTURES = 256
+"""The limit on the instances of one type that one dictionary formats. Inference has a lower one."""
 
 
 def elaborate(cx: Context) -> None:
@@ -85,46 +90,45 @@ def elaborate(cx: Context) -> None:
     for node, dictionary in typed.dispatch.items():
         typed.dispatch[node] = dictionary.map_types(resolve)
     needs = [(node, d) for node, passed in typed.dictionaries.items() for d in passed]
-    needs += typed.dispatch.items()
+    for node, dictionary in typed.formatted.items():
+        typed.formatted[node] = dictionary.map_types(resolve)
+    needs += (*typed.dispatch.items(), *typed.formatted.items())
     for node, method in typed.interpolated.items():
         method.passed = [dictionary.map_types(resolve) for dictionary in method.passed]
         needs += ((node, dictionary) for dictionary in method.passed)
-    for node, dictionary in () if cx.errors else needs:
+    for dictionary, node in () if cx.errors else {d: node for node, d in needs}.items():
         _resolve(cx, dictionary, node.span)
     for node, dictionary in (*needs, *cx.decoded):
-        if dictionary.is_static or dictionary.trait in WITHOUT_DEFAULT:
-            _require_known(cx, node, dictionary)
+        parts = [dictionary]
+        for part in parts:
+            if part.is_static or part.trait in WITHOUT_DEFAULT:
+                _require_known(cx, node, part, part is not dictionary or node in typed.interpolated)
+            elif part.trait in FORMATTING and part in typed.resolved:
+                methods = typed.resolved[part].methods.values()
+                parts += (d for method in methods for d in method.passed if d not in parts)
 
 
 def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
     """Record the instance for a dictionary and for all that it needs, unless defaults serve."""
-    trait, type_, args = dictionary.trait, dictionary.type, dictionary.args
+    trait, type_ = dictionary.trait, dictionary.type
     if isinstance(type_, TVar) or trait in EVIDENCE:
         return
     if trait == STARTED and built_in_name(type_) != "Pid":
         return
-    ref = dictionary.method
-    if isinstance(ref, DynamicMethodRef):
-        candidates = () if field_type(cx, type_, ref.name) else ref.traits
-        impls = [i for method in candidates for i in matching_impls(cx, method.trait, type_, ())]
-    elif trait == TEXT:
-        impls = [impl for impl in text_impls(cx, type_) if covers(impl, type_)]
-    else:
-        impls = matching_impls(cx, trait, type_, args)
+    ref, impls = dictionary.method, _impls(cx, dictionary)
     built_in = {} if impls else built_in_methods(dictionary)
+    if trait in FORMATTING and not impls:
+        _resolve_structure(cx, dictionary, span)
     if not (impls or built_in or trait not in OPTIONAL_TRAITS):
         return
-    terms = [*dictionary.types()]
-    for term in terms:
-        terms += children(term)
-        if len(terms) > _MAX_SIZE:
-            raise TypeTooLarge
+    if _is_too_large(dictionary):
+        raise TypeTooLarge
     if dictionary in cx.typed.resolved:
         return
     if impls:
         impl, name = impls[0], ref.name if isinstance(ref, DynamicMethodRef) else ref
         methods = {
-            "to_string" if trait == TEXT and other == "inspect" else other: PartialRef(
+            "to_string" if trait in TEXTS and other == "inspect" else other: PartialRef(
                 overload.ref, method_arguments(cx, overload, dictionary, span)
             )
             for other in ([name] if name else _names(impl))
@@ -139,6 +143,57 @@ def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
     for method in methods.values():
         for needed in method.passed:
             _resolve(cx, needed, span)
+
+
+def _impls(cx: Context, dictionary: Dictionary) -> list[ImplInfo]:
+    trait, type_, ref = dictionary.trait, dictionary.type, dictionary.method
+    if isinstance(ref, DynamicMethodRef):
+        candidates = () if field_type(cx, type_, ref.name) else ref.traits
+        return [i for method in candidates for i in matching_impls(cx, method.trait, type_, ())]
+    if trait in TEXTS:
+        return [impl for impl in text_impls(cx, type_, trait) if covers(impl, type_)]
+    return matching_impls(cx, trait, type_, dictionary.args)
+
+
+def _is_too_large(dictionary: Dictionary) -> bool:
+    terms = [*dictionary.types()]
+    for term in terms:
+        terms += children(term)
+        if len(terms) > _MAX_SIZE:
+            return True
+    return False
+
+
+def _resolve_structure(cx: Context, root: Dictionary, span: Span) -> None:
+    """Record the instances that format the parts of a type, unless their classes are enough."""
+    resolved, display = cx.typed.resolved, library_function("Display.to_string")
+    assert display is not None
+    function = LibraryRef(display.function)
+    stack = [root]
+    instances: dict[Dictionary, Instance] = {}
+    expansions: Counter[object] = Counter()
+    is_needed = False
+    while stack:
+        dictionary = stack.pop()
+        type_, head = dictionary.type, head_of(dictionary.type)
+        if _is_too_large(dictionary) or dictionary in instances:
+            continue
+        if head is None or dictionary in resolved or _impls(cx, dictionary):
+            if dictionary not in resolved:
+                _resolve(cx, dictionary, span)
+            leaf = resolved.get(dictionary)
+            passed = [method.passed for method in leaf.methods.values()] if leaf else []
+            is_needed |= leaf is None or not leaf.has_default or any(passed)
+        elif (variants := formatted_parts(cx, type_)) and expansions[head] < _MAX_STRUCTURES:
+            expansions[head] += head[0] is not None
+            trait = part_trait(cx, type_, dictionary.trait)
+            methods = {
+                name: PartialRef(function, [Dictionary(trait, part) for part in parts])
+                for name, parts in variants.items()
+            }
+            instances[dictionary] = Instance(trait, methods, True, is_structure=True)
+            stack += (part for method in methods.values() for part in method.passed)
+    resolved.update(instances if is_needed else {})
 
 
 def _is_found_by_class(cx: Context, impl: ImplInfo) -> bool:
@@ -201,7 +256,7 @@ def _solve(
     return {variable: substitute(type_, originals) for variable, type_ in mapping.items()}
 
 
-def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary) -> None:
+def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_text: bool) -> None:
     """Report a dictionary that has no default, if its type is not known here or to the callers."""
     variables = free_variables([dictionary.type])
     for span, subject in cx.generic_code if variables else ():
@@ -219,7 +274,9 @@ def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary) -> None
     ref = cx.refs.get(node)
     message = f"cannot infer the return type of `{getattr(node, 'name', '')}`"
     example = "let value :: Int = …"
-    if dictionary.trait == "FromJson":
+    if is_text:
+        message = "cannot infer the type arguments that the formatting of this value needs"
+    elif dictionary.trait == "FromJson":
         message, example = "cannot infer the type to decode", "let value :: List<Int>!String = …"
     elif isinstance(ref, LibraryRef) and ref.function.name == "Signal.of":
         message = "cannot infer the type of the values of this signal"

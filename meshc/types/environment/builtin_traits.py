@@ -12,6 +12,7 @@ from meshc.types.environment.traits import TraitInfo, TraitMethod
 from meshc.types.terms.term import (
     BOOL,
     CONCRETE,
+    DEBUG_TEXT,
     DESCRIPTOR,
     FLOAT,
     GENERIC,
@@ -124,7 +125,7 @@ RUNTIME_TRAITS = frozenset(
 )
 """The traits whose impls are registered with the runtime (`meshrt.values.implement`)."""
 
-OPTIONAL_TRAITS = RUNTIME_TRAITS - {"Iterable", "Iterator"} | {TEXT, METHOD}
+OPTIONAL_TRAITS = RUNTIME_TRAITS - {"Iterable", "Iterator"} | {TEXT, DEBUG_TEXT, METHOD}
 """The traits whose dictionary may be None, which means the runtime's own implementation."""
 
 EVIDENCE = (SENT, "FromJson", "ToJson", ZERO, CONCRETE, DESCRIPTOR)

@@ -200,11 +200,14 @@ class Instance:
     Attributes:
         trait: The key of the methods' trait, or "" if they are not those of an interface's impl.
         has_default: Whether the class of a receiver selects the same impl.
+        is_structure: Whether it formats a type without an impl. `methods` then has one entry for
+            each variant, which is passed the dictionaries of the parts. `trait` is their trait.
     """
 
     trait: str
     methods: dict[str, PartialRef]
     has_default: bool
+    is_structure: bool = False
 
 
 Ref = (

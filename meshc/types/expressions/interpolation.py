@@ -14,6 +14,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_selection import covers
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
+from meshc.types.constraints.text import formatted_parts
 from meshc.types.constraints.traits import has_implementation, require, text_impls
 from meshc.types.dictionaries.elaboration import method_arguments
 from meshc.types.environment.refs import Dictionary, PartialRef
@@ -64,6 +65,8 @@ def _resolve(cx: Context, node: tree.Expr) -> None:
     impls = text_impls(cx, pruned) if isinstance(pruned, TCon) else []
     # Generic code can get a value that a partial impl does not cover.
     if len(impls) != 1 or not covers(impls[0], pruned):
+        if formatted_parts(cx, pruned):
+            cx.typed.formatted[node] = Dictionary(TEXT, pruned)
         return
     overload = impls[0].method("to_string" if impls[0].trait.key == "Display" else "inspect")
     if overload is not None:

@@ -14,7 +14,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce, expect_coercible
 from meshc.types.constraints.dynamic_dispatch import results_of_methods
 from meshc.types.constraints.errors import hiding_notes, type_label
-from meshc.types.constraints.impl_lookup import fits
+from meshc.types.constraints.impl_lookup import fits, impls_for
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import has_bound
@@ -38,8 +38,10 @@ from meshc.types.terms.term import (
     built_in_name,
     children,
     fits_anything,
+    free_variables,
     prune,
     result_of,
+    substitute,
 )
 
 _Kind = Literal["Option", "Result"]
@@ -141,11 +143,7 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
         return
     if operand.built_in == "Result":
         error = result.args[1]
-        target = prune(error)
-        is_bounded = isinstance(target, TVar) and has_bound(target, "From")
-        if (is_bounded and target is not prune(operand.args[1])) or not fits(
-            error, operand.args[1], converts=True
-        ):
+        if _converts(cx, frame, operand.args[1], error):
             found_conversion = conversion(cx, node, operand.args[1], result.args[1])
             if found_conversion is not None:
                 ref, type_ = found_conversion
@@ -170,6 +168,18 @@ def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon
                     f"{expected}`"
                 ],
             )
+
+
+def _converts(cx: Context, frame: Frame, source: Type, target: Type) -> bool:
+    """Return whether `?` needs `From`, because the two error types cannot be the same."""
+    if isinstance(variable := prune(target), TVar):
+        return has_bound(variable, "From") and variable is not prune(source)
+    parameters = free_variables(frame.type_params.values())
+    rigid: dict[TVar, Type] = {part: TCon(f"<{part.id}>") for part in parameters}
+    general, impls = substitute(source, rigid), impls_for(cx, "From", target)
+    if any(fits(arg, general) for impl in impls for arg in impl.args):
+        source, target = general, substitute(target, rigid)
+    return not fits(target, source, converts=True)
 
 
 def _response_help(kind: str) -> str:
@@ -227,11 +237,10 @@ def settle_exits(cx: Context, frame: Frame, hint: Type | None = None) -> None:
             cx.unify(frame.result, ERROR, first.span)
             return
         cx.unify(frame.result, _wrap(cx, kind, cx.fresh()), first.span)
-        if hint is not None and kind == _kind_of(hint) == "Result":
-            own, expected = (prune(children(prune(type_))[1]) for type_ in (frame.result, hint))
-            is_known = not isinstance(expected, TVar) or has_bound(expected, "From")
-            converts = not all(fits(expected, o.args[-1], converts=True) for _, o in operands)
-            if isinstance(own, TVar) and is_known and (converts or isinstance(expected, TVar)):
+        if hint is not None and _kind_of(frame.result) == _kind_of(hint) == "Result":
+            own, expected = (children(prune(type_))[1] for type_ in (frame.result, hint))
+            converts = any(_converts(cx, frame, o.args[-1], expected) for _, o in operands)
+            if converts and isinstance(prune(own), TVar):
                 cx.unify(own, expected, first.span)
     for node, operand_type in operands:
         _check_early_return(cx, frame, node, operand_type)

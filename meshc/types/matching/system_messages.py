@@ -14,6 +14,7 @@ from meshc.syntax import tree
 from meshc.types.terms.schemes import requires_only
 from meshc.types.terms.term import (
     ATOM,
+    DEBUG_TEXT,
     INT,
     KEY,
     PID,
@@ -40,7 +41,7 @@ SYSTEM_TYPES: Final = {kind: TTuple((ATOM, *parts.values())) for kind, parts in 
 ALL_KINDS: Final = frozenset(SYSTEM_TYPES)
 
 # The traits that every system message and each of its parts implement.
-_UNIVERSAL_TRAITS: Final = (TEXT, KEY, "Display", "Debug", "Eq", "Hash")
+_UNIVERSAL_TRAITS: Final = (TEXT, DEBUG_TEXT, KEY, "Display", "Debug", "Eq", "Hash")
 
 
 def alternatives(pattern: tree.Pattern) -> list[tree.Pattern]:

@@ -16,7 +16,7 @@ from meshc.types.constraints.impl_lookup import fits, impls_for, instance
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.constraints.traits import has_bound
-from meshc.types.dictionaries.passing import use_generic
+from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.builtin_traits import BUILT_IN_CONVERSIONS, BUILT_IN_TRAITS
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload
@@ -136,7 +136,7 @@ def conversion_function(
             type_ = use_generic(cx, node, overload)
         else:
             cx.refs[node] = LibraryRef(library.function)
-            type_ = cx.instance(library.type)
+            type_ = use_library(cx, node, library, node.span)
         cx.expect(type_, TFun((source,), target), node.span)
 
     cx.wait(Deferred(source, (), resume, lambda: resume(source)), node.span)

@@ -18,7 +18,7 @@ from meshc.types.terms.term import (
     Scheme,
     TFun,
     Type,
-    free_variables,
+    children,
     list_of,
     map_of,
     result_of,
@@ -83,8 +83,7 @@ def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> T
     cx.refs[node] = info.ref
     type_ = cx.instance(info.type)
     if info.ref.name == "from_json":
-        for variable in free_variables([type_]):
-            require(cx, variable, "FromJson", node.span)
+        require(cx, children(children(type_)[-1])[0], "FromJson", node.span)
         cx.decoded.append((node, Dictionary("FromJson", type_)))
     return type_
 

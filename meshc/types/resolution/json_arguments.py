@@ -19,6 +19,7 @@ from meshc.types.environment.refs import LibraryRef, target_of
 from meshc.types.terms.service_pids import same_shape
 from meshc.types.terms.subtypes import has_related_type, is_declared_json, mixed_text, related_types
 from meshc.types.terms.term import (
+    DEBUG_TEXT,
     DESCRIPTOR,
     JSON,
     KEY,
@@ -40,7 +41,7 @@ _CONTAINERS = COLLECTIONS | {"Option", "Result"}
 
 # The traits for which it makes no difference whether a value is a String or a Json.
 _NEUTRAL_TRAITS = frozenset(
-    {"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, TEXT, ZERO, DESCRIPTOR, SENT}
+    {"Eq", "Ord", "Hash", "Display", "Debug", KEY, SUM, TEXT, DEBUG_TEXT, ZERO, DESCRIPTOR, SENT}
 )
 
 

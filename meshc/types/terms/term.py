@@ -187,6 +187,9 @@ The runtime can do both with any value. These bounds only check the requirements
 it calls on the way.
 """
 
+DEBUG_TEXT = "<debug_text>"
+"""Like `TEXT`, for a part of a value that `Debug` formats. Its own `impl Debug` takes priority."""
+
 CONCRETE = "Concrete"
 """The pseudo-trait of a type whose printed form is needed at run time. Every type satisfies it."""
 

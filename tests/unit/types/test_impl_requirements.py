@@ -74,8 +74,6 @@ fn use() = generic(Plain {{ n: 1 }})
         EQ + f"fn unique(xs) = List.uniq(xs)\nfn f() = unique([{BAD}])",
         ORD + "fn less(a, b) = [a] < [b]\nfn f() = less(%{1 => 2}, %{})",
         ORD + "fn f() = [%{1 => 2}] < []",
-        'impl Display for Atom do fn to_string(self) = "" end\nfn f() = "${[:ok]}"',
-        'impl Display for Tuple do fn to_string(self) = "" end\nfn f() = "${[(1, 2)]}"',
         "impl Iterator for Int do\ntype Item = Int\nfn next(self) = None\nend\n"
         "fn f() = for x in 1 do x end",
     ],

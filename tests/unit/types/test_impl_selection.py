@@ -53,7 +53,6 @@ impl Display for Count do fn to_string(self) = "count" end
             'fn f() = description(%{1 => "a"})',
             "E0006",
         ),
-        (DISPLAY + 'fn f() = "${[Box { item: 1 }]}"', "E0006"),
         (DISPLAY + 'fn f(x) = "${Box { item: x }}"\nfn g() = f(true)', "E0001"),
         (OWN_DISPLAY + 'fn f() = "${Cell { item: true }}"', "E0006"),
         (OWN_DISPLAY + 'fn f(x) = "${[Cell { item: x }]}"\nfn g() = f(true)', "E0001"),

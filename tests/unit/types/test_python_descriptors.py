@@ -10,11 +10,11 @@ PROGRAM = """
 @python("repr", :here) fn shown<T>(value :: T) -> String
 struct Box<T> do
   value :: T
+end deriving()
+impl Eq for Box do
+  fn eq(self, other) = shown(self.value) == shown(other.value)
 end
-impl Display for Box do
-  fn to_string(self) = shown(self.value)
-end
-fn main() = println("${[Box { value: VALUE }]}")
+fn main() = println("${[Box { value: VALUE }] == []}")
 """
 
 

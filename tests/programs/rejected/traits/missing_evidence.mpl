@@ -3,10 +3,6 @@ struct Ledger<T> do
   amounts :: List<T>
 end deriving(Debug)
 
-impl Display for Ledger do
-  fn to_string(self) = "${self.amounts.sum()}"
-end
-
 impl Eq for Ledger do
   fn eq(self, other) = self.amounts.sum() == other.amounts.sum()
 end
@@ -14,25 +10,25 @@ end
 struct Tree<T> do
   value :: T
   children :: List<Tree<T>>
-end
+end deriving()
 
-impl Display for Tree do
-  fn to_string(self) = "${Json.encode(self.value)} ${self.children}"
+impl Eq for Tree do
+  fn eq(self, other) = "${Json.encode(self.value)}" == ""
 end
 
 struct Copy<T> do
   value :: T
-end
+end deriving()
 
 fn again<T>(value :: T) -> Result<T, String> = Json.decode(Json.encode(value))
 
-impl Display for Copy do
-  fn to_string(self) = "${again(self.value)}"
+impl Eq for Copy do
+  fn eq(self, other) = "${again(self.value)}" == ""
 end
 
 struct Report do
   ledger :: Ledger<Decimal>
-end deriving(Display)
+end deriving(Eq)
 
 interface Describe do
   fn describe(self) -> String
@@ -48,32 +44,31 @@ end
 
 struct Described<T> do
   value :: T
-end
+end deriving()
 
-impl Display for Described do
-  fn to_string(self) = self.value.describe()
+impl Eq for Described do
+  fn eq(self, other) = self.value.describe() == ""
 end
 
 struct Filled<T> do
   value :: T
-end
+end deriving()
 
-impl Display for Filled where T: Default do
-  fn to_string(self) = "${self.value == default()}"
+impl Eq for Filled where T: Default do
+  fn eq(self, other) = "${self.value == default()}" == ""
 end
 
 fn same(a, b) = [a] == [b]
 
-fn listed(amounts) = "${[Ledger { amounts }]}"
-
 fn main() do
   let floats = Ledger { amounts: [1.5] }
-  println("${Some(floats)}")
-  println("${same(floats, floats)}")
-  println(listed([1.5]))
-  println("${Report { ledger: Ledger { amounts: [] } }}")
-  println("${Tree { value: [json { a: 1 }], children: [] }}")
-  println("${[Copy { value: 1 }]}")
-  println("${[Described { value: 1 }]}")
-  println("${[Filled { value: 1 }]}")
+  let results = [
+    Some(floats) == None,
+    same(floats, floats),
+    same(Report { ledger: Ledger { amounts: [] } }, Report { ledger: Ledger { amounts: [] } }),
+    [Tree { value: json { a: 1 }, children: [] }] == [],
+    [Copy { value: 1 }] == [],
+    [Described { value: 1 }] == [],
+    [Filled { value: 1 }] == [],
+  ]
 end

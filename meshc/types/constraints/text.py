@@ -1,0 +1,32 @@
+"""Structural formatting: the parts of a collection, a tuple or a derived type, and their trait."""
+
+from __future__ import annotations
+
+from meshc.types.constraints.solver import Context
+from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.terms.term import DEBUG_TEXT, TEXT, TCon, TFun, Type, children, substitute
+
+TEXTS = (TEXT, DEBUG_TEXT)
+FORMATTING = ("Display", "Debug", *TEXTS)
+
+
+def part_trait(cx: Context, type_: Type, trait: str) -> str:
+    """Return the trait that formats the parts of a type which has one in `FORMATTING`."""
+    derives = cx.world.derives(type_) if isinstance(type_, TCon) else None
+    is_display = trait in ("Display", TEXT) and (derives is None or "Display" in derives)
+    return TEXT if is_display else DEBUG_TEXT
+
+
+def formatted_parts(cx: Context, type_: Type) -> dict[str, tuple[Type, ...]]:
+    """Return the types of the parts that take dictionaries, by variant, or by "" without one."""
+    if not isinstance(type_, TCon) or type_.built_in in ("List", "Set", "Map", "Queue"):
+        return {"": children(type_)} if type_.__class__ is not TFun and children(type_) else {}
+    info = cx.world.type_of(type_) if type_.module or type_.args else None
+    if isinstance(info, StructInfo):
+        declared = {"": tuple(info.fields.values())}
+    elif isinstance(info, SumInfo) and info.python is None:
+        declared = {name: variant.payload for name, variant in info.variants.items()}
+    else:
+        return {}
+    mapping = dict(zip(info.variables, type_.args, strict=False))
+    return {k: tuple(substitute(t, mapping) for t in v) for k, v in declared.items() if v}
