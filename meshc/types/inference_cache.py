@@ -32,16 +32,8 @@ from meshc.types.terms.term import GENERIC, Scheme, TVar, Type, free_variables, 
 from meshc.types.terms.term import children as parts
 
 _TABLES = (
-    *(
-        "types",
-        "refs",
-        "nested",
-        "generic_lets",
-        "remote_starts",
-        "clustered_routes",
-        "dictionaries",
-        "dispatch",
-    ),
+    *("types", "refs", "nested", "generic_lets", "remote_starts", "clustered_routes"),
+    *("dictionaries", "dispatch"),
     *("interpolated", "conversions", "endings", "linked_spawns", "instances", "bound_kinds"),
     *("coercions", "foreign", "spawned_values", "formatted"),
 )

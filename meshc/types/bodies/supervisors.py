@@ -23,6 +23,7 @@ from meshc.types.terms.term import ANYTHING, PID, UNINHABITED, UNIT, TCon, TFun,
 
 STRATEGIES = ("one_for_one", "one_for_all", "rest_for_one", "simple_one_for_one")
 RESTARTS = ("permanent", "transient", "temporary")
+_SPAWN_CHILD = "spawn the child in the start function: `start: fn -> spawn(actor, arguments…) end`"
 _DYNAMIC_ARGUMENTS = (
     "a start function has no parameters; to start a dynamic child with arguments, call "
     "`Supervisor.start_child(pid, fn -> spawn(actor, arguments…) end)`"
@@ -154,18 +155,15 @@ def _check_start(cx: Context, env: Env, name: str, start: tree.Expr, restarts: b
     cx.widen(result, PID, start.span)
     if failure is not None or not _is_pid(cx, result, start.span):
         type_text = show(actual if failure is not None else result)
+        helps = [_SPAWN_CHILD]
+        if failure is not None and failure.kind == "arity":
+            helps.append(_DYNAMIC_ARGUMENTS)
         cx.error(
             "E0018",
             f"start function of child `{name}` must return Pid, found {type_text}",
             start.span,
             label=f"this {'has type' if failure is not None else 'returns'} {type_text}",
-            helps=[
-                (
-                    "spawn the child in the start function: `start: fn -> spawn(actor, arguments…) "
-                    "end`"
-                ),
-                *([_DYNAMIC_ARGUMENTS] if failure is not None and failure.kind == "arity" else []),
-            ],
+            helps=helps,
         )
     elif message_type(result) is UNINHABITED and restarts:
         message = f"start function of child `{name}` returns a process that only starts another"

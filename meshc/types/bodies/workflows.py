@@ -145,11 +145,10 @@ def _check_stored_types(cx: Context, first: tree.FunctionDef, type_: TFun) -> No
 def _check_uses(cx: Context) -> None:
     """Report each use of a workflow that would run its body without a journal."""
     allowed: set[tree.Node] = {*cx.typed.durable_names}
-    for functions in cx.world.current.functions.values():
-        for overload in functions.overloads.values():
-            for definition in overload.clauses if overload.kind == "workflow" else ():
-                callees = _result_callees(cx, definition.clause.body)
-                allowed.update(node for node in callees if cx.refs.get(node) == overload.ref)
+    for overload in cx.world.current.overloads():
+        for definition in overload.clauses if overload.kind == "workflow" else ():
+            callees = _result_callees(cx, definition.clause.body)
+            allowed.update(node for node in callees if cx.refs.get(node) == overload.ref)
     for node, ref in cx.refs.items():
         used = overload_of(cx.world, ref) if ref.__class__ is FunctionRef else None
         if used is not None and used.kind == "workflow" and node not in allowed:

@@ -6,6 +6,7 @@ A String argument is treated as its UTF-8 encoding.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import partial
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context, Deferred, Obligation
@@ -45,11 +46,9 @@ def default_to_string(
     """
     for variable, bound in function.bounds:
         if isinstance(bound, DataBound):
-            _prefer_text(cx, mapping[variable], span)
+            default = partial(_default, cx, mapping[variable], span)
+            cx.wait(Deferred(mapping[variable], (), lambda resolved: None, default), span)
 
 
-def _prefer_text(cx: Context, type_: Type, span: Span) -> None:
-    def default() -> None:
-        cx.unify(type_, STRING, span)
-
-    cx.wait(Deferred(type_, (), lambda resolved: None, default), span)
+def _default(cx: Context, type_: Type, span: Span) -> None:
+    cx.unify(type_, STRING, span)

@@ -63,9 +63,7 @@ def open_method(
     includes the receiver.
     """
     is_own = is_field(cx, name)
-    offered = trait_method(name)
-    if offered is not None and arity_of(offered[1].type) != arity:
-        offered = None
+    offered = trait_method(name, arity)
     owners = dict.fromkeys([*RECEIVERS, *rival_types(name, arity)])
     functions = [
         (owner, info.function)
@@ -92,8 +90,8 @@ def rival_types(name: str, arity: int) -> tuple[str, ...]:
 
     For example, `Set.add` is not `Add.add`. `arity` includes the receiver.
     """
-    offered = trait_method(name)
-    if offered is None or arity_of(offered[1].type) != arity:
+    offered = trait_method(name, arity)
+    if offered is None:
         return ()
     return tuple(
         owner

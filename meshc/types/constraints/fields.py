@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import help_for_contents, help_for_member
-from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import coerce
 from meshc.types.constraints.solver import Context, Obligation
@@ -87,12 +87,9 @@ class FieldBound(Obligation):
         for bound in variable.bounds or ():
             if isinstance(bound, FieldBound) and bound.name == self.name:
                 at = self.span or span or Span(0, 0)
-                failure = cx.unify(bound.type, self.type, at)
-                if failure is not None:
-                    label = f"field `{self.name}` has type {{expected}}, but {{found}} is needed"
-                    origins = [self.origin, bound.call_site_label(cx.source)]
-                    labels = [label for label in origins if label is not None]
-                    cx.mismatch(failure, bound.type, self.type, at, label, labels, [])
+                label = f"field `{self.name}` has type {{expected}}, but {{found}} is needed"
+                labels = filter(None, [self.origin, bound.call_site_label(cx.source)])
+                cx.expect(bound.type, self.type, at, label, labels, [])
                 bound.access |= self.access
                 return
         super().attach(cx, variable, span)
@@ -100,28 +97,25 @@ class FieldBound(Obligation):
 
 def is_field(cx: Context, name: str) -> bool:
     """Return whether any struct has a field called `name`."""
-    return any(
-        isinstance(info, StructInfo) and name in info.fields
-        for interface in cx.world.modules.values()
-        for info in interface.types.values()
-    )
+    return any(_fields_called(cx, name))
 
 
 def function_fields(cx: Context, name: str, count: int) -> list[Type]:
     """Return the types of the fields called `name` that can hold a function of `count`
     parameters.
     """
-    types = (
-        prune(info.fields[name])
-        for interface in cx.world.modules.values()
-        for info in interface.types.values()
-        if isinstance(info, StructInfo) and name in info.fields
-    )
     return [
         type_
-        for type_ in types
+        for type_ in _fields_called(cx, name)
         if isinstance(type_, TVar) or (isinstance(type_, TFun) and len(type_.params) == count)
     ]
+
+
+def _fields_called(cx: Context, name: str) -> Iterator[Type]:
+    for interface in cx.world.modules.values():
+        for info in interface.types.values():
+            if isinstance(info, StructInfo) and name in info.fields:
+                yield prune(info.fields[name])
 
 
 def field_type(cx: Context, type_: Type, name: str) -> Type | None:
@@ -132,11 +126,9 @@ def field_type(cx: Context, type_: Type, name: str) -> Type | None:
     if fits_anything(type_):
         return ERROR
     info = cx.world.struct(type_)
-    if info is None:
+    if info is None or name not in info.fields:
         return None
-    declared = info.fields.get(name)
-    if declared is None:
-        return None
+    declared = info.fields[name]
     if not info.variables:
         return declared
     return substitute(declared, dict(zip(info.variables, arguments(cx, type_, info), strict=True)))
@@ -169,9 +161,8 @@ def _library_method(owner: str, name: str) -> list[str]:
 
 def field_help(info: StructInfo, name: str) -> list[str]:
     """Return help for a field `name` that a struct does not have."""
-    if closest := suggest(name, info.fields):
-        return [suggestion_for(closest)]
-    return [f"`{info.name}` has the fields {', '.join(info.fields)}"] if info.fields else []
+    listing = [f"`{info.name}` has the fields {', '.join(info.fields)}"] if info.fields else []
+    return did_you_mean(name, info.fields) or listing
 
 
 def report_no_field(
@@ -184,7 +175,7 @@ def report_no_field(
 ) -> None:
     """Report access to an unknown field (E0009). `helps` overrides the default suggestions."""
     type_ = prune(type_)
-    info = cx.world.struct(type_) if isinstance(type_, TCon) else None
+    info = cx.world.struct(type_)
     if not helps and info is not None:
         helps = field_help(info, name)
     elif not helps:

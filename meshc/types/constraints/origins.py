@@ -17,33 +17,26 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children, descendants
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
-from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef, Ref
+from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef
 from meshc.types.terms.print import show
-from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
+from meshc.types.terms.term import TFun, TVar, prune
 from meshc.types.terms.unify import Failure, reason
+from meshc.types.typed import TypedModule
 
 # More secondary labels than this make a diagnostic hard to read.
 _MAX_LABELS = 3
 
 
 class Origins:
-    """Provenance lookup for one module. `types` and `refs` are the inference results so far."""
+    """Provenance lookup for one module. `typed` holds the inference results so far."""
 
-    def __init__(
-        self,
-        module: tree.Module,
-        types: dict[tree.Node, Type],
-        refs: dict[tree.Node, Ref],
-        world: GlobalEnv,
-    ) -> None:
-        self._module = module
-        self._types = types
-        self._refs = refs
+    def __init__(self, typed: TypedModule, world: GlobalEnv) -> None:
+        self._module = typed.tree
+        self._types = typed.types
+        self._refs = typed.refs
         self._world = world
 
-    def labels(
-        self, failure: Failure, actual: Type, span: Span, rule_labels: Sequence[Label]
-    ) -> list[Label]:
+    def labels(self, failure: Failure, span: Span, rule_labels: Sequence[Label]) -> list[Label]:
         """Return `rule_labels` plus provenance labels for a mismatch at `span`.
 
         `rule_labels` holds the labels that the typing rule supplied for the expected type.
@@ -193,8 +186,7 @@ class Origins:
         return None
 
     def _of_field(self, node: tree.Field) -> Label | None:
-        object_type = prune(self._types.get(node.object) or TVar(0))
-        info = self._world.struct(object_type) if isinstance(object_type, TCon) else None
+        info = self._world.struct(self._types.get(node.object))
         if info is None or node.name not in info.spans:
             return None
         return Label(info.spans[node.name], f"field `{node.name}` is declared here", info.source)

@@ -28,6 +28,8 @@ from meshc.types.terms.term import (
 
 _MAX_ROUNDS = 50
 
+_MISMATCH = "this use has {found} for {expected}"
+
 
 def instantiate_definition(
     cx: Context, subject: Generic, span: Span
@@ -95,7 +97,7 @@ def _copy_bounds(cx: Context, use: SignatureUse) -> bool:
         mapping.setdefault(variable, TVar(use.level + 1))
     instance = partial(substitute, mapping=mapping)
     for variable, type_ in narrowed:
-        _unify(cx, instance(variable), type_, use.span)
+        cx.expect(instance(variable), type_, use.span, _MISMATCH)
     for variable in variables:
         for bound in variable.bounds or ():
             state = bound, getattr(bound, "by_class", False), len(bound.types())
@@ -107,7 +109,8 @@ def _copy_bounds(cx: Context, use: SignatureUse) -> bool:
             # In a cycle, a bound returns to its variable as a copy. It then needs no second one.
             key = variable, _source_of(copy), state[1:]
             if key in use.copies:
-                _unify(cx, TTuple(use.copies[key].types()), TTuple(copy.types()), use.span)
+                earlier = TTuple(use.copies[key].types())
+                cx.expect(earlier, TTuple(copy.types()), use.span, _MISMATCH)
             else:
                 use.copies[key] = copy
                 assert isinstance(copy, Constraint)
@@ -120,9 +123,3 @@ def _source_of(bound: Bound) -> Hashable:
     if not isinstance(bound, Obligation):
         return type(bound).__name__
     return bound.subject(), bound.origin and bound.origin.span
-
-
-def _unify(cx: Context, expected: Type, actual: Type, span: Span) -> None:
-    failure = cx.unify(expected, actual, span)
-    if failure is not None:
-        cx.mismatch(failure, expected, actual, span, "this use has {found} for {expected}")

@@ -142,7 +142,7 @@ class Context:
 
     def __init__(self, scope: ModuleScope, typed: TypedModule, world: GlobalEnv) -> None:
         self.source = scope.source
-        self.origins = Origins(scope.tree, typed.types, typed.refs, world)
+        self.origins = Origins(typed, world)
         self.diagnostics: list[Diagnostic] = []
         self.errors = 0
         self.mailbox_uses: list[Diagnostic] = []
@@ -267,6 +267,19 @@ class Context:
         labels = [Label(first, "first definition")]
         self.error(code, message, span, label="defined again here", labels=labels, helps=[help_])
 
+    def wrong_arity(
+        self,
+        needed: int,
+        found: int,
+        span: Span,
+        label: str,
+        helps: Iterable[str] = (),
+        labels: Iterable[Label] = (),
+    ) -> None:
+        """Report a wrong number of arguments (E0003)."""
+        message = f"expected {count(needed, 'argument')}, found {found}"
+        self.error("E0003", message, span, label=label, labels=labels, helps=helps)
+
     def mismatch(
         self,
         failure: Failure,
@@ -285,8 +298,6 @@ class Context:
         the default conversion suggestions. `annotation` is passed to `service_help`.
         """
         expected_text, got = show_pair(expected, actual)
-        if failure.kind != "infinite":
-            labels = self.origins.labels(failure, actual, span, list(labels))
         if failure.kind == "infinite":
             part, outer = show_inside(failure.left, failure.right)
             self.error(
@@ -299,6 +310,7 @@ class Context:
                 fix="a value's type cannot contain itself",
             )
             return
+        labels = self.origins.labels(failure, span, list(labels))
         text = label.format(expected=expected_text, found=got) if label else f"this has type {got}"
         if failure.kind == "undeclared":
             message = f"expected {expected_text}, found {got}"
@@ -404,8 +416,9 @@ class Context:
         """
         triggered: Triggered = []
         failure = unification.unify(expected, actual, triggered, span, mixes=mixes)
-        if triggered:
-            self._settle(triggered, span)
+        for bounds, type_ in triggered:
+            for bound in bounds:
+                self.add_constraint(type_, bound, span)
         return failure
 
     def expect(
@@ -414,12 +427,13 @@ class Context:
         actual: Type,
         span: Span,
         label: str = "",
+        labels: Iterable[Label] = (),
         helps: Iterable[str] | None = None,
     ) -> None:
         """Unify two types, and report a failure with `mismatch`."""
         failure = self.unify(expected, actual, span)
         if failure is not None:
-            self.mismatch(failure, expected, actual, span, label, helps=helps)
+            self.mismatch(failure, expected, actual, span, label, labels, helps)
 
     def widen(self, type_: Type, other: Type, span: Span, *, mixes: bool = True) -> Type:
         """Return `service_pids.widen(type_, other)`, and share the instances that it drops."""
@@ -427,11 +441,6 @@ class Context:
         if widened is not type_ and (failure := self.unify(widened, type_, span, mixes=True)):
             self.mismatch(failure, widened, type_, span)
         return widened
-
-    def _settle(self, triggered: Triggered, span: Span) -> None:
-        for bounds, type_ in triggered:
-            for bound in bounds:
-                self.add_constraint(type_, bound, span)
 
     def add_constraint(self, type_: Type, bound: Constraint, span: Span) -> None:
         """Attach a constraint to a type variable, or solve it immediately if the type is known."""

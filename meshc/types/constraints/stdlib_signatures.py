@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import cache
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import DataBound
@@ -35,6 +36,7 @@ from meshc.types.terms.term import (
     TTuple,
     TVar,
     Type,
+    arity_of,
     free_variables,
     monotype,
 )
@@ -62,8 +64,6 @@ _BARE_NAMES = {"monitor": "Process.monitor"}
 # Functions that hash values of their last type variable, although they return no map or set.
 _USES_KEYS = frozenset({"List.uniq", "List.uniq_by"})
 
-_loaded = False
-_infos: dict[LibraryFunction, LibraryInfo] = {}
 _flat: dict[str, LibraryFunction] = {}
 _names: dict[str, list[str]] = {}
 
@@ -72,12 +72,10 @@ class SignatureError(Exception):
     """A standard library signature is malformed, which is a bug in the library."""
 
 
+@cache
 def library() -> dict[str, LibraryFunction]:
     """Return all standard library functions, keyed by qualified name."""
-    global _loaded
-    if not _loaded:
-        load()
-        _loaded = True
+    load()
     return LIBRARY
 
 
@@ -139,26 +137,27 @@ def library_modules() -> list[str]:
     return [name for name in _names if name and name not in _TRAIT_MODULES]
 
 
-def trait_method(name: str) -> tuple[str, LibraryInfo] | None:
-    """Return the built-in trait that declares method `name` and its library function, or None."""
+def trait_method(name: str, arity: int | None = None) -> tuple[str, LibraryInfo] | None:
+    """Return the built-in trait that declares method `name` and its library function, or None.
+
+    With `arity`, the function must have that many parameters.
+    """
     for trait in _TRAIT_MODULES:
         info = library_function(f"{trait}.{name}")
-        if info is not None:
+        if info is not None and (arity is None or arity_of(info.type) == arity):
             return trait, info
     return None
 
 
+@cache
 def _info(function: LibraryFunction) -> LibraryInfo:
-    info = _infos.get(function)
-    if info is None:
-        type_ = _with_key_bounds(function.name, parse_signature(function.signature))
-        # Only formatting and the method of a trait can call a dictionary. The rest uses classes.
-        owner = function.name.partition(".")[0]
-        for _, bound in type_.bounds if isinstance(type_, Scheme) else ():
-            if isinstance(bound, TraitBound) and bound.trait not in (owner, *EVIDENCE, *FORMATTING):
-                bound.by_class = True
-        info = _infos[function] = LibraryInfo(function, type_)
-    return info
+    type_ = _with_key_bounds(function.name, parse_signature(function.signature))
+    # Only formatting and the method of a trait can call a dictionary. The rest uses classes.
+    owner = function.name.partition(".")[0]
+    for _, bound in type_.bounds if isinstance(type_, Scheme) else ():
+        if isinstance(bound, TraitBound) and bound.trait not in (owner, *EVIDENCE, *FORMATTING):
+            bound.by_class = True
+    return LibraryInfo(function, type_)
 
 
 def _with_key_bounds(name: str, scheme: Scheme | Type) -> Scheme | Type:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from meshc.diagnostics.other_language_names import help_for_type
-from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.diagnostics.suggest import did_you_mean, suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import count, hiding_note
@@ -229,8 +229,7 @@ def _no_associated(cx: Context, expr: tree.TypeName, params: dict[str, Type]) ->
         label, helps = "`Self` is valid only inside `interface` and `impl`", []
     else:
         label = "no such associated type here"
-        closest = suggest(name, associated_names)
-        helps = [suggestion_for(closest) if closest else f"add `type {expr.path[-1]} = …`"]
+        helps = did_you_mean(name, associated_names) or [f"add `type {expr.path[-1]} = …`"]
     cx.error("E0042", f"cannot resolve {name}", expr.span, label=label, helps=helps)
     return ERROR
 

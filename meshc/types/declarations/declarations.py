@@ -99,10 +99,8 @@ def _declare_types(cx: Context) -> None:
         _declare_fields(cx, struct)
     for sum_ in sums:
         _declare_variants(cx, sum_)
-    for struct in structs:
-        check_conversions(cx, struct)
-    for sum_ in sums:
-        check_conversions(cx, sum_)
+    for declared in structs + sums:
+        check_conversions(cx, declared)
 
 
 def _declare_fields(cx: Context, struct: StructInfo) -> None:
@@ -155,11 +153,11 @@ def _derived_traits(
     is_struct = isinstance(item, tree.StructDef)
     derives: set[str] = set()
     for trait in item.deriving:
-        if trait == "Schema" and is_struct:
-            derives.add(trait)
-        elif trait == "Row" and not is_struct:
+        if trait == "Row" and not is_struct:
             continue
-        elif trait not in DERIVABLE:
+        if trait in DERIVABLE or (trait == "Schema" and is_struct):
+            derives.add(trait)
+        else:
             closest = suggest(trait, DERIVABLE)
             if closest is not None:
                 derives.add(closest)
@@ -173,8 +171,6 @@ def _derived_traits(
                     f"derivable traits are {', '.join(DERIVABLE)}",
                 ],
             )
-        else:
-            derives.add(trait)
     if "Ord" in derives and "Eq" not in derives:
         advice = "add `Eq` to the `deriving(…)` list"
         if any(
@@ -370,16 +366,18 @@ def _declare_function(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> Non
     earlier = functions.overloads.get(arity)
     if earlier is not None:
         earlier.has_scattered_clauses = True
-        message = f"`{first.name}/{arity}` already defined; its clauses must be consecutive"
-        cx.redefinition(
-            message,
-            first.name_span,
-            earlier.clauses[0].name_span,
-            "put all clauses of one function next to each other",
-        )
+        report_scattered(cx, first, earlier, "function")
         return
     ref = FunctionRef(cx.scope.name, first.name, arity)
     functions.overloads[arity] = Overload(ref, cx.fresh(), clauses, cx.source, first.public)
+
+
+def report_scattered(cx: Context, clause: tree.FunctionDef, earlier: Overload, kind: str) -> None:
+    """Report a clause that is separated from the `earlier` clauses of a function or method."""
+    name = f"{clause.name}/{earlier.ref.arity}"
+    message = f"`{name}` already defined; its clauses must be consecutive"
+    help_ = f"put all clauses of one {kind} next to each other"
+    cx.redefinition(message, clause.name_span, earlier.clauses[0].name_span, help_)
 
 
 def clause_groups(

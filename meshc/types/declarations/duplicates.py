@@ -54,11 +54,10 @@ def check_duplicates(cx: Context) -> None:
 
 def _check_python_functions(cx: Context) -> None:
     """Report `@python` functions that have more than one clause."""
-    for functions in cx.world.current.functions.values():
-        for overload in functions.overloads.values():
-            first, *others = overload.clauses
-            if others and any(definition.python for definition in overload.clauses):
-                _report(cx, "`{}`", (others[0].name, others[0].name_span), first.name_span)
+    for overload in cx.world.current.overloads():
+        first, *others = overload.clauses
+        if others and any(definition.python for definition in overload.clauses):
+            _report(cx, "`{}`", (others[0].name, others[0].name_span), first.name_span)
 
 
 def _check_imports(cx: Context, values: dict[str, Span]) -> None:

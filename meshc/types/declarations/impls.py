@@ -9,7 +9,7 @@ import re
 from itertools import permutations
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.diagnostics.suggest import did_you_mean, suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
@@ -26,7 +26,7 @@ from meshc.types.declarations.annotations import (
     written_type,
 )
 from meshc.types.declarations.bounds import declare_bounds
-from meshc.types.declarations.declarations import clause_groups
+from meshc.types.declarations.declarations import clause_groups, report_scattered
 from meshc.types.declarations.interfaces import takes_self, undefined_letters
 from meshc.types.environment.builtin_traits import RUNTIME_TRAITS
 from meshc.types.environment.declarations import (
@@ -358,13 +358,7 @@ def _declare_methods(cx: Context, impl: ImplInfo) -> None:
         arity = len(first.clause.params)
         functions = impl.methods.setdefault(first.name, Functions(first.name))
         if arity in functions.overloads:
-            message = f"`{first.name}/{arity}` already defined; its clauses must be consecutive"
-            cx.redefinition(
-                message,
-                first.name_span,
-                functions.overloads[arity].clauses[0].name_span,
-                "put all clauses of one method next to each other",
-            )
+            report_scattered(cx, first, functions.overloads[arity], "method")
             continue
         # This name cannot collide with that of a user's function.
         name = f"{impl.title}.{first.name}"
@@ -447,20 +441,14 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
             )
     for name in impl.associated:
         if name not in trait.associated:
-            closest = suggest(name, trait.associated)
             listing = ", ".join(f"`{other}`" for other in trait.associated)
+            otherwise = f"the trait has {listing}" if listing else "remove it"
             cx.error(
                 "E0041",
                 f"associated type `{name}` is not declared by the trait `{trait.name}`",
                 _associated_span(cx, impl, name),
                 label="the trait has no such type",
-                helps=[
-                    suggestion_for(closest)
-                    if closest
-                    else f"the trait has {listing}"
-                    if listing
-                    else "remove it"
-                ],
+                helps=did_you_mean(name, trait.associated) or [otherwise],
             )
 
 

@@ -18,7 +18,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import pattern_names
 from meshc.types.declarations.reachable_code import Modules, Use, uses
-from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.environment.declarations import field_types
 from meshc.types.environment.refs import FunctionRef, GlobalRef
 from meshc.types.environment.traits import head_of
 from meshc.types.terms.term import TCon, Type, prune
@@ -94,9 +94,5 @@ def _impls_inside(
         impl = next((i for key in traits for i in world.traits.impls(key, head)), None)
         if impl is not None:
             yield from (method.ref for method in map(impl.method, impl.names()) if method)
-            continue
-        info = world.type_of(type_)
-        if isinstance(info, StructInfo):
-            stack += info.fields.values()
-        elif isinstance(info, SumInfo):
-            stack += (part for variant in info.variants.values() for part in variant.payload)
+        else:
+            stack += field_types(world.type_of(type_))

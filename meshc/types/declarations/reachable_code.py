@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from meshc.diagnostics.diagnostic import Label
@@ -180,18 +181,14 @@ class PassedMethods:
                 self._waiting.setdefault(name, []).append(method.function)
 
 
+@dataclass(eq=False)
 class _Search:
-    def __init__(
-        self,
-        modules: Modules,
-        with_values: bool,
-        enters: Callable[[Sequence[tree.FunctionDef]], bool] | None,
-        also_calls: Callable[[Use], Iterable[FunctionRef]] | None,
-    ) -> None:
-        self._modules = modules
-        self._with_values = with_values
-        self._enters = enters
-        self._also_calls = also_calls
+    _modules: Modules
+    _with_values: bool
+    _enters: Callable[[Sequence[tree.FunctionDef]], bool] | None
+    _also_calls: Callable[[Use], Iterable[FunctionRef]] | None
+
+    def __post_init__(self) -> None:
         self._passed = PassedMethods()
         # The stack has the work within one function, and the queue has the functions that follow.
         self._stack: list[_Site | _Call] = []

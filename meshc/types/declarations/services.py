@@ -12,7 +12,6 @@ from meshc.diagnostics.suggest import suggest
 from meshc.modules.naming import stored_name_of
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
-from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.view_clauses import declare_view
 from meshc.types.environment.declarations import (
@@ -130,10 +129,7 @@ def _initialiser(cx: Context, item: tree.ServiceDef) -> tuple[tree.FunctionDef, 
                 labels=[Label(clauses[0].name_span, "first definition")],
                 helps=["a service can have only one `init`; remove the other"],
             )
-    if not clauses:
-        return ()
-    count = len(clauses[0].clause.params)
-    return tuple(clause for clause in clauses if len(clause.clause.params) == count)
+    return tuple(f for f in clauses if len(f.clause.params) == len(clauses[0].clause.params))
 
 
 def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
@@ -170,7 +166,6 @@ def _upgrades(cx: Context, item: tree.ServiceDef) -> list[Upgrade]:
 
 
 def _report_function(cx: Context, item: tree.ServiceDef, function: tree.FunctionDef) -> None:
-    name: Span = function.name_span
     label = "`init` is the only function allowed in a service"
     help_ = "rename it to `init` if it creates the initial state, or move it out of the service"
     if item.is_entity:
@@ -180,10 +175,5 @@ def _report_function(cx: Context, item: tree.ServiceDef, function: tree.Function
     elif function.name == "view":
         label = "only an entity has a view, because only its state is stored"
         help_ = f"write `@entity service {item.name}`, or move this function out of the service"
-    cx.error(
-        "P0001",
-        f"unexpected function `{function.name}` in a service",
-        name,
-        label=label,
-        helps=[help_],
-    )
+    message = f"unexpected function `{function.name}` in a service"
+    cx.error("P0001", message, function.name_span, label=label, helps=[help_])

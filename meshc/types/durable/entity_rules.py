@@ -5,7 +5,7 @@ The rules apply to the code that `meshc.types.declarations.reachable_code` can s
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
 from meshc.diagnostics.diagnostic import Label
@@ -19,7 +19,6 @@ from meshc.types.declarations.reachable_code import Modules, Use, is_ordinary, u
 from meshc.types.durable.views import check_index_placement
 from meshc.types.environment.declarations import ServiceInfo
 from meshc.types.environment.refs import ClientRef, LibraryRef, Ref, SupervisorRef
-from meshc.types.typed import TypedModule
 
 _TURN_FUNCTIONS = ("Entity.delete", "Entity.cancel")
 _EFFECTS = {
@@ -33,9 +32,8 @@ _EFFECTS = {
 _BRANCHES = (tree.If, tree.Case, tree.For, tree.While, tree.Try, tree.Closure, tree.FunctionDef)
 
 
-def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
-    """Report the violations in the module. `others` are the modules that were checked earlier."""
-    modules = Modules(cx.typed, others)
+def check_entities(cx: Context, modules: Modules) -> None:
+    """Report the violations in the module."""
     entities = [service for service in cx.world.current.services.values() if service.entity]
     for service in entities:
         _check_members(cx, service)
@@ -50,7 +48,6 @@ def check_entities(cx: Context, others: Mapping[str, TypedModule]) -> None:
         _check_changing_calls(cx, service, modules, cyclic)
     if "step" in cx.source.text:
         _check_changes_in_steps(cx, modules)
-    cx.typed.inspected |= modules.inspected
 
 
 def _check_members(cx: Context, service: ServiceInfo) -> None:
@@ -231,15 +228,13 @@ def _check_changes_in_steps(cx: Context, modules: Modules) -> None:
 
     `Workflow.start` and `Workflow.cancel` need no `id:`, because they are idempotent.
     """
-    for function in cx.world.current.functions.values():
-        for overload in function.overloads.values():
-            if overload.clauses[0].kind != "step":
-                continue
+    for overload in cx.world.current.overloads():
+        if overload.kind == "step":
             clauses = [definition.clause for definition in overload.clauses]
             # A step that this one calls has its own warnings.
             reached = uses(cx.typed, clauses, modules, with_values=True, enters=is_ordinary)
             for use in _without_id(reached):
-                _check_request_of_step(cx, function.name, use, modules)
+                _check_request_of_step(cx, overload.ref.name, use, modules)
 
 
 def _check_request_of_step(cx: Context, step: str, use: Use, modules: Modules) -> None:

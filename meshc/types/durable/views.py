@@ -17,7 +17,7 @@ from meshc.types.declarations.derived import column_type
 from meshc.types.declarations.view_clauses import SIGNATURE, report
 from meshc.types.environment.declarations import ServiceInfo, StructInfo, ViewInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import ERROR, TCon, Type, option_of, prune
+from meshc.types.terms.term import ERROR, Type, built_in_name, option_of, type_argument
 
 # PostgreSQL truncates longer identifiers.
 _MAX_NAME_BYTES: Final = 63
@@ -56,11 +56,8 @@ def check_index_placement(cx: Context) -> None:
 
 def row_struct(cx: Context, result: Type) -> StructInfo | None:
     """Return the struct that a view's result type is or holds in an Option, or None."""
-    row = prune(result)
-    if isinstance(row, TCon) and row.built_in == "Option":
-        row = prune(row.args[0])
-    info = cx.world.type_of(row) if isinstance(row, TCon) and row.module is not None else None
-    return info if isinstance(info, StructInfo) else None
+    row = type_argument(result, "Option", 0) or result
+    return None if built_in_name(row) else cx.world.struct(row)
 
 
 def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo) -> None:

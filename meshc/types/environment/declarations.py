@@ -110,12 +110,7 @@ class StructInfo:
     @property
     def defaults(self) -> dict[str, tree.Expr]:
         """The declared default values, by field name. A literal may omit these fields."""
-        fields = self.definition.fields
-        return {
-            field_def.name: field_def.default
-            for field_def in fields
-            if field_def.default is not None
-        }
+        return {f.name: f.default for f in self.definition.fields if f.default is not None}
 
     def components(self) -> list[tuple[str, Type, Span]]:
         """Return the description, the type and the span of each field."""
@@ -164,6 +159,12 @@ class VariantInfo:
     payload: tuple[Type, ...]
     of: SumInfo
     scheme: Scheme
+
+    @property
+    def pattern(self) -> str:
+        """A pattern for the variant with a wildcard for each payload field."""
+        wildcards = ", ".join("_" for _ in self.payload)
+        return f"{self.ref.name}({wildcards})" if self.payload else self.ref.name
 
 
 @dataclass(slots=True, eq=False)
@@ -239,6 +240,14 @@ class AliasInfo:
 
 
 TypeInfo = StructInfo | SumInfo | AliasInfo
+
+
+def field_types(info: TypeInfo | None) -> list[Type]:
+    """Return the declared types of a struct's fields, or of the payloads of a sum type."""
+    if isinstance(info, SumInfo):
+        return [type_ for variant in info.variants.values() for type_ in variant.payload]
+    return list(info.fields.values()) if isinstance(info, StructInfo) else []
+
 
 # ---------------------------------------------------------------- values
 
@@ -427,13 +436,16 @@ class Interface:
     uses_workflows: bool = False
     lost: frozenset[str] = frozenset()
 
+    def overloads(self) -> list[Overload]:
+        """Return the top-level functions, with each of their arities."""
+        return [member for has in self.functions.values() for member in has.overloads.values()]
+
     def exported_types(self) -> list[Scheme | Type]:
         """Return the types of all functions, methods and processes."""
-        functions = [member for has in self.functions.values() for member in has.overloads.values()]
         clients = [
             member for service in self.services.values() for member in service.clients.values()
         ]
-        types = [function.type for function in (*functions, *self.methods.values())]
+        types = [function.type for function in (*self.overloads(), *self.methods.values())]
         types += [info.type for info in self.actors.values()] + [client.type for client in clients]
         types += [info.type for info in self.supervisors.values()]
         return [*types, *shared_instances(TTuple(tuple(monotype(c.type) for c in clients)))]
@@ -514,53 +526,41 @@ def _built_in_struct(name: str, fields: dict[str, Type]) -> StructInfo:
     return StructInfo(ref, (), fields, {}, Source("", ""), frozenset(), True, definition)
 
 
-BUILT_IN_STRUCTS: dict[str, StructInfo] = {
-    "BootstrapStatus": _built_in_struct(
-        "BootstrapStatus",
-        {"mode": STRING, "node_name": STRING, "discovery_seed": STRING, "cluster_port": INT},
-    ),
-    "HttpResponse": _built_in_struct(
-        "HttpResponse", {"status": INT, "body": STRING, "headers": map_of(STRING, STRING)}
-    ),
-    "HttpBytesResponse": _built_in_struct(
-        "HttpBytesResponse",
-        {"status": INT, "body": TCon("Bytes"), "headers": map_of(STRING, STRING)},
-    ),
-    "ContinuityRecord": _built_in_struct(
-        "ContinuityRecord",
-        {
-            **dict.fromkeys(("request_key", "payload_hash", "attempt_id", "phase"), STRING),
-            **dict.fromkeys(("result", "ingress_node", "owner_node", "replica_node"), STRING),
-            "replication_count": INT,
-            **dict.fromkeys(("replica_status", "cluster_role"), STRING),
-            "promotion_epoch": INT,
-            **dict.fromkeys(("replication_health", "execution_node"), STRING),
-            "declared_handler_runtime_name": STRING,
-            **dict.fromkeys(("routed_remotely", "fell_back_locally"), BOOL),
-            "error": STRING,
-        },
-    ),
-    "FormPart": _built_in_struct(
-        "FormPart",
-        {
-            "name": STRING,
-            "filename": TCon("Option", (STRING,)),
-            "content_type": STRING,
-            "body": TCon("Bytes"),
-        },
-    ),
-    "RunStatus": _built_in_struct(
-        "RunStatus",
-        {"state": TCon("RunState"), "operation": STRING, "error": STRING, "attempts": INT},
-    ),
-    "ContinuityAuthorityStatus": _built_in_struct(
-        "ContinuityAuthorityStatus",
-        {"cluster_role": STRING, "promotion_epoch": INT, "replication_health": STRING},
-    ),
-    "ContinuitySubmitDecision": _built_in_struct(
-        "ContinuitySubmitDecision", {"outcome": STRING, "record": TCon("ContinuityRecord")}
-    ),
+_STRUCT_FIELDS: dict[str, dict[str, Type]] = {
+    "BootstrapStatus": {
+        "mode": STRING,
+        "node_name": STRING,
+        "discovery_seed": STRING,
+        "cluster_port": INT,
+    },
+    "HttpResponse": {"status": INT, "body": STRING, "headers": map_of(STRING, STRING)},
+    "HttpBytesResponse": {"status": INT, "body": TCon("Bytes"), "headers": map_of(STRING, STRING)},
+    "ContinuityRecord": {
+        **dict.fromkeys(("request_key", "payload_hash", "attempt_id", "phase"), STRING),
+        **dict.fromkeys(("result", "ingress_node", "owner_node", "replica_node"), STRING),
+        "replication_count": INT,
+        **dict.fromkeys(("replica_status", "cluster_role"), STRING),
+        "promotion_epoch": INT,
+        **dict.fromkeys(("replication_health", "execution_node"), STRING),
+        "declared_handler_runtime_name": STRING,
+        **dict.fromkeys(("routed_remotely", "fell_back_locally"), BOOL),
+        "error": STRING,
+    },
+    "FormPart": {
+        "name": STRING,
+        "filename": TCon("Option", (STRING,)),
+        "content_type": STRING,
+        "body": TCon("Bytes"),
+    },
+    "RunStatus": {"state": TCon("RunState"), "operation": STRING, "error": STRING, "attempts": INT},
+    "ContinuityAuthorityStatus": {
+        "cluster_role": STRING,
+        "promotion_epoch": INT,
+        "replication_health": STRING,
+    },
+    "ContinuitySubmitDecision": {"outcome": STRING, "record": TCon("ContinuityRecord")},
 }
+BUILT_IN_STRUCTS = {name: _built_in_struct(name, fields) for name, fields in _STRUCT_FIELDS.items()}
 
 # Aliases of `Iter`, whose item type is inferred.
 ITERATOR_NAMES = frozenset(

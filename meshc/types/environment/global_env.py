@@ -19,7 +19,7 @@ from meshc.types.environment.declarations import (
 )
 from meshc.types.environment.refs import ClientRef
 from meshc.types.environment.traits import SHARED_CLASSES, Head, Traits
-from meshc.types.terms.term import TCon
+from meshc.types.terms.term import TCon, Type, prune
 from meshrt.library.types import LIBRARY_TYPES
 
 
@@ -101,9 +101,15 @@ class GlobalEnv:
         python = info.python.text.strip()
         return python if "." in python else f"builtins.{python}"
 
-    def struct(self, con: TCon) -> StructInfo | None:
-        info = self.type_of(con)
+    def struct(self, type_: Type | None) -> StructInfo | None:
+        """Return the declaration of a struct type, or None for any other type."""
+        info = self.type_of(con) if isinstance(con := type_ and prune(type_), TCon) else None
         return info if isinstance(info, StructInfo) else None
+
+    def sum(self, type_: Type) -> SumInfo | None:
+        """Return the declaration of a sum type, or None for any other type."""
+        info = self.type_of(con) if isinstance(con := prune(type_), TCon) else None
+        return info if isinstance(info, SumInfo) else None
 
     def derives(self, con: TCon) -> frozenset[str] | None:
         """Return the traits that a project type derives, or None for any other type."""

@@ -14,7 +14,7 @@ from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements, tail_callees
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.coercions import coerce
-from meshc.types.constraints.errors import START_HELP, count, service_help, type_label
+from meshc.types.constraints.errors import START_HELP, service_help, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
@@ -114,17 +114,8 @@ def _link(cx: Context, env: Env, node: tree.Link, hint: Type | None) -> Type:
     if len(types) == 1:
         _expect_pid(cx, node.args[0], types[0])
     else:
-        _report_count(cx, node, "link", 1)
+        cx.wrong_arity(1, len(node.args), node.span, "`link` takes 1 argument")
     return UNIT
-
-
-def _report_count(cx: Context, node: tree.Send | tree.Link, name: str, needed: int) -> None:
-    cx.error(
-        "E0003",
-        f"expected {count(needed, 'argument')}, found {len(node.args)}",
-        node.span,
-        label=f"`{name}` takes {count(needed, 'argument')}",
-    )
 
 
 def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
@@ -152,7 +143,7 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
     if len(node.args) != 2:
         for arg in node.args:
             infer(cx, env, arg)
-        _report_count(cx, node, "send", 2)
+        cx.wrong_arity(2, len(node.args), node.span, "`send` takes 2 arguments")
         return UNIT
     target, message = node.args
     accepted = _expect_pid(cx, target, infer(cx, env, target))
@@ -174,7 +165,7 @@ def _send(cx: Context, env: Env, node: tree.Send, hint: Type | None) -> Type:
             f"message type mismatch: expected {show(accepted)}, found {show(actual)}",
             message.span,
             label=f"this message has type {show(actual)}",
-            labels=cx.origins.labels(failure, actual, message.span, labels),
+            labels=cx.origins.labels(failure, message.span, labels),
             helps=[START_HELP]
             if prune(accepted) is UNINHABITED
             else service_help(failure, actual, source_text, None),

@@ -62,17 +62,13 @@ def infer_statements(
     last = len(statements) - 1
     grouped = False
     for at, statement in enumerate(statements):
-        cls = statement.__class__
-        if cls is tree.Let:
-            assert isinstance(statement, tree.Let)
+        if isinstance(statement, tree.Let):
             type_ = infer_let(cx, env, statement)
             if env.parent is not None:
                 _check_read(cx, env.parent, statements, at)
-        elif cls is tree.Return:
-            assert isinstance(statement, tree.Return)
+        elif isinstance(statement, tree.Return):
             type_ = infer_return(cx, env, statement)
-        elif cls is tree.FunctionDef:
-            assert isinstance(statement, tree.FunctionDef)
+        elif isinstance(statement, tree.FunctionDef):
             if not grouped:
                 grouped = True
                 cx.local_runs.update((run[0][0], run) for run in _runs(cx, statements))

@@ -10,7 +10,7 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.syntax.walk import children
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ClusteredRoute
@@ -108,22 +108,14 @@ def check_clustered_routes(cx: Context) -> None:
 
     Call this after the rest of the module is checked.
     """
-    placed: set[tree.Node] = set()
-    used: list[tree.Node] = []
     # Skip the traversal for the many modules that never mention the name.
     is_named = CLUSTERED.rpartition(".")[2] in cx.source.text
-    stack: list[tree.Node] = [cx.scope.tree] if is_named else []
-    while stack:
-        node = stack.pop()
-        stack.extend(children(node))
-        name = library_name(cx.refs.get(node.callee if isinstance(node, tree.Call) else node))
-        if isinstance(node, tree.Call) and node.args and name in _ROUTES:
-            placed.add(node.args[-1])
-        if isinstance(node, tree.Call) and name == CLUSTERED:
-            used.append(node)
-            stack.remove(node.callee)
-        elif isinstance(node, tree.Name | tree.Field) and name == CLUSTERED:
-            used.append(node)
+    nodes = list(descendants(cx.scope.tree)) if is_named else []
+    calls: dict[tree.Node, tree.Call] = {n.callee: n for n in nodes if isinstance(n, tree.Call)}
+    routes = (call for call in calls.values() if library_name(cx.refs.get(call.callee)) in _ROUTES)
+    placed = {route.args[-1] for route in routes if route.args}
+    names = (node for node in nodes if isinstance(node, tree.Name | tree.Field))
+    used = [calls.get(name, name) for name in names if library_name(cx.refs.get(name)) == CLUSTERED]
     for node in used:
         if node not in placed:
             cx.error(

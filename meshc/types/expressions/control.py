@@ -60,8 +60,6 @@ class _Join:
         self._branch_noun = branch_noun
         self._hint = hint
         self._branches: list[ExitPoint] = []
-        self.type: Type | None = None
-        self._first: tree.Block | tree.Return | None = None
 
     def add(self, env: Env, block: tree.Block) -> None:
         """Infer the next branch."""
@@ -77,9 +75,7 @@ class _Join:
             for branch in self._branches:
                 expect_result(self._cx, self._frame, branch)
             return NEVER
-        for branch in self._branches:
-            self._join(branch.node, branch.type, branch.span)
-        return NEVER if self.type is None else self.type
+        return self._join(*self._branches) if self._branches else NEVER
 
     def _are_exits(self) -> bool:
         frame = self._frame
@@ -87,16 +83,15 @@ class _Join:
             return bool(frame.early)
         return self._hint is frame.result and is_wrapped_unit(frame.result)
 
-    def _join(self, block: tree.Block | tree.Return, type_: Type, span: Span) -> None:
-        if self.type is None or self._first is None:
-            self.type, self._first = type_, block
-            return
-        if prune(self.type) == UNIT and drop_lists(self._cx, block):
-            return
-        if prune(type_) == UNIT and drop_lists(self._cx, self._first):
-            self.type = UNIT
-        spans = tail_span(self._first), span
-        self.type = join_item(self._cx, self.type, type_, block, spans, self._branch_noun)
+    def _join(self, first: ExitPoint, *others: ExitPoint) -> Type:
+        cx, common = self._cx, first.type
+        for block, type_, span in others:
+            if prune(common) == UNIT and drop_lists(cx, block):
+                continue
+            if prune(type_) == UNIT and drop_lists(cx, first.node):
+                common = UNIT
+            common = join_item(cx, common, type_, block, (first.span, span), self._branch_noun)
+        return common
 
 
 @rule(tree.If)
@@ -241,11 +236,10 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
         allows_self=outer.allows_self,
         message=outer.message,
         inputs=outer.inputs,
-        actor=None,
         type_params=outer.type_params,
         level=cx.level,
+        owns_result=True,
     )
-    frame.owns_result = True
     inner = Env(env, frame)
     if len(node.clauses) > 1:
         check_catch_all(cx, [(c, c.span) for c in node.clauses], "the closure")

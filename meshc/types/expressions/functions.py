@@ -61,16 +61,8 @@ def parameter_types(
             if earlier is not param and earlier.annotation is not None:
                 labels = [Label(earlier.annotation.span, "the first clause declares it here")]
             declared = written_type(cx, param.annotation, frame.type_params)
-            failure = cx.unify(type_, declared, param.annotation.span)
-            if failure is not None:
-                cx.mismatch(
-                    failure,
-                    type_,
-                    declared,
-                    param.annotation.span,
-                    "the parameter is declared as {found}, but must be {expected} here",
-                    labels,
-                )
+            label = "the parameter is declared as {found}, but must be {expected} here"
+            cx.expect(type_, declared, param.annotation.span, label, labels)
 
 
 def infer_clause(

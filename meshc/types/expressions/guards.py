@@ -40,24 +40,15 @@ def _check(cx: Context, guard: tree.Expr, of_clause: bool) -> None:
             effect = _LEAVING.get(type(node)) or (
                 None if in_loop else _LEAVING_LOOP.get(type(node))
             )
-        if effect is not None and of_clause:
-            cx.error(
-                "E0013",
-                f"side effect in a guard: {effect}",
-                node.span,
-                label="this also runs if the clause is not selected",
-                helps=["move this into the body of the clause"],
-                warning=True,
-            )
-            return
         if effect is not None:
-            cx.error(
-                "E0013",
-                f"invalid guard: {effect} is not allowed",
-                node.span,
-                label="a guard must not have side effects",
-                helps=["move this before the match, or into the body of the arm"],
-            )
+            message = f"invalid guard: {effect} is not allowed"
+            label = "a guard must not have side effects"
+            help_ = "move this before the match, or into the body of the arm"
+            if of_clause:
+                message = f"side effect in a guard: {effect}"
+                label = "this also runs if the clause is not selected"
+                help_ = "move this into the body of the clause"
+            cx.error("E0013", message, node.span, label=label, helps=[help_], warning=of_clause)
             return
         inner = inner or isinstance(node, tree.Closure)
         is_loop = isinstance(node, tree.For | tree.While)

@@ -27,7 +27,6 @@ from meshc.types.terms.term import (
     STRING,
     UNIT,
     ZERO,
-    TCon,
     TTuple,
     TVar,
     Type,
@@ -36,22 +35,22 @@ from meshc.types.terms.term import (
     list_of,
     map_of,
     prune,
+    type_argument,
 )
 
+_FIXED_TYPES: dict[type, Type] = {
+    tree.Int: INT,
+    tree.Float: FLOAT,
+    tree.String: STRING,
+    tree.Atom: ATOM,
+    # Test blocks inside a function are already reported, and an earlier pass removes all others.
+    **dict.fromkeys((tree.ErrorExpr, tree.TestBlock, tree.SetupBlock), ERROR),
+}
 
-@rule(tree.Int)
-def _int(cx: Context, env: Env, node: tree.Int, hint: Type | None) -> Type:
-    return INT
 
-
-@rule(tree.Float)
-def _float(cx: Context, env: Env, node: tree.Float, hint: Type | None) -> Type:
-    return FLOAT
-
-
-@rule(tree.String)
-def _string(cx: Context, env: Env, node: tree.String, hint: Type | None) -> Type:
-    return STRING
+@rule(*_FIXED_TYPES)
+def _fixed(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
+    return _FIXED_TYPES[node.__class__]
 
 
 @rule(tree.Bool)
@@ -62,17 +61,6 @@ def _bool(cx: Context, env: Env, node: tree.Bool, hint: Type | None) -> Type:
 @rule(tree.Unit)
 def _unit(cx: Context, env: Env, node: tree.Unit, hint: Type | None) -> Type:
     return ERROR if is_bound_constant(cx, env, node) else UNIT
-
-
-@rule(tree.Atom)
-def _atom(cx: Context, env: Env, node: tree.Atom, hint: Type | None) -> Type:
-    return ATOM
-
-
-# Test blocks inside a function are already reported, and an earlier pass has removed all others.
-@rule(tree.ErrorExpr, tree.TestBlock, tree.SetupBlock)
-def _error(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
-    return ERROR
 
 
 @rule(tree.Json)
@@ -122,14 +110,14 @@ def _tuple(cx: Context, env: Env, node: tree.Tuple, hint: Type | None) -> Type:
 
 @rule(tree.List)
 def _list(cx: Context, env: Env, node: tree.List, hint: Type | None) -> Type:
-    item_hint = _argument_hint(hint, "List", 0)
+    item_hint = type_argument(hint, "List", 0)
     items = [(item, _item(cx, env, item, item_hint)) for item in node.items]
     return list_of(_unify_items(cx, items, "element"))
 
 
 @rule(tree.Map)
 def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
-    key_hint, value_hint = _argument_hint(hint, "Map", 0), _argument_hint(hint, "Map", 1)
+    key_hint, value_hint = type_argument(hint, "Map", 0), type_argument(hint, "Map", 1)
     keys: list[tuple[tree.Expr, Type]] = []
     values: list[tuple[tree.Expr, Type]] = []
     for key, value in node.entries:
@@ -141,13 +129,6 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
     key_type = _unify_items(cx, keys, "key")
     require(cx, key_type, KEY, node.span)
     return map_of(key_type, _unify_items(cx, values, "value"))
-
-
-def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
-    pruned = prune(hint) if hint is not None else None
-    if isinstance(pruned, TCon) and pruned.built_in == name and len(pruned.args) > at:
-        return pruned.args[at]
-    return None
 
 
 def _item(cx: Context, env: Env, node: tree.Expr, hint: Type | None) -> Type:

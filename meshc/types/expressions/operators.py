@@ -12,7 +12,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import calls_not
-from meshc.types.resolution.operators import note_operator, outcome
+from meshc.types.resolution.operators import OPERATOR_TRAITS, note_operator, outcome
 from meshc.types.terms.never import as_component
 from meshc.types.terms.term import (
     BOOL,
@@ -30,16 +30,7 @@ from meshc.types.terms.term import (
 )
 
 _LOGICAL = frozenset({"and", "or"})
-_TRAITS = {
-    **ARITHMETIC,
-    "==": "Eq",
-    "!=": "Eq",
-    "<": "Ord",
-    ">": "Ord",
-    "<=": "Ord",
-    ">=": "Ord",
-    "<>": "Concat",
-}
+_TRAITS = {**OPERATOR_TRAITS, "<>": "Concat"}
 _SAME_TYPE = frozenset({*ARITHMETIC, "<>"})
 
 

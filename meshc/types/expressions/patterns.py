@@ -7,6 +7,7 @@ reported at the innermost conflicting subpattern.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from types import NoneType
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
@@ -37,9 +38,12 @@ from meshc.types.terms.term import (
     list_of,
     prune,
     substitute,
+    type_argument,
 )
 
 Binding = dict[str, Type]
+
+_LITERAL_TYPES: dict[type, Type] = {int: INT, float: FLOAT, str: STRING, bool: BOOL, NoneType: UNIT}
 
 
 def check_pattern(
@@ -94,7 +98,7 @@ def _check(
     elif isinstance(pattern, tree.PWildcard):
         pass
     elif isinstance(pattern, tree.PLiteral):
-        _expect_type(cx, pattern.span, expected, literal_type(pattern.value), origin)
+        _expect_type(cx, pattern.span, expected, _LITERAL_TYPES[type(pattern.value)], origin)
     elif isinstance(pattern, tree.PAtom):
         _expect_type(cx, pattern.span, expected, ATOM, origin)
     elif isinstance(pattern, tree.PTuple):
@@ -138,17 +142,11 @@ def _is_misspelt_variant(cx: Context, pattern: tree.PName, expected: Type) -> bo
     name = pattern.name
     if not name[:1].isupper():
         return False
-    sum_ = _sum_of(cx, expected)
+    sum_ = cx.world.sum(expected)
     if sum_ is None and suggest(name, _variants_in_scope(cx)) is None:
         return False
     _report_unknown_variant(cx, pattern, name, sum_)
     return True
-
-
-def _sum_of(cx: Context, type_: Type) -> SumInfo | None:
-    pruned = prune(type_)
-    info = cx.world.type_of(pruned) if isinstance(pruned, TCon) else None
-    return info if isinstance(info, SumInfo) else None
 
 
 def _variants_in_scope(cx: Context) -> list[str]:
@@ -184,16 +182,6 @@ def _report_unknown_variant(
         label="not a known variant",
         helps=helps,
     )
-
-
-def literal_type(value: int | float | str | bool | None) -> Type:
-    if value is None:
-        return UNIT
-    if value is True or value is False:
-        return BOOL
-    if isinstance(value, int):
-        return INT
-    return STRING if isinstance(value, str) else FLOAT
 
 
 def _expect_type(
@@ -236,9 +224,8 @@ def _help_lines(expected: Type, actual: Type) -> list[str]:
 
 def _item_type(cx: Context, span: Span, expected: Type, origin: Origin | None) -> Type:
     """Require `expected` to be a list, and return its element type."""
-    pruned = prune(expected)
-    if isinstance(pruned, TCon) and pruned.built_in == "List" and pruned.args:
-        return pruned.args[0]
+    if (item := type_argument(expected, "List", 0)) is not None:
+        return item
     item = cx.fresh()
     return item if _expect_type(cx, span, expected, list_of(item), origin) else ERROR
 
@@ -279,7 +266,7 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
         info = cx.values.get(name)
         if isinstance(info, VariantInfo):
             return _resolve_unqualified(cx, pattern, info, expected)
-        _report_unknown_variant(cx, pattern, name, _sum_of(cx, expected))
+        _report_unknown_variant(cx, pattern, name, cx.world.sum(expected))
         return None
     variant = qualified_variant(cx, pattern.qualifier, name)
     if variant is not None:
@@ -317,26 +304,15 @@ def _check_variant(
     if args is None:
         return
     if len(args) != len(info.payload):
-        cx.error(
-            "E0003",
-            f"expected {count(len(info.payload), 'argument')}, found {len(args)}",
-            pattern.span,
-            label=f"`{info.ref.name}` has {count(len(info.payload), 'payload field')}",
-            helps=[f"write `{variant_shape(info)}`"],
-        )
+        label = f"`{info.ref.name}` has {count(len(info.payload), 'payload field')}"
+        helps = [f"write `{info.pattern}`"]
+        cx.wrong_arity(len(info.payload), len(args), pattern.span, label, helps)
         for part in args:
             _check(cx, part, ERROR, bindings, origin)
         return
     for part, payload in zip(args, info.payload, strict=True):
         part_type = substitute(payload, dict(mapping)) if agreed else ERROR
         _check(cx, part, part_type, bindings, origin)
-
-
-def variant_shape(info: VariantInfo) -> str:
-    """Return a pattern for the variant with a wildcard for each payload field."""
-    if not info.payload:
-        return info.ref.name
-    return f"{info.ref.name}({', '.join('_' for _ in info.payload)})"
 
 
 def _check_struct(

@@ -126,14 +126,10 @@ def _report_too_few(cx: Context, env: Env, node: tree.Call, operation: RemoteOpe
     for arg in node.args:
         infer(cx, env, arg)
     name, needed = f"Node.{operation}", 3 if operation == "call_within" else 2
-    usages = {
-        "spawn": ("a node name and an actor", "actor"),
-        "spawn_link": ("a node name and an actor", "actor"),
-        "call": ("a node name and a function", "function"),
-        "call_within": ("milliseconds, a node name and a function", "function"),
-    }
-    label, word = usages[operation]
-    milliseconds = "ms, " if operation == "call_within" else ""
+    article, word = ("a", "function") if operation in _CALLS else ("an", "actor")
+    label, milliseconds = f"a node name and {article} {word}", ""
+    if operation == "call_within":
+        label, milliseconds = f"milliseconds, {label}", "ms, "
     cx.error(
         "E0003",
         f"expected at least {needed} arguments, found {len(node.args)}",

@@ -122,7 +122,7 @@ def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | 
         for field in node.fields:
             infer(cx, env, field.value)
         return ERROR
-    info = cx.world.struct(pruned) if isinstance(pruned, TCon) else None
+    info = cx.world.struct(pruned)
     if info is None:
         cx.error(
             "E0001",

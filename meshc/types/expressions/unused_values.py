@@ -62,16 +62,9 @@ def check_discarded(cx: Context) -> None:
             ref = _callee_ref(cx, node)
             if isinstance(ref, VariantRef):
                 advice = f"write `return` before `{ref.name}` to return it from the function"
-                fix = Fix(
-                    "Add `return`", [(tree.Span(node.span.start, node.span.start), "return ")]
-                )
-                _warn(
-                    cx,
-                    node,
-                    "Result" if type_.built_in == "Result" else "value",
-                    advice,
-                    fixes=[fix],
-                )
+                start = tree.Span(node.span.start, node.span.start)
+                noun = "Result" if type_.built_in == "Result" else "value"
+                _warn(cx, node, noun, advice, fixes=[Fix("Add `return`", [(start, "return ")])])
             elif type_.built_in == "Result":
                 advice = "add `?` to return an error, or write `let _ = …` to ignore it"
                 _warn(cx, node, "Result", advice, label="an `Err` here would be ignored")

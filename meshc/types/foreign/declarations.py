@@ -11,7 +11,6 @@ from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.constraints.value_restriction import mark_stateful
-from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.foreign.expressions import (
     NotAllowed,
@@ -222,13 +221,9 @@ def _check_types(
 
 def _is_caught(cx: Context, error: Type) -> bool:
     """Return whether Python exceptions can be converted to the error type `error`."""
-    error = prune(error)
-    if not isinstance(error, TCon):
-        return False
-    if error.module is None:
-        return error.built_in in ("String", "Python") or error.built_in in ANYTHING
-    info = cx.world.type_of(error)
-    return isinstance(info, SumInfo) and info.python is not None
+    info = cx.world.sum(error)
+    is_exception = info is not None and info.python is not None
+    return is_exception or built_in_name(error) in ("String", "Python", *ANYTHING)
 
 
 def _report(cx: Context, node: tree.PythonCode, find_unmarshallable: Unmarshallable) -> None:

@@ -21,7 +21,7 @@ from meshc.syntax.tail_calls import results_of
 from meshc.syntax.walk import children, descendants
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import pattern_names
-from meshc.types.declarations.local_bindings import Binding, local_bindings
+from meshc.types.declarations.local_bindings import local_bindings
 from meshc.types.declarations.reachable_code import Modules, definitions_of
 from meshc.types.environment.refs import (
     ActorRef,
@@ -51,7 +51,7 @@ _STARTING = ("Singleton", "Supervisor")
 _NONE: Final[_Uses] = frozenset()
 
 
-def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
+def check_mailbox_flow(cx: Context, modules: Modules) -> None:
     """Report the closures that may run with another mailbox. All types must be resolved."""
     module = cx.typed
     starts = [
@@ -60,7 +60,6 @@ def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
         if isinstance(node, tree.Receive | tree.SelfPid)
         or (isinstance(node, tree.Name | tree.Field) and node.name in ("monitor", "subscribe"))
     ]
-    modules = Modules(module, others)
     summaries: _Summaries = {}
     # The value of a job's function carries the uses of all its clauses.
     jobs: dict[str, _Uses] = {}
@@ -77,7 +76,6 @@ def check_mailbox_flow(cx: Context, others: Mapping[str, TypedModule]) -> None:
             flow.check_definition(item, {name: jobs[name]} if name in jobs else {})
             for escape in flow.escapes:
                 _report(cx, escape)
-    module.inspected |= modules.inspected
 
 
 def _has_closure(item: tree.Node) -> bool:
@@ -114,23 +112,18 @@ class _Body:
     returns: set[MailboxUse] = field(default_factory=set)
 
 
+@dataclass(eq=False)
 class _Flow:
-    """A forward analysis of the code under `root`, which is in `module`."""
+    """A forward analysis of the code under `_root`, which is in `_module`."""
 
-    def __init__(
-        self,
-        cx: Context,
-        modules: Modules,
-        summaries: _Summaries,
-        module: TypedModule,
-        root: tree.Node,
-    ) -> None:
-        self._cx = cx
-        self._modules = modules
-        self._summaries = summaries
-        self._module = module
-        self._root = root
-        self._bindings: dict[tree.Node, Binding] = local_bindings(root)
+    _cx: Context
+    _modules: Modules
+    _summaries: _Summaries
+    _module: TypedModule
+    _root: tree.Node
+
+    def __post_init__(self) -> None:
+        self._bindings = local_bindings(self._root)
         self._body = _Body()
         self.escapes: list[_Escape] = []
 

@@ -10,12 +10,11 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.syntax.walk import descendants
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.declarations import SumInfo
 from meshc.types.matching.decision_tree import Decision, TreeTooLarge, decide
 from meshc.types.matching.missing_patterns import missing_patterns
 from meshc.types.matching.normalized_patterns import Shapes
 from meshc.types.terms.print import show
-from meshc.types.terms.term import BOOL, ERROR, TCon, TVar, Type, prune
+from meshc.types.terms.term import BOOL, ERROR, TVar, Type, prune
 
 # The step limit for one match. Only contrived matches come near it.
 _LIMIT = 50_000
@@ -28,9 +27,9 @@ def check_arms(cx: Context, node: tree.Case, subject: Type) -> None:
         return
     shapes = Shapes(cx.refs, cx.world.modules.__getitem__)
     decision = _decide(shapes, [[arm.pattern] for arm in arms], [arm.guard for arm in arms])
+    span = Span(node.span.start, node.subject.span.end)
     if decision is None:
         if arms[-1].guard is not None or not _is_irrefutable(cx, arms[-1].pattern):
-            span = Span(node.span.start, node.subject.span.end)
             _report_unchecked(cx, span, show(subject), "arm")
         return
     for at, arm in enumerate(arms):
@@ -38,9 +37,8 @@ def check_arms(cx: Context, node: tree.Case, subject: Type) -> None:
             _report_redundant(cx, arm.pattern.span, at)
     if decision.failures and not _lone_cons(cx, arms):
         missing = [row[0] for row in missing_patterns(shapes, decision, 1)]
-        span = Span(node.span.start, node.subject.span.end)
-        fixes = [_missing_arms(cx, node, subject, missing)]
-        _report_missing(cx, span, show(subject), missing, warning=False, fixes=fixes)
+        fix = _missing_arms(cx, node, subject, missing)
+        _report_missing(cx, span, show(subject), missing, fix)
 
 
 def check_no_arms(cx: Context, node: tree.Case, subject: Type) -> None:
@@ -49,19 +47,14 @@ def check_no_arms(cx: Context, node: tree.Case, subject: Type) -> None:
     if pruned is ERROR:
         return
     missing = ["_"]
-    info = cx.world.type_of(pruned) if isinstance(pruned, TCon) else None
-    if isinstance(info, SumInfo):
-        missing = [
-            f"{name}({', '.join('_' * len(variant.payload))})" if variant.payload else name
-            for name, variant in info.variants.items()
-        ]
+    if (info := cx.world.sum(pruned)) is not None:
+        missing = [variant.pattern for variant in info.variants.values()]
     elif pruned == BOOL:
         missing = ["true", "false"]
     if missing:
         of = "a value of unknown type" if isinstance(pruned, TVar) else show(pruned)
         span = Span(node.span.start, node.subject.span.end)
-        fixes = [_missing_arms(cx, node, subject, missing)]
-        _report_missing(cx, span, of, missing, warning=False, fixes=fixes)
+        _report_missing(cx, span, of, missing, _missing_arms(cx, node, subject, missing))
 
 
 def check_clauses(cx: Context, clauses: Sequence[tree.FunctionDef], params: Sequence[Type]) -> None:
@@ -84,7 +77,7 @@ def check_clauses(cx: Context, clauses: Sequence[tree.FunctionDef], params: Sequ
     missing = [", ".join(row) for row in rows_left]
     if len(params) != 1:
         missing = [f"({patterns})" for patterns in missing]
-    _report_missing(cx, clauses[0].name_span, of, missing, warning=True)
+    _report_missing(cx, clauses[0].name_span, of, missing, None)
 
 
 def check_state_pattern(cx: Context, pattern: tree.Pattern, state: Type) -> None:
@@ -142,9 +135,8 @@ def _lone_cons(cx: Context, arms: Sequence[tree.Arm]) -> bool:
 def _missing_arms(cx: Context, node: tree.Case, subject: Type, missing: Sequence[str]) -> Fix:
     """Return a fix that inserts the missing arms before the `end` of a `case`."""
     text = cx.source.text
-    pruned = prune(subject)
-    info = cx.world.type_of(pruned) if isinstance(pruned, TCon) else None
-    definition = info.definition if isinstance(info, SumInfo) else None
+    info = cx.world.sum(subject)
+    definition = info.definition if info is not None else None
     named = {}
     for variant in definition.variants if definition is not None else ():
         fields = ", ".join(name or "_" for name, _ in variant.fields)
@@ -162,17 +154,10 @@ def _missing_arms(cx: Context, node: tree.Case, subject: Type, missing: Sequence
     return Fix("Add the missing arms", [(Span(line, line), arms)])
 
 
-def _report_missing(
-    cx: Context,
-    span: Span,
-    of: str,
-    missing: Sequence[str],
-    *,
-    warning: bool,
-    fixes: Sequence[Fix] = (),
-) -> None:
+def _report_missing(cx: Context, span: Span, of: str, missing: list[str], arms: Fix | None) -> None:
+    """Report a `case` that lacks `arms`, or warn of missing clauses if `arms` is None."""
     listing = ", ".join(missing)
-    if warning:
+    if arms is None:
         advice = (
             f"add a clause for {listing}" if len(missing) == 1 else f"add clauses for {listing}"
         )
@@ -187,8 +172,8 @@ def _report_missing(
         label=f"missing: {listing}",
         helps=[advice],
         fix=advice,
-        fixes=fixes,
-        warning=warning,
+        fixes=[] if arms is None else [arms],
+        warning=arms is None,
     )
 
 

@@ -38,7 +38,7 @@ from meshc.types.environment.scopes import Env
 from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.json_arguments import accepted_type
 from meshc.types.resolution.process_callbacks import runs_callbacks_in_process
-from meshc.types.resolution.sendable import note_captured, note_sent
+from meshc.types.resolution.sendable import TIMERS, note_captured, note_sent
 from meshc.types.resolution.typed_monitors import (
     check_typed_monitor,
     link_typed_monitor,
@@ -60,25 +60,18 @@ from meshc.types.terms.term import (
     instance_of,
     map_of,
     prune,
+    type_argument,
     without_instance,
 )
 
 # Library functions that send their last argument to another process.
-_SENDING = frozenset(
-    {
-        "Singleton.start",
-        "Supervisor.start_child/2",
-        "Timer.send_after",
-        "Timer.start",
-        "Timer.send_every",
-    }
-)
+_SENDING = frozenset({"Singleton.start", "Supervisor.start_child/2", *TIMERS})
 
 # Library functions that run their last argument in another process and send back its result.
 _WORKING = frozenset({"Job.async", "Job.map", "Job.map_chunks"})
 
 _SIGNALLING = frozenset(
-    {"Service.stop", "Node.of", "Timer.send_after", "Timer.start", "Timer.send_every"}
+    {"Service.stop", "Node.of", *TIMERS}
     | {f"Process.{f}" for f in ("monitor", "link", "unlink", "exit", "alive", "limit", "info")}
 )
 
@@ -122,10 +115,7 @@ def infer_all(cx: Context, env: Env, arguments: Sequence[Argument]) -> tuple[Typ
 def _keyword_map(
     cx: Context, env: Env, keywords: tuple[tree.FieldInit, ...], hint: Type | None
 ) -> Type:
-    pruned = prune(hint) if hint is not None else None
-    value_hint: Type | None = None
-    if isinstance(pruned, TCon) and pruned.built_in == "Map" and len(pruned.args) == 2:
-        value_hint = pruned.args[1]
+    value_hint = type_argument(hint, "Map", 1)
     check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
     first = as_component(_keyword_value(cx, env, keywords[0].value, value_hint), cx.level)
     helps = ["keyword arguments are passed as one map, so their values must have the same type"]
@@ -441,13 +431,8 @@ def _report_no_function(
     if isinstance(ref, VariantRef) and not arguments:
         helps = [f"`{ref.name}` has no payload: write it without parentheses"]
     elif isinstance(ref, VariantRef):
-        cx.error(
-            "E0003",
-            f"expected 0 arguments, found {len(arguments)}",
-            arguments[0].span,
-            label=f"`{ref.name}` has no payload",
-            helps=[f"write `{ref.name}` without parentheses"],
-        )
+        helps = [f"write `{ref.name}` without parentheses"]
+        cx.wrong_arity(0, len(arguments), arguments[0].span, f"`{ref.name}` has no payload", helps)
         return
     elif isinstance(ref, LibraryRef) and ref.function.value:
         helps = [f"`{ref.function.name}` is a value: write it without parentheses"]
@@ -502,14 +487,7 @@ def report_count(
             helps.append(f"the first argument is the key of the `{ref.service}`")
         else:
             helps.append(f"write `{ref.service}.keys(None, 100)` for the first 100 keys")
-    cx.error(
-        "E0003",
-        f"expected {count(needed, 'argument')}, found {actual}",
-        span,
-        label=label,
-        labels=_definition_label(cx, callee),
-        helps=helps,
-    )
+    cx.wrong_arity(needed, actual, span, label, helps, _definition_label(cx, callee))
 
 
 def _arities(cx: Context, ref: FunctionRef) -> list[int]:

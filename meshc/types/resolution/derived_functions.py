@@ -53,26 +53,21 @@ def static_names(cx: Context, type_name: str) -> list[str]:
     info = find_struct_or_sum(cx, type_name)
     if info is None:
         return []
-    names = ["from_json"] if "Json" in info.derives else []
-    if isinstance(info, StructInfo):
-        names += ["from_row"] if "Row" in info.derives else []
-        names += list(schema_constants(info)) if "Schema" in info.derives else []
-    return names
+    return [name for name, trait in _deriving_traits(info).items() if trait in info.derives]
 
 
 def missing_derivation(cx: Context, type_name: str, name: str) -> str | None:
     """Return the trait that a type must derive to get the function `name`, or None."""
     info = find_struct_or_sum(cx, type_name)
-    if info is None or info.module is None:
-        return None
-    if name == "from_json":
-        return "Json"
-    if isinstance(info, StructInfo):
-        if name == "from_row":
-            return "Row"
-        if name in schema_constants(info):
-            return "Schema"
-    return None
+    return None if info is None or info.module is None else _deriving_traits(info).get(name)
+
+
+def _deriving_traits(info: StructInfo | SumInfo) -> dict[str, str]:
+    """Return the trait that generates each function which a type can derive."""
+    if isinstance(info, SumInfo):
+        return {"from_json": "Json"}
+    schema = dict.fromkeys(schema_constants(info), "Schema")
+    return {"from_json": "Json", "from_row": "Row", **schema}
 
 
 def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> Type:

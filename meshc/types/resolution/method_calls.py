@@ -8,8 +8,9 @@ because only one trait or standard library type defines it.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 
-from meshc.diagnostics.suggest import suggest, suggestion_for
+from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.coercions import expect_coercible
@@ -94,10 +95,9 @@ def _sole_function(
     cx: Context, receiver: TVar, name: str, arity: int
 ) -> tuple[str, LibraryInfo] | None:
     """Return the built-in trait and library function if no other method could match, or None."""
-    builtin_method = trait_method(name)
+    builtin_method = trait_method(name, arity)
     if (
         builtin_method is not None
-        and arity_of(builtin_method[1].type) == arity
         and all(trait.key == builtin_method[0] for trait in cx.world.traits.by_method.get(name, ()))
         and not has_other_output(cx, builtin_method[0])
         and (builtin_method[0] in bound_names(receiver) or not has_rivals(cx, name, arity))
@@ -106,27 +106,22 @@ def _sole_function(
     return None
 
 
+@dataclass(eq=False)
 class _Undecided:
     """A method call on a receiver whose type is not known yet."""
 
-    def __init__(
-        self,
-        cx: Context,
-        env: Env,
-        span: Span,
-        callee: tree.Field,
-        arguments: Sequence[Argument],
-        receiver: Type,
-    ) -> None:
-        self.cx = cx
-        self.env = env
-        self.span = span
-        self.callee = callee
-        self.name = callee.name
-        self.arguments = arguments
-        self.receiver = receiver
-        self.types = infer_all(cx, env, arguments)
-        self.result = cx.fresh()
+    cx: Context
+    env: Env
+    span: Span
+    callee: tree.Field
+    arguments: Sequence[Argument]
+    receiver: Type
+
+    def __post_init__(self) -> None:
+        self.name = self.callee.name
+        self.arity = len(self.arguments) + 1
+        self.types = infer_all(self.cx, self.env, self.arguments)
+        self.result = self.cx.fresh()
 
     def wait(self) -> Type:
         """Defer resolution until the receiver's type is known, and return the call's result
@@ -157,7 +152,7 @@ class _Undecided:
         if converts(name) and not self.arguments:
             source = only_source(cx, name, self.result)
         traits = self._traits(variable)
-        owners = _owners(cx, name, len(self.arguments) + 1)
+        owners = _owners(cx, name, self.arity)
         several = self._several(variable, traits)
         if source is not None:
             cx.unify(variable, source, at)
@@ -188,28 +183,22 @@ class _Undecided:
             for trait in self.cx.world.traits.by_method.get(self.name, ())
             if trait.methods[self.name].has_self and (trait.module or trait_method(self.name))
         ]
-        arity = len(self.arguments) + 1
         in_scope = [trait for trait in traits if is_in_scope(self.cx, trait)]
-        if len(in_scope) < len(traits) and any(
-            _has_method(t, self.name, arity) for t in LIBRARY_TYPES
-        ):
+        if len(in_scope) < len(traits) and self._is_in_library():
             traits = in_scope
-        matching = [t for t in traits if len(t.methods[self.name].type.params) == arity]
-        if matching or self._has_other_candidate(arity):
+        matching = [t for t in traits if len(t.methods[self.name].type.params) == self.arity]
+        if matching or function_fields(self.cx, self.name, self.arity - 1) or self._is_in_library():
             traits = matching
         return among_bounds(variable, traits) or traits
 
-    def _has_other_candidate(self, arity: int) -> bool:
-        """Return whether a library function or a field accepts this number of arguments."""
-        return bool(function_fields(self.cx, self.name, arity - 1)) or any(
-            _has_method(owner, self.name, arity) for owner in LIBRARY_TYPES
-        )
+    def _is_in_library(self) -> bool:
+        """Return whether a library type has the method with this number of arguments."""
+        return any(_has_method(owner, self.name, self.arity) for owner in LIBRARY_TYPES)
 
     def _is_only_a_field(self, owner: str) -> bool:
         """Return whether the call has the arity of a field, but not of the method of `owner`."""
-        count = len(self.arguments)
-        fields = function_fields(self.cx, self.name, count)
-        return bool(fields) and not _has_method(owner, self.name, count + 1)
+        fields = function_fields(self.cx, self.name, len(self.arguments))
+        return bool(fields) and not _has_method(owner, self.name, self.arity)
 
     def _several(self, variable: TVar, traits: Sequence[TraitInfo]) -> DynamicMethodRef | None:
         """Return a dynamic dispatch reference if several traits or library types have the
@@ -219,7 +208,7 @@ class _Undecided:
             return None
         if [trait.module for trait in traits] == [None] and among_bounds(variable, traits):
             return None
-        return method_by_class(self.cx, self.name, len(self.arguments) + 1, traits)
+        return method_by_class(self.cx, self.name, self.arity, traits)
 
     def _call_trait(self, receiver: TVar, trait: TraitInfo) -> None:
         cx, env, callee = self.cx, self.env, self.callee
@@ -263,11 +252,8 @@ class _Undecided:
             helps = [f"`{name}` is not a method of {' or '.join(bounds)}"]
         else:
             label += ", and no standard library type has this method"
-            methods = (
-                method_name for owner in LIBRARY_TYPES for method_name in library_module(owner)
-            )
-            closest = suggest(name, methods)
-            helps = [suggestion_for(closest)] if closest else []
+            methods = (method for owner in LIBRARY_TYPES for method in library_module(owner))
+            helps = did_you_mean(name, methods)
         self.cx.error(
             "E0030",
             f"no method `{name}` on a value of unknown type",
@@ -284,7 +270,7 @@ class _Undecided:
         traits = self._traits(variable)
         is_built_in = len(traits) == 1 and traits[0].module is None
         return (
-            (is_built_in and has_rivals(self.cx, self.name, len(self.arguments) + 1))
+            (is_built_in and has_rivals(self.cx, self.name, self.arity))
             or self._is_of_one_trait(variable)
             or self._several(variable, traits) is not None
         )
@@ -297,8 +283,7 @@ class _Undecided:
             and trait_method(name) is None
             and not converts(name)
             and not any(
-                _has_method(owner, name, len(self.arguments) + 1)
-                and not is_low_priority(f"{owner}.{name}")
+                _has_method(owner, name, self.arity) and not is_low_priority(f"{owner}.{name}")
                 for owner in LIBRARY_TYPES
             )
             and not is_field(cx, name)

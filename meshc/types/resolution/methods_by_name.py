@@ -9,8 +9,6 @@ from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.types.constraints.coercions import coerce_operands, expect_coercible
-from meshc.types.constraints.errors import count
-from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import TraitBound, has_bound, has_implementation, import_help
@@ -22,6 +20,7 @@ from meshc.types.resolution.trait_methods import (
     bounded_method,
     call_by_name,
     choose,
+    impls_with_method,
     is_ambiguous,
     method_by_class,
     name_span,
@@ -83,13 +82,8 @@ def static_method(cx: Context, node: tree.Field, type_: Type, arity: int | None)
     """Return the type of `Type.name` from one of the type's impls, or None if no impl defines
     it.
     """
-    head = head_of(type_)
-    impls = cx.world.traits.with_method(node.name, head) if head is not None else []
-    candidates = [
-        (impl, overload)
-        for impl in impls
-        if fits(impl.target, type_) and (overload := impl.method(node.name, arity)) is not None
-    ]
+    impls = impls_with_method(cx, type_, node.name)
+    candidates = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
     if not candidates:
         return None
     if len({impl.trait.key for impl, _ in candidates}) > 1:
@@ -154,12 +148,7 @@ class _Use:
         """Resolve the method to an impl or library function, now that the subject is known."""
         cx, node = self.cx, self.node
         keys = {trait.key for trait in self.traits}
-        head = head_of(subject_type)
-        impls = [
-            impl
-            for impl in (cx.world.traits.with_method(node.name, head) if head is not None else ())
-            if impl.trait.key in keys and fits(impl.target, subject_type)
-        ]
+        impls = [i for i in impls_with_method(cx, subject_type, node.name) if i.trait.key in keys]
         arity = len(self.type.params)
         candidates = [(i, o) for i in impls if (o := i.method(node.name, arity)) is not None]
         if isinstance(subject_type, TCon) and fits_anything(subject_type):
@@ -248,12 +237,8 @@ class _Use:
                 cx.mismatch(failure, pruned_type.params[at], use.params[at], span, label)
             result = pruned_type.result
         elif isinstance(pruned_type, TFun):
-            cx.error(
-                "E0003",
-                f"expected {count(len(pruned_type.params), 'argument')}, found {len(use.params)}",
-                span,
-                label="wrong number of arguments",
-            )
+            needed = len(pruned_type.params)
+            cx.wrong_arity(needed, len(use.params), span, "wrong number of arguments")
             result = ERROR
         else:
             for argument_type in use.params:

@@ -17,24 +17,18 @@ from meshc.types.constraints.impl_lookup import (
     instance,
 )
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import TraitBound, require
+from meshc.types.constraints.traits import ARITHMETIC, TraitBound, require
 from meshc.types.dictionaries.elaboration import method_arguments
+from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS
 from meshc.types.environment.refs import Dictionary
 from meshc.types.terms.term import ERROR, TVar, Type, built_in_name, prune
 
-METHODS = {
-    "+": "add",
-    "-": "sub",
-    "*": "mul",
-    "/": "div",
-    "%": "mod",
-    "==": "eq",
-    "!=": "eq",
-    "<": "lt",
-    ">": "lt",
-    "<=": "lt",
-    ">=": "lt",
+OPERATOR_TRAITS = {
+    **ARITHMETIC,
+    **dict.fromkeys(("==", "!="), "Eq"),
+    **dict.fromkeys(("<", ">", "<=", ">="), "Ord"),
 }
+"""The trait of each binary operator. The operator calls the first method of its trait."""
 
 
 def outcome(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
@@ -76,8 +70,7 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     impl = impl_with(cx, trait, operand_type, ())
     if impl is None:
         return
-    method = METHODS[node.op] if isinstance(node, tree.Binary) else "neg"
-    overload = impl.method(method)
+    overload = impl.method(next(iter(BUILT_IN_TRAITS[trait].methods)))
     if overload is not None:
         cx.refs[node] = overload.ref
         use = Dictionary(trait, operand_type)

@@ -18,7 +18,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import mentions
-from meshc.types.environment.declarations import AliasInfo, StructInfo, SumInfo, TypeInfo
+from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo, field_types
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
@@ -209,14 +209,10 @@ def declared_classes(world: GlobalEnv, type_: Type) -> tuple[str, ...]:
 
 def _types_inside(info: TypeInfo | None, con: TCon) -> Iterable[Type]:
     """Return the field or payload types of a project type, instantiated for `con`."""
-    if info is None or isinstance(info, AliasInfo):
+    if info is None:
         return ()
-    if isinstance(info, StructInfo):
-        types = list(info.fields.values())
-    else:
-        types = [type_ for variant in info.variants.values() for type_ in variant.payload]
     mapping: dict[TVar, Type] = dict(zip(info.variables, con.args, strict=False))
-    return [substitute(type_, mapping) for type_ in types]
+    return [substitute(type_, mapping) for type_ in field_types(info)]
 
 
 # ---------------------------------------------------------------- sending to another node
@@ -242,10 +238,9 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
                 return library_type.unsendable
         if isinstance(at, TCon) and at.module is not None and (at.module, at.name) not in seen:
             seen.add((at.module, at.name))
-            struct = world.struct(at)
-            if struct is not None:
-                stack += struct.fields.values()
             info = world.type_of(at)
+            if isinstance(info, StructInfo):
+                stack += info.fields.values()
             if isinstance(info, SumInfo) and info.python is not None:
                 return "a Python object"
         stack += children(at)

@@ -51,16 +51,16 @@ from meshc.types.terms.term import (
 )
 
 
+def impls_with_method(cx: Context, type_: Type, name: str) -> list[ImplInfo]:
+    """Return the impls for a known type that have a method or a static function `name`."""
+    head = head_of(type_)
+    impls = cx.world.traits.with_method(name, head) if head is not None else ()
+    return [impl for impl in impls if fits(impl.target, type_)]
+
+
 def methods_of(cx: Context, type_: Type, name: str) -> list[ImplInfo]:
     """Return the impls that provide the method `name` for a known type."""
-    head = head_of(type_)
-    if head is None:
-        return []
-    return [
-        impl
-        for impl in cx.world.traits.with_method(name, head)
-        if impl.has_self(name) and fits(impl.target, type_)
-    ]
+    return [impl for impl in impls_with_method(cx, type_, name) if impl.has_self(name)]
 
 
 def library_trait(cx: Context, type_: Type, name: str) -> tuple[str, LibraryInfo] | None:
@@ -306,20 +306,12 @@ def _report_choice(
         show(TCon(impl.trait.name, impl.args) if impl.args else impl.target)
         for impl, _ in candidates
     )
+    span, notes = name_span(node), [f"there are impls for {impl_list}"]
     if ambiguous:
-        cx.error(
-            "E0027",
-            f"ambiguous method `{node.name}`: more than one impl matches the inferred types",
-            name_span(node),
-            label="cannot determine which impl to use",
-            helps=["annotate the argument, or the value that the result is bound to"],
-            notes=[f"there are impls for {impl_list}"],
-        )
+        message = f"ambiguous method `{node.name}`: more than one impl matches the inferred types"
+        label = "cannot determine which impl to use"
+        helps = ["annotate the argument, or the value that the result is bound to"]
+        cx.error("E0027", message, span, label=label, helps=helps, notes=notes)
     else:
-        cx.error(
-            "E0001",
-            f"no impl of `{node.name}` takes ({argument_list}){returns}",
-            name_span(node),
-            label="no matching impl",
-            notes=[f"there are impls for {impl_list}"],
-        )
+        message = f"no impl of `{node.name}` takes ({argument_list}){returns}"
+        cx.error("E0001", message, span, label="no matching impl", notes=notes)

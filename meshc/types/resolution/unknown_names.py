@@ -222,16 +222,13 @@ def report_undefined_type(cx: Context, path: tuple[str, ...], span: Span) -> Non
     if len(path) > 1:
         report_qualified_struct(cx, "E0004", path, span)
         return
-    if name in cx.scope.unresolved:
+    if name in cx.scope.unresolved or may_be_unresolved(cx, name):
         return
-    structs = [key for key, info in cx.world.current.types.items()]
+    structs = list(cx.world.current.types)
     for module in cx.scope.visible:
         structs += [key for key, _ in cx.world.others[module].public_types()]
-    if may_be_unresolved(cx, name):
-        return
-    closest = suggest(name, structs)
-    helps = [suggestion_for(closest)] if closest else [f"define or import a struct `{name}`"]
-    helps = exported_elsewhere(cx, name) or helps
+    helps = exported_elsewhere(cx, name) or did_you_mean(name, structs)
+    helps = helps or [f"define or import a struct `{name}`"]
     if declared_sum(cx, name) is not None:
         helps = [f"`{name}` is a sum type: use one of its variants"]
     elif (owner := private_owner(cx, name)) is not None:

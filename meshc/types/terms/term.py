@@ -333,6 +333,14 @@ def built_in_name(type_: Type | None) -> str:
     return pruned.built_in if pruned.__class__ is TCon else ""
 
 
+def type_argument(type_: Type | None, name: str, at: int) -> Type | None:
+    """Return argument number `at` if a type is the built-in type `name`, or else None."""
+    con = type_ and prune(type_)
+    if con.__class__ is TCon and con.built_in == name and len(con.args) > at:
+        return con.args[at]
+    return None
+
+
 def monotype(scheme: Scheme | Type) -> Type:
     """Return the pruned type of a scheme, with its quantified variables."""
     return prune(scheme.type if isinstance(scheme, Scheme) else scheme)

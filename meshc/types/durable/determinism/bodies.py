@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.source import Span
@@ -17,13 +17,11 @@ from meshc.types.typed import Function, TypedModule
 from meshrt.library.determinism import Determinism
 
 
-def check_determinism(cx: Context, others: Mapping[str, TypedModule]) -> None:
+def check_determinism(cx: Context, modules: Modules) -> None:
     """Report the workflows that are not deterministic. All types must be resolved.
 
-    This also sets `may_compensate` of each workflow. `others` are the modules that were checked
-    earlier.
+    This also sets `may_compensate` of each workflow.
     """
-    modules = Modules(cx.typed, others)
     for workflow in _workflows(cx.typed):
         # A helper can have many effects, and moving its call into a step corrects all of them.
         reported: set[Span] = set()
@@ -39,7 +37,6 @@ def check_determinism(cx: Context, others: Mapping[str, TypedModule]) -> None:
                     library_name(use.ref).partition("/")[0] == "Workflow.on_failure" for use in code
                 )
     _check_foreign_impls(cx, modules)
-    cx.typed.inspected |= modules.inspected
 
 
 def _check_foreign_impls(cx: Context, modules: Modules) -> None:

@@ -6,7 +6,7 @@ call panics at run time.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from meshc.diagnostics.diagnostic import Label
@@ -46,22 +46,15 @@ def uses_workflows(cx: Context) -> bool:
     )
 
 
-def check_placement(cx: Context, others: Mapping[str, TypedModule]) -> None:
-    """Report the misplaced calls in code that cannot run in the body of a workflow.
-
-    `others` are the modules that were checked earlier.
-    """
+def check_placement(cx: Context, modules: Modules) -> None:
+    """Report the misplaced calls in code that cannot run in the body of a workflow."""
     if not cx.world.current.uses_workflows:
         return
-    # Reading the bodies of other modules would make this one depend on all their edits.
-    names = [name for name, interface in cx.world.others.items() if interface.uses_workflows]
-    modules = Modules(cx.typed, others, only=names)
     for place, roots, is_step in _entry_points(cx.typed):
         misplaced = (Determinism.BODY_ONLY,) if is_step else _PLACES
         for use in uses(cx.typed, roots, modules, enters=is_ordinary):
             if class_of(use) in misplaced:
                 report_misplaced(cx, place, use, use.labels(f"this needs {_place_for(use)}"))
-    cx.typed.inspected |= modules.inspected
 
 
 def report_misplaced(cx: Context, place: str, use: Use, labels: Sequence[Label]) -> None:

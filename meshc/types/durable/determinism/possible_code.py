@@ -33,7 +33,7 @@ from meshc.types.declarations.reachable_code import (
 )
 from meshc.types.dictionaries.passing import parameters
 from meshc.types.environment.builtin_traits import BUILT_IN_TRAITS, RUNTIME_TRAITS
-from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.environment.declarations import field_types
 from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import (
     Dictionary,
@@ -43,6 +43,7 @@ from meshc.types.environment.refs import (
     LibraryRef,
 )
 from meshc.types.environment.traits import Head, ImplInfo, head_of
+from meshc.types.resolution.operators import OPERATOR_TRAITS
 from meshc.types.terms.term import KEY, Scheme, TCon, Type, free_variables, prune
 from meshc.types.terms.term import children as subterms
 from meshc.types.typed import TypedModule
@@ -56,16 +57,6 @@ _RELATED: Final = {
     **dict.fromkeys(("Iterable", "Iterator"), ("Iterable", "Iterator")),
     "Ord": ("Ord", "Eq"),
     KEY: ("Eq", "Hash"),
-}
-_OPERATORS: Final = {
-    "+": "Add",
-    "-": "Sub",
-    "*": "Mul",
-    "/": "Div",
-    "%": "Mod",
-    "==": "Eq",
-    "!=": "Eq",
-    **dict.fromkeys(("<", ">", "<=", ">="), "Ord"),
 }
 
 _Dispatch = tuple[str, str | None]
@@ -190,8 +181,8 @@ class PossibleCode:
                     if part in module.interpolated:
                         self._pass(use._replace(node=part), [module.interpolated[part].function])
                     self._call_runtime(use._replace(node=part), "Display", [part])
-        elif isinstance(node, tree.Binary) and node.op in _OPERATORS:
-            self._call_runtime(use, _OPERATORS[node.op], [node.left, node.right])
+        elif isinstance(node, tree.Binary) and node.op in OPERATOR_TRAITS:
+            self._call_runtime(use, OPERATOR_TRAITS[node.op], [node.left, node.right])
         elif isinstance(node, tree.Unary) and node.op == "-":
             self._call_runtime(use, "Neg", [node.operand])
         elif isinstance(node, tree.For):
@@ -296,11 +287,7 @@ def parts_of(
             seen.add((type_.module, type_.name))
             if type_.module is not None:
                 modules.note_read(type_.module)
-            info = world.type_of(type_)
-            if isinstance(info, StructInfo):
-                stack += info.fields.values()
-            elif isinstance(info, SumInfo):
-                stack += (part for variant in info.variants.values() for part in variant.payload)
+            stack += field_types(world.type_of(type_))
 
 
 def is_checked(modules: Modules, name: str) -> bool:

@@ -5,7 +5,7 @@ The runtime blocks the runs whose calls `meshc.types.declarations.reachable_code
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 from typing import Final
 
@@ -23,7 +23,6 @@ from meshc.types.declarations.reachable_code import (
 from meshc.types.durable.determinism.possible_code import PossibleCode
 from meshc.types.environment.refs import FunctionRef, library_name
 from meshc.types.terms.term import TFun, prune
-from meshc.types.typed import TypedModule
 
 _KEY: Final = "Workflow.idempotency_key"
 _DERIVED_KEY: Final = f"{_KEY}/1"
@@ -35,14 +34,8 @@ _Search = Callable[[FunctionRef], Sequence[Use]]
 """A function that returns a step's own reads of the key, and its calls of steps."""
 
 
-def check_step_keys(cx: Context, others: Mapping[str, TypedModule]) -> None:
-    """Report the unsafe reads of keys, and set `may_have_nested_keys` of each step.
-
-    `others` are the modules that were checked earlier.
-    """
-    # Reading the bodies of other modules would make this one depend on all their edits.
-    names = [name for name, interface in cx.world.others.items() if interface.uses_workflows]
-    modules = Modules(cx.typed, others, only=names)
+def check_step_keys(cx: Context, modules: Modules) -> None:
+    """Report the unsafe reads of keys, and set `may_have_nested_keys` of each step."""
 
     def clauses_of(step: FunctionRef) -> list[tree.Clause]:
         return [definition.clause for definition in definitions_of(modules[step.module], step)]
@@ -72,7 +65,6 @@ def check_step_keys(cx: Context, others: Mapping[str, TypedModule]) -> None:
             or any(_nested_reads(step.ref, possible))
             or any(library_name(use.ref) == _DERIVED_KEY for use in possible(step.ref))
         )
-    cx.typed.inspected |= modules.inspected
 
 
 def _is_relevant(use: Use, modules: Modules) -> bool:

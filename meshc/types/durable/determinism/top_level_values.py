@@ -7,7 +7,7 @@ recorded. All runs share its value, so that must not hold an iterator, which is 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from meshc.syntax import tree
 from meshc.types.constraints.solver import Context
@@ -63,9 +63,9 @@ def _advice(name: str) -> str:
     return f"replace the top-level `let {name}` with a function, and call that"
 
 
-def check_earlier_lets(cx: Context, others: Mapping[str, TypedModule]) -> None:
+def check_earlier_lets(cx: Context, modules: Modules) -> None:
     """Report a `let` of this module that an earlier one's `let` reads through an orphan impl."""
-    name, modules = cx.scope.name, Modules(cx.typed, others)
+    name = cx.scope.name
     impls = [i for i in cx.world.current.impls if i.is_registered and i.head[0] != name]
     for other in cx.world.others if impls and cx.typed.globals else ():
         search = PossibleCode(cx.world.whole, modules, with_values=False)
@@ -80,7 +80,6 @@ def check_earlier_lets(cx: Context, others: Mapping[str, TypedModule]) -> None:
                     label=f"the `let`s of {other} run first, and reach this through an impl",
                     helps=[_advice(use.ref.name)],
                 )
-    cx.typed.inspected |= modules.inspected
 
 
 def lets_of_workflows(modules: Sequence[TypedModule]) -> set[tree.Let]:

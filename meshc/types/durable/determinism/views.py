@@ -5,7 +5,7 @@ Any node can compute a row at any time, so a view has no journal and must have n
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Final
 
 from meshc.diagnostics.diagnostic import Label
@@ -37,12 +37,8 @@ _ACTIONS: Final = {
 }
 
 
-def check_views(cx: Context, others: Mapping[str, TypedModule]) -> None:
-    """Report the views that are not deterministic, and set the digests. Types must be resolved.
-
-    `others` are the modules that were checked earlier.
-    """
-    modules = Modules(cx.typed, others)
+def check_views(cx: Context, modules: Modules) -> None:
+    """Report the views that are not deterministic, and set the digests. Types must be resolved."""
     for name, entity, view in _views(cx.typed):
         # A helper can have many effects, and moving its call corrects all of them.
         reported: set[Span] = set()
@@ -60,7 +56,6 @@ def check_views(cx: Context, others: Mapping[str, TypedModule]) -> None:
                 )
         view.digest = _digest(cx, modules, entity, view)
     _check_foreign_impls(cx, modules)
-    cx.typed.inspected |= modules.inspected
 
 
 def _views(module: TypedModule) -> Iterator[tuple[str, EntityInfo, ViewInfo]]:
@@ -127,9 +122,8 @@ def _check_foreign_impls(cx: Context, modules: Modules) -> None:
         if not is_checked(modules, other):
             continue
         for name, _, view in _views(modules[other]):
-            for use in PossibleCode(cx.world.whole, modules).add_clauses(
-                view.clauses, modules[other]
-            ):
+            search = PossibleCode(cx.world.whole, modules)
+            for use in search.add_clauses(view.clauses, modules[other]):
                 if isinstance(use.ref, FunctionRef) and use.ref.module == current:
                     _report_foreign_impl(cx, f"{other}.{name}", other, use, use.ref)
                     break
