@@ -28,6 +28,7 @@ from meshrt.values.collections.range import Range
 from meshrt.values.containers import COMPOSITE, CONTAINERS, container_of
 from meshrt.values.decimal import Decimal, decimal_of
 from meshrt.values.dictionaries import Dictionary, NamedFunction
+from meshrt.values.typed_text import Structure
 
 # The default CPU time limit for serializing a value, in seconds.
 _ENCODE_TIMEOUT: Final = 0.02
@@ -211,8 +212,8 @@ _REDUCERS: Final[dict[type, Callable[[Any], Any]]] = {
     Range: lambda value: (Range, (value.start, value.stop)),
     Decimal: lambda value: (decimal_of, (value.text(),)),
     FunctionType: _function,
-    **dict.fromkeys((Dictionary, NamedFunction), _dictionary),
-    ActorStarter: lambda value: (ActorStarter, (value.entry,)),
+    **dict.fromkeys((Dictionary, NamedFunction, Structure), _dictionary),
+    ActorStarter: lambda value: (ActorStarter, (value.entry, *value.dictionaries)),
     Suspending: lambda value: (Suspending, (value.generator,)),
     type: _as_usual,
 }

@@ -31,6 +31,16 @@ end
 
 fn decoded<T>(sample :: T, text :: String) -> Bool = Json.decode(text) == Ok(sample)
 
+struct Label<T> do
+  value :: T
+end
+
+impl Display for Label do
+  fn to_string(self) = self.value.describe()
+end
+
+fn shown(value) = "${Some(value)}"
+
 fn find(map, key) = Map.get(map, key)
 
 fn wrapped(node, value) = Node.spawn(node, teller, [value])
@@ -53,6 +63,7 @@ fn main() do
       Node.spawn(node, teller, 1)
       println("${Node.call(node, decoded, [time], "[\\"2024-01-02T00:00:00Z\\"]")}")
       println("${Node.call(node, find, %{"a" => true}, "b")}")
+      println(Node.call(node, shown, [Label { value: time }]).unwrap())
       let log = Global.whereis("log")
       println("${Log.tell(log, [time])} ${Log.tell(log, 1, timeout: 60000)}")
     end
@@ -71,7 +82,12 @@ end
 def test_remote_code_gets_dictionaries_by_name(program: Callable[..., Program]) -> None:
     server = program("main", SOURCE)
     caller = Program(server.path, server.first_line())
-    for line in ("Ok(true)", "Ok(false)", 'time[["2024-01-02T00:00:00.000Z"]] int[1]'):
+    for line in (
+        "Ok(true)",
+        "Ok(false)",
+        "Some([time])",
+        'time[["2024-01-02T00:00:00.000Z"]] int[1]',
+    ):
         caller.expect(line)
     server.expect('spawn time ["2024-01-02T00:00:00.000Z"]')
     server.expect("spawn int 1")

@@ -184,6 +184,8 @@ def imitation(items: list[_Item], random: Random) -> str:
     fields = [f"  {name} :: Fun(Int) -> Bool" for name in methods]
     lines += [f"pub struct {type_} do", *fields, "end deriving()"]
     lines += [f"impl Add for {type_} do", "  type Output = Int", "  fn add(self, other) = 0", "end"]
+    # This impl makes the whole program pass the dictionaries that it otherwise omits.
+    lines += ["impl Display for Atom do", '  fn to_string(self) = "unused"', "end"]
     lines += ['let announced = println("this module is not imported")']
     lines += ["actor idle() do", "  receive do _ -> () end", "end"] * random.randrange(2)
     return "\n".join(lines) + "\n"

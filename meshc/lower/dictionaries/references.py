@@ -102,10 +102,11 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     dictionaries = dictionaries_of(f, node)
     # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
-    if dictionaries:
-        value = _with_dictionaries(f, node, value, dictionaries, colour)
     if isinstance(ref, ActorRef | SupervisorRef) and node not in f.module.server_callbacks:
-        value = f.py.call(f.runtime("meshrt.process.core.spawning", "ActorStarter"), [value])
+        starter = f.runtime("meshrt.process.core.spawning", "ActorStarter")
+        value = f.py.call(starter, [value, *dictionaries])
+    elif dictionaries:
+        value = _with_dictionaries(f, node, value, dictionaries, colour)
     return suspending(f, value) if colour else value
 
 
@@ -245,9 +246,12 @@ def _has_default(f: Lowerer, dictionary: Dictionary) -> bool:
 def _parts(f: Lowerer, dictionary: Dictionary) -> list[Dictionary]:
     """Return a dictionary and all that it needs, directly or indirectly."""
     resolved, parts = f.module.typed.resolved, [dictionary]
+    seen = {dictionary}
     for part in parts:
         for method in resolved[part].methods.values() if part in resolved else ():
-            parts += [needed for needed in f.module.emitted(method.passed) if needed not in parts]
+            new = dict.fromkeys(d for d in f.module.emitted(method.passed) if d not in seen)
+            seen.update(new)
+            parts += new
     return parts
 
 

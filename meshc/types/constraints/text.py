@@ -3,8 +3,19 @@
 from __future__ import annotations
 
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.declarations import StructInfo, SumInfo
-from meshc.types.terms.term import DEBUG_TEXT, TEXT, TCon, TFun, Type, children, substitute
+from meshc.types.environment.declarations import StructInfo, SumInfo, field_types
+from meshc.types.terms.term import (
+    DEBUG_TEXT,
+    TEXT,
+    TCon,
+    TFun,
+    Type,
+    all_subterms,
+    children,
+    free_variables,
+    prune,
+    substitute,
+)
 
 TEXTS = (TEXT, DEBUG_TEXT)
 FORMATTING = ("Display", "Debug", *TEXTS)
@@ -22,6 +33,8 @@ def formatted_parts(cx: Context, type_: Type) -> dict[str, tuple[Type, ...]]:
     if not isinstance(type_, TCon) or type_.built_in in ("List", "Set", "Map", "Queue"):
         return {"": children(type_)} if type_.__class__ is not TFun and children(type_) else {}
     info = cx.world.type_of(type_) if type_.module or type_.args else None
+    if type_.args and type_.module and _grows(cx, type_):
+        return {}
     if isinstance(info, StructInfo):
         declared = {"": tuple(info.fields.values())}
     elif isinstance(info, SumInfo) and info.python is None:
@@ -30,3 +43,20 @@ def formatted_parts(cx: Context, type_: Type) -> dict[str, tuple[Type, ...]]:
         return {}
     mapping = dict(zip(info.variables, type_.args, strict=False))
     return {k: tuple(substitute(t, mapping) for t in v) for k, v in declared.items() if v}
+
+
+def _grows(cx: Context, con: TCon) -> bool:
+    """Return whether a type contains itself with larger arguments, as in `Nest<List<T>>`.
+
+    It would need infinitely many dictionaries, so its parts are formatted by class.
+    """
+    infos = [cx.world.type_of(con)]
+    for info in infos:
+        for part in all_subterms(field_types(info)):
+            if isinstance(part, TCon) and part.module and part.args:
+                other = cx.world.type_of(part)
+                compound = (arg for arg in map(prune, part.args) if children(arg))
+                if other is infos[0] and free_variables(compound):
+                    return True
+                infos += [other] * (other not in infos)
+    return False

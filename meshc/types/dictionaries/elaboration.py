@@ -9,7 +9,6 @@ Inference has checked all bounds, so the only error here is a type that stays un
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from functools import partial
 
@@ -36,8 +35,9 @@ from meshc.types.environment.refs import (
     Instance,
     LibraryRef,
     PartialRef,
+    StaticRef,
 )
-from meshc.types.environment.traits import ImplInfo, head_of
+from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.schemes import instantiate_mapped
 from meshc.types.terms.term import (
     CONCRETE,
@@ -62,9 +62,6 @@ _UNKNOWN = TVar(GENERIC)
 
 _MAX_SIZE = 2000
 """The limit on the terms in a dictionary's types. It also ends an infinite chain of them."""
-
-_MAX_STRUCTURES = 256
-"""The limit on the instances of one type that one dictionary formats. Inference has a lower one."""
 
 
 def elaborate(cx: Context) -> None:
@@ -171,21 +168,19 @@ def _resolve_structure(cx: Context, root: Dictionary, span: Span) -> None:
     function = LibraryRef(display.function)
     stack = [root]
     instances: dict[Dictionary, Instance] = {}
-    expansions: Counter[object] = Counter()
     is_needed = False
     while stack:
         dictionary = stack.pop()
-        type_, head = dictionary.type, head_of(dictionary.type)
+        type_ = dictionary.type
         if _is_too_large(dictionary) or dictionary in instances:
             continue
-        if head is None or dictionary in resolved or _impls(cx, dictionary):
+        if isinstance(type_, TVar) or dictionary in resolved or _impls(cx, dictionary):
             if dictionary not in resolved:
                 _resolve(cx, dictionary, span)
             leaf = resolved.get(dictionary)
             passed = [method.passed for method in leaf.methods.values()] if leaf else []
             is_needed |= leaf is None or not leaf.has_default or any(passed)
-        elif (variants := formatted_parts(cx, type_)) and expansions[head] < _MAX_STRUCTURES:
-            expansions[head] += head[0] is not None
+        elif variants := formatted_parts(cx, type_):
             trait = part_trait(cx, type_, dictionary.trait)
             methods = {
                 name: PartialRef(function, [Dictionary(trait, part) for part in parts])
@@ -285,4 +280,6 @@ def _require_known(cx: Context, node: tree.Node, dictionary: Dictionary, is_text
         message = "cannot infer the type of the messages for this name or group"
         example = "let news :: Group<Int> = …"
     helps = [f"annotate the result: `{example}`"]
+    if not isinstance(ref, LibraryRef | StaticRef):
+        helps += ["if the type comes from an argument, annotate the `let` of that argument"]
     cx.error("E0006", message, node.span, label="type annotation needed", helps=helps)

@@ -111,23 +111,27 @@ class ActorStarter:
     """The generator function of an actor that is used as a value. Calling it spawns the actor.
 
     The actor's code must not run in the caller, whose mailbox has another message type.
+    `dictionaries` follow the arguments. A wrapper that added them would hide the marks of `entry`.
     """
 
-    __slots__ = ("entry",)
+    __slots__ = ("dictionaries", "entry")
 
-    def __init__(self, entry: Callable[..., Any]) -> None:
+    def __init__(self, entry: Callable[..., Any], *dictionaries: Any) -> None:
         self.entry = entry
+        self.dictionaries = dictionaries
 
     def __call__(self, me: Process, *arguments: Any) -> Generator[Any, Any, Process]:
         yield from ()
-        return spawn_entry(self.entry, *arguments)
+        return spawn_entry(self.entry, *arguments, *self.dictionaries)
 
 
 def spawn_value(function: Callable[..., Any], *arguments: Any) -> Process:
     """Start a process that calls a function value, which need not be an actor."""
     if function.__class__ is Suspending:
         entry = function.generator
-        return spawn_entry(entry.entry if entry.__class__ is ActorStarter else entry, *arguments)
+        if entry.__class__ is ActorStarter:
+            return spawn_entry(entry.entry, *arguments, *entry.dictionaries)
+        return spawn_entry(entry, *arguments)
     return spawn(call_plain, function, *arguments)
 
 
