@@ -9,6 +9,7 @@ their group, so a local variable that shadows a declaration must not create a de
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from meshc.syntax import tree
 from meshc.syntax.walk import children
@@ -17,65 +18,108 @@ from meshc.types.declarations.declarations import pattern_names
 Mention = tuple[str, int | None]
 """A referenced name and its argument count, or None if unknown. Method names start with a dot."""
 
-_WithParams = tree.Clause | tree.ActorDef | tree.SupervisorDef | tree.Handler
-_WithState = tree.Handler | tree.Messages | tree.Terminate
-_Scope = tree.Arm | _WithParams | _WithState
 
-
-def mentions(roots: Sequence[tree.Node]) -> set[Mention]:
-    """Return the free names that occur in `roots`.
+class _Mentions:
+    """Collector of the free names in a set of AST nodes.
 
     The traversal uses an explicit stack, because operator chains can be thousands of nodes deep.
     Each stack entry includes the local names in scope at that node.
     """
-    names: set[Mention] = set()
-    stack: list[tuple[tree.Node, frozenset[str]]] = [(root, frozenset()) for root in roots]
-    while stack:
-        node, local = stack.pop()
-        if isinstance(node, tree.Name):
-            if node.name not in local:
-                names.add((node.name, None))
-        elif isinstance(node, tree.Field):
-            # Outside a call, a field access refers to a method only in the form `Type.method`.
-            if isinstance(node.object, tree.Name) and node.object.name not in local:
-                names.add(("." + node.name, None))
-            stack.append((node.object, local))
-        elif isinstance(node, tree.Call | tree.Pipe):
-            stack += [(part, local) for part in (*node.args, *node.keywords)]
-            callee = node.callee
-            if isinstance(callee, tree.Field):
-                names.add(("." + callee.name, None))
-            if not isinstance(callee, tree.Name):
-                stack.append((callee, local))
-            elif callee.name not in local:
-                # All keyword arguments are passed as a single map.
-                names.add((callee.name, len(node.args) + bool(node.keywords)))
-        elif isinstance(node, tree.Block):
-            for statement in node.statements:
-                if isinstance(statement, tree.FunctionDef):
-                    local |= {statement.name}
-                stack.append((statement, local))
-                if isinstance(statement, tree.Let):
-                    local = local.union(pattern_names(statement.pattern))
-        elif isinstance(node, tree.For):
-            stack.append((node.iterable, local))
-            inner = local.union(node.names, pattern_names(node.pattern) if node.pattern else ())
-            stack += [(part, inner) for part in (node.body, node.guard) if part is not None]
+
+    def __init__(self, roots: Sequence[tree.Node]) -> None:
+        self.free_names: set[Mention] = set()
+        self._stack: list[tuple[tree.Node, frozenset[str]]] = [(r, frozenset()) for r in roots]
+
+    def read(self) -> set[Mention]:
+        stack = self._stack
+        while stack:
+            node, local = stack.pop()
+            rule = _RULES.get(node.__class__)
+            if rule is None:
+                stack.extend((child, local) for child in children(node))
+            else:
+                rule(self, node, local)
+        return self.free_names
+
+    def _name(self, node: tree.Name, local: frozenset[str]) -> None:
+        self._meant(node, None, local)
+
+    def _field(self, node: tree.Field, local: frozenset[str]) -> None:
+        # Outside a call, a field access refers to a method only in the form `Type.method`.
+        if isinstance(node.object, tree.Name) and node.object.name not in local:
+            self.free_names.add(("." + node.name, None))
+        self._stack.append((node.object, local))
+
+    def _call(self, node: tree.Call | tree.Pipe, local: frozenset[str]) -> None:
+        self._stack.extend((part, local) for part in (*node.args, *node.keywords))
+        # All keyword arguments are passed as a single map.
+        self._meant(node.callee, len(node.args) + bool(node.keywords), local)
+
+    def _meant(self, callee: tree.Expr, count: int | None, local: frozenset[str]) -> None:
+        if isinstance(callee, tree.Name):
+            if callee.name not in local:
+                self.free_names.add((callee.name, count))
+        elif isinstance(callee, tree.Field):
+            self.free_names.add(("." + callee.name, None))
+            self._stack.append((callee.object, local))
         else:
-            if isinstance(node, _Scope):
-                local = local.union(*map(pattern_names, _patterns_of(node)))
-            stack += [(child, local) for child in children(node)]
-    return names
+            self._stack.append((callee, local))
+
+    def _block(self, node: tree.Block, local: frozenset[str]) -> None:
+        for statement in node.statements:
+            if isinstance(statement, tree.FunctionDef):
+                local |= {statement.name}
+            self._stack.append((statement, local))
+            if isinstance(statement, tree.Let):
+                local = local.union(pattern_names(statement.pattern))
+
+    def _arm(self, node: tree.Arm, local: frozenset[str]) -> None:
+        self._inside(node, local.union(pattern_names(node.pattern)))
+
+    def _for(self, node: tree.For, local: frozenset[str]) -> None:
+        self._stack.append((node.iterable, local))
+        inner = local.union(node.names, pattern_names(node.pattern) if node.pattern else ())
+        self._stack.append((node.body, inner))
+        if node.guard is not None:
+            self._stack.append((node.guard, inner))
+
+    def _with_params(
+        self,
+        node: tree.Clause | tree.ActorDef | tree.SupervisorDef | tree.Handler,
+        local: frozenset[str],
+    ) -> None:
+        local = local.union(*(pattern_names(param.pattern) for param in node.params))
+        if isinstance(node, tree.Handler) and node.state is not None:
+            local = local.union(pattern_names(node.state))
+        self._inside(node, local)
+
+    def _with_state(self, node: tree.Messages | tree.Terminate, local: frozenset[str]) -> None:
+        self._inside(node, local.union(pattern_names(node.state) if node.state else ()))
+
+    def _inside(self, node: tree.Node, local: frozenset[str]) -> None:
+        self._stack.extend((child, local) for child in children(node))
 
 
-def _patterns_of(node: _Scope) -> list[tree.Pattern]:
-    """Return the patterns whose names are in scope in all children of `node`."""
-    if isinstance(node, tree.Arm):
-        return [node.pattern]
-    patterns = [param.pattern for param in node.params] if isinstance(node, _WithParams) else []
-    if isinstance(node, _WithState) and node.state is not None:
-        patterns.append(node.state)
-    return patterns
+_RULES: dict[type, Any] = {
+    tree.Name: _Mentions._name,
+    tree.Field: _Mentions._field,
+    tree.Call: _Mentions._call,
+    tree.Pipe: _Mentions._call,
+    tree.Block: _Mentions._block,
+    tree.Arm: _Mentions._arm,
+    tree.For: _Mentions._for,
+    tree.Clause: _Mentions._with_params,
+    tree.ActorDef: _Mentions._with_params,
+    tree.SupervisorDef: _Mentions._with_params,
+    tree.Handler: _Mentions._with_params,
+    tree.Messages: _Mentions._with_state,
+    tree.Terminate: _Mentions._with_state,
+}
+
+
+def mentions(roots: Sequence[tree.Node]) -> set[Mention]:
+    """Return the free names that occur in `roots`."""
+    return _Mentions(roots).read()
 
 
 class Definitions:

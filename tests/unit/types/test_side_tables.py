@@ -59,7 +59,7 @@ def test_every_node_has_a_type_and_every_name_a_reference(path: Path) -> None:
         if isinstance(item, definitions):
             for node in descendants(item):
                 if isinstance(node, tree.Expr.__args__ + tree.Pattern.__args__):  # type: ignore[attr-defined]
-                    if isinstance(node, tree.Name) and _is_qualifier(typed, node):
+                    if isinstance(node, tree.Name | tree.Field) and _is_qualifier(typed, node):
                         modules.add(node)
                         continue
                     assert node in typed.types, node
@@ -68,8 +68,8 @@ def test_every_node_has_a_type_and_every_name_a_reference(path: Path) -> None:
                     assert node in typed.refs, node
 
 
-def _is_qualifier(typed: TypedModule, node: tree.Name) -> bool:
-    """Return whether `node` is the `M` of `M.f`, which has no type or reference of its own."""
+def _is_qualifier(typed: TypedModule, node: tree.Name | tree.Field) -> bool:
+    """Return whether `node` is the `M` of `M.f` or `T.M.f`, which has no type or reference."""
     is_type = node.name[:1].isupper() or node.name in typed.interface.types
     return node not in typed.refs and is_type
 
