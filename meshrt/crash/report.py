@@ -28,7 +28,7 @@ from meshrt.values.collections.map import KeyNotFound
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import FOREIGN, preemptible_in_callback
 from meshrt.values.python_objects import is_from_key
-from meshrt.values.to_string import display
+from meshrt.values.to_string import error_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -143,7 +143,7 @@ def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str
 def check_end(value: object, code: CodeType | None, *, of_main: bool) -> None:
     """Raise `UnhandledErr` if the exit value of a process is an `Err`."""
     if value.__class__ is Err:
-        raise UnhandledErr(display(value._0), code, of_main)
+        raise UnhandledErr(error_text(value._0), code, of_main)
 
 
 @preemptible_in_callback

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from meshrt.library.functions import mesh
-from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant, display
+from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
+from meshrt.values.to_string import error_text
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -59,7 +60,7 @@ def unwrap(result: Any) -> Any:
     """
     if result.__class__ is Ok:
         return result._0
-    raise Panic(f"Result.unwrap: {display(result)}")
+    raise Panic(f"Result.unwrap: {error_text(result)}")
 
 
 @mesh("Result.expect", "(Result<T, E>, String) -> T")
@@ -70,7 +71,7 @@ def expect(result: Any, text: str) -> Any:
     """
     if result.__class__ is Ok:
         return result._0
-    raise Panic(f"{text}: {display(result._0)}")
+    raise Panic(f"{text}: {error_text(result._0)}")
 
 
 @mesh("Result.is_ok", "(Result<T, E>) -> Bool")

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from meshrt.values.panic import Panic
+from meshrt.values.panic import MissingType, Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -99,14 +99,16 @@ class ClassDictionary(dict[str, "Callable[..., Any]"]):
         impls = next((self._impls[base] for base in cls.__mro__ if base in self._impls), [])
         if len(impls) > 1:
             names = " and ".join(sorted(impl.name for impl in impls))
-            raise Panic(f"a value without a static type cannot select between {names}")
+            raise MissingType(f"a value without a static type cannot select between {names}")
         match = self._by_class[cls] = impls[0] if impls else None
         return match
 
     def __missing__(self, method: str) -> Callable[..., Any]:
         at = self._receivers.get(method)
         if at is None:
-            raise Panic(f"the static method `{method}` needs a type that the caller does not know")
+            raise MissingType(
+                f"the static method `{method}` needs a type that the caller does not know"
+            )
 
         def call(*arguments: Any) -> Any:
             dictionary = self.find(cls := arguments[at].__class__)

@@ -33,6 +33,10 @@ class CallPanic(Panic):
     crash_site = ""
 
 
+class MissingType(Panic):
+    """The panic of generic code whose caller passed no dictionary, if a class is not enough."""
+
+
 class NoStorePanic(Panic):
     """The panic in a Python host that has no store. A Python caller gets `NotConnected`."""
 

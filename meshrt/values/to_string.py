@@ -13,6 +13,7 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values.atom import Atom
+from meshrt.values.panic import MissingType
 from meshrt.values.python_objects import object_text
 
 TYPE_CHECKING = False
@@ -100,6 +101,14 @@ def display(value: Any) -> str:
     return write([value])
 
 
+def error_text(value: Any) -> str:
+    """Like `display`, for the message of a panic, whose caller passes no dictionaries.
+
+    A value whose impl needs one is shown with its fields, so that the original error is not lost.
+    """
+    return write([value], is_error=True)
+
+
 def inspect(value: Any) -> str:
     """Return the Debug representation, which quotes a string and names a struct's fields."""
     cls = value.__class__
@@ -114,7 +123,7 @@ def inspect(value: Any) -> str:
     return write(value.mesh_lay_out(layout), is_debug=True)
 
 
-def write(tokens: list[Any], *, is_debug: bool = False) -> str:
+def write(tokens: list[Any], *, is_debug: bool = False, is_error: bool = False) -> str:
     """Join the text of `tokens`. With `is_debug`, an `impl Debug` takes precedence over Display."""
     out: list[str] = []
     stack = tokens[::-1]
@@ -131,10 +140,14 @@ def write(tokens: list[Any], *, is_debug: bool = False) -> str:
         impl = getattr(cls, "mesh_inspect", None) if is_debug else None
         impl = impl or getattr(cls, "mesh_display", None)
         if impl is not None:
-            out.append(impl(value))
-            continue
+            try:
+                out.append(impl(value))
+                continue
+            except MissingType:
+                if not is_error:
+                    raise
         if not is_debug and "Display" not in getattr(cls, "mesh_derives", ("Display",)):
-            out.append(write([value], is_debug=True))
+            out.append(write([value], is_debug=True, is_error=is_error))
             continue
         tokens_of = getattr(cls, "mesh_tokens", None)
         if tokens_of is not None:

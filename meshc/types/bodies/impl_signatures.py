@@ -158,6 +158,7 @@ class ExpectedSignature:
                 continue
             taken.add(variable)
             allowed.update(requirements(default) if isinstance(default, TVar) else ())
+            allowed.update(["FromJson"] if "Json" in allowed else ())
             for key, bound in requirements(variable).items():
                 # Each call checks these two bounds against the impl (`SignatureBound`).
                 if key not in allowed and key != "ToJson" and not isinstance(bound, SignatureBound):
@@ -174,7 +175,8 @@ class ExpectedSignature:
 
     def _bounds_of_default(self) -> list[Type]:
         """Return the method's type variables with the bounds that its default body gives them."""
-        mapping: dict[TVar, Type] = {part: TVar(1) for part in free_variables([self.method.type])}
+        parts = free_variables([self.method.type, *self.method.variables])
+        mapping: dict[TVar, Type] = {part: TVar(1) for part in parts}
         default = self.impl.trait.defaults.get(self.method.name)
         if default is not None:
             unify(substitute(self.method.type, mapping), instantiate(default.type, 1), [])

@@ -196,8 +196,7 @@ class TraitBound(Obligation):
         """Return whether a built-in conversion satisfies the bound, or the source must decide."""
         source = prune(self.args[0])
         if not isinstance(source, TVar):
-            _, sources = BUILT_IN_CONVERSIONS.get(built_in_name(target), (target, ()))
-            return built_in_name(source) in sources or resolve(source) == resolve(target)
+            return is_built_in_conversion(source, target)
         select = partial(self._select, cx, target, span)
         cx.wait(Deferred(source, (), lambda _: self.settle(cx, target, span), select), span)
         return True
@@ -238,6 +237,12 @@ class TraitBound(Obligation):
         for name, type_ in self.associated.items():
             earlier_type = bound.associated.setdefault(name, type_)
             cx.expect(earlier_type, type_, span)
+
+
+def is_built_in_conversion(source: Type, target: Type) -> bool:
+    """Return whether `target` implements `From<source>` without an impl."""
+    _, sources = BUILT_IN_CONVERSIONS.get(built_in_name(target), (target, ()))
+    return built_in_name(source) in sources or resolve(source) == resolve(target)
 
 
 def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBound:

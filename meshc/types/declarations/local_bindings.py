@@ -57,3 +57,12 @@ def _bind(scope: _Scope, pattern: tree.Pattern | None, binding: Binding | None) 
     if pattern is None:
         return scope
     return {**scope, **dict.fromkeys(pattern_names(pattern), binding)}
+
+
+def local_definition(module: tree.Module, node: tree.Node) -> tree.Node:
+    """Return the local function or the value of the `let` that `node` names, or else `node`."""
+    for item in module.items if isinstance(node, tree.Name) else ():
+        if item.span.start <= node.span.start < item.span.end:
+            binding = local_bindings(item).get(node, node)
+            node = binding[0] if isinstance(binding, list) else binding
+    return node

@@ -14,6 +14,7 @@ from functools import partial
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.syntax.walk import descendants
 from meshc.types.constraints.fields import field_type
 from meshc.types.constraints.impl_lookup import match_arguments
 from meshc.types.constraints.impl_selection import covers, matching_impls
@@ -23,7 +24,8 @@ from meshc.types.constraints.simplification import simplify_bounds
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.constraints.text import FORMATTING, TEXTS, formatted_parts, part_trait
-from meshc.types.constraints.traits import find_missing_trait, text_impls
+from meshc.types.constraints.traits import find_missing_trait, is_built_in_conversion, text_impls
+from meshc.types.declarations.local_bindings import local_definition
 from meshc.types.dictionaries.built_in_defaults import built_in_methods
 from meshc.types.dictionaries.passing import parameters, parameters_of
 from meshc.types.environment.builtin_traits import EVIDENCE, OPTIONAL_TRAITS, WITHOUT_DEFAULT
@@ -74,6 +76,8 @@ def elaborate(cx: Context) -> None:
             is_computed = isinstance(scheme, Scheme) and scheme in cx.computed_values
             known[subject] = () if is_computed else parameters_of(subject)
         passed = [d.map_types(partial(substitute, mapping=mapping)) for d in known[subject]]
+        if any(d.trait == STARTED for d in passed) and _passes_receiver(cx, node):
+            passed = [Dictionary(STARTED, _UNKNOWN) if d.trait == STARTED else d for d in passed]
         if passed and isinstance(subject, LibraryInfo) and passed[0].trait not in EVIDENCE:
             typed.dispatch[node] = passed[0]
         elif passed:
@@ -103,6 +107,16 @@ def elaborate(cx: Context) -> None:
             elif part.trait in FORMATTING and part in typed.resolved:
                 methods = typed.resolved[part].methods.values()
                 parts += (d for method in methods for d in method.passed if d not in parts)
+
+
+def _passes_receiver(cx: Context, callee: tree.Node) -> bool:
+    """Return whether a call passes a closure that receives, which needs a process of its own."""
+    operands = (
+        n for operand in cx.operands.get(callee, ()) if operand for n in descendants(operand)
+    )
+    code = (local_definition(cx.scope.tree, node) for node in operands)
+    closures = (node for node in code if isinstance(node, tree.Closure | tree.FunctionDef))
+    return any(isinstance(part, tree.Receive) for node in closures for part in descendants(node))
 
 
 def _resolve(cx: Context, dictionary: Dictionary, span: Span) -> None:
@@ -149,6 +163,9 @@ def _impls(cx: Context, dictionary: Dictionary) -> list[ImplInfo]:
         return [i for method in candidates for i in matching_impls(cx, method.trait, type_, ())]
     if trait in TEXTS:
         return [impl for impl in text_impls(cx, type_, trait) if covers(impl, type_)]
+    # As in inference, a built-in conversion takes priority over a generic impl.
+    if trait == "From" and dictionary.args and is_built_in_conversion(dictionary.args[0], type_):
+        return []
     return matching_impls(cx, trait, type_, dictionary.args)
 
 

@@ -18,7 +18,7 @@ from meshc.types.constraints.errors import START_HELP, service_help, type_label
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
-from meshc.types.declarations.local_bindings import local_bindings
+from meshc.types.declarations.local_bindings import local_definition
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, ClientRef, FunctionRef, LibraryRef
@@ -199,7 +199,7 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     note_arguments(cx, env, arguments)
     if not (isinstance(result, TVar) or built_in_name(result) == "Pid") or hint is UNUSED:
         return PID
-    function = _local_definition(cx, node.target)
+    function = local_definition(cx.scope.tree, node.target)
     if isinstance(function, tree.Closure | tree.FunctionDef):
         receives = any(isinstance(part, tree.Receive) for part in descendants(function))
         return PID if receives else function_pid(result)
@@ -211,15 +211,6 @@ def _spawn(cx: Context, env: Env, node: tree.Spawn, hint: Type | None) -> Type:
     cx.typed.spawned_values[node.target] = result
     require(cx, result, STARTED, node.span)
     return result if built_in_name(result) == "Pid" else PID
-
-
-def _local_definition(cx: Context, node: tree.Node) -> tree.Node:
-    """Return the local function or the value of the `let` that `node` names, or else `node`."""
-    for item in cx.scope.tree.items if isinstance(node, tree.Name) else ():
-        if item.span.start <= node.span.start < item.span.end:
-            binding = local_bindings(item).get(node, node)
-            node = binding[0] if isinstance(binding, list) else binding
-    return node
 
 
 def function_pid(result: Type) -> Type:

@@ -57,8 +57,8 @@ def check_mailbox_flow(cx: Context, modules: Modules) -> None:
     starts = [
         node.span.start
         for node in module.types
-        if isinstance(node, tree.Receive | tree.SelfPid)
-        or (isinstance(node, tree.Name | tree.Field) and node.name in ("monitor", "subscribe"))
+        if node.__class__ in (tree.Receive, tree.SelfPid)
+        or getattr(node, "name", None) in ("monitor", "subscribe")
     ]
     summaries: _Summaries = {}
     # The value of a job's function carries the uses of all its clauses.

@@ -11,7 +11,7 @@ from meshrt.values.native import are_plain, is_plain
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
 from meshrt.values.structural import equal
-from meshrt.values.to_string import display
+from meshrt.values.to_string import error_text
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ class KeyNotFound(Panic, KeyError):
     @staticmethod
     @preemptible_in_callback
     def of(key: object) -> KeyNotFound:
-        return KeyNotFound(f"Map.get: key not found: {display(key)}")
+        return KeyNotFound(f"Map.get: key not found: {error_text(key)}")
 
 
 class Map(PersistentDict):

@@ -32,4 +32,13 @@ fn main() do
   let pid = indirectly(fn owner -> send(owner, "in the caller: ${Process.self() == me}") end, me)
   print_reply()
   println("${pid == me}")
+  # A closure that receives keeps its own process, although it returns a pid.
+  let relay = fn owner ->
+    receive do
+      text -> send(owner, "relayed ${text}")
+    end
+    owner
+  end
+  send(indirectly(relay, me), "five")
+  print_reply()
 end

@@ -49,6 +49,8 @@ fn wrap<T, E>(result :: T ! E) -> T ! Failure<E> = Ok(result?)
 
 fn forward<T, E>(result :: T ! E) -> T ! Failure<E> = Ok(wrap(result)?)
 
+fn convert<T, E, F>(result :: T ! E) -> T ! F where F: From<E> = Ok(result?)
+
 fn encode<T>(value :: T) -> String where T: Json = Json.encode(value)
 
 fn main() do
@@ -63,4 +65,7 @@ fn main() do
   }))
   println(both([[3]]))
   println("${forward(String.to_int("x").ok_or("bad"))} ${encode([1])}")
+  # The conversion of a type to itself takes priority over the generic impl.
+  let same :: Int ! Failure<Int> = convert(wrap(Err(1)))
+  println("${same}")
 end

@@ -42,11 +42,29 @@ impl Render for List where T: Render do
   fn labelled(self, label) = self.map(fn x -> x.labelled(label) end).join(",")
 end
 
+interface Loader do
+  fn load<C, T>(self, items :: C) -> List<T> where C: Iterable<String>, T: Json
+  fn labels<C>(self, items :: C) -> List<String> where C: Iterable, C.Item: Display
+end
+
+impl Loader for Unit do
+  fn load(self, items) = for item in items do
+    Json.decode(item).unwrap()
+  end
+
+  fn labels(self, items) = for item in items do
+    item.to_string()
+  end
+end
+
+fn loaded<L>(loader :: L) -> List<Float> where L: Loader = loader.load(loader.labels(1..3))
+
 fn both<R>(value :: R) -> String where R: Render do
   "${value.rendered(Lines { items: [] })} ${value.rendered(0)} ${value.largest(1..4)}"
 end
 
 fn main() do
+  println("${loaded(())}")
   println(both(true))
   println(both([[true], [false]]))
   println([true, false].labelled(1.5))

@@ -1,0 +1,10 @@
+# The report has no dictionaries, but must still show the error.
+struct Tag<T> do
+  n :: Int
+end
+
+impl Display for Tag where T: Default do
+  fn to_string(self) = "tag ${T.default()}"
+end
+
+fn main() -> Int ! Tag<Bool> = Err(Tag { n: 1 })
