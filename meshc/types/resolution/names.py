@@ -82,6 +82,8 @@ from meshc.types.terms.term import (
     Type,
     arity_of,
     built_in_name,
+    free_variables,
+    monotype,
     prune,
     result_of,
 )
@@ -519,7 +521,12 @@ def _use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -
 
     def default() -> None:
         variable = prune(result)
-        if isinstance(variable, TVar) and has_bound(variable, "Default"):
+        # The callers of a function without type parameters can determine a type in its signature.
+        is_inferred = owner is not None and not any(
+            clause.type_params or clause.name == "main" for clause in owner.clauses
+        )
+        open_ = free_variables([monotype(owner.type)]) if owner and is_inferred else []
+        if isinstance(variable, TVar) and (has_bound(variable, "Default") or variable in open_):
             cx.refs[node] = bounded_method(
                 cx, node, variable, BUILT_IN_TRAITS["Default"], _DEFAULT
             )[0]

@@ -33,6 +33,8 @@ fn load<R>(rows :: List<Map<String, String>>) -> List<R ! String> where R: Row =
 
 fn parse<T>(text :: String) -> T ! String where T: Json = T.from_json(text)
 
+fn or_default(option) = Option.unwrap_or(option, default())
+
 service Log<G> where G: Graph do
   fn init(graph :: G) -> (G, List<G.Cost>) = (graph, graph.costs())
 
@@ -48,6 +50,7 @@ fn main() do
   println("${roads}\n${fares}")
   let road :: Road = parse("{\"length\": 7}").unwrap()
   let fare :: Fare = parse(Json.encode(fares[1].unwrap())).unwrap()
+  println("${or_default(None) + 1} ${or_default(None) <> "."}")
   println("${total(road)} ${total(fare)}")
   println("${Log.push(Log.start(road), 3)} ${Log.push(Log.start(fare), Decimal.default())}")
 end
