@@ -165,7 +165,11 @@ module.exports = grammar({
           seq(choice(...words.fields.map((word) => named($, word))), "::"),
         ),
       ),
-    member: ($) => seq(".", repeat($._newline), choice($.identifier, $.type, "*")),
+    // The colon is that of a bound on an associated type: `where C.Item: Display`.
+    member: ($) =>
+      prec.right(
+        seq(".", repeat($._newline), choice($.identifier, seq($.type, optional(":")), "*")),
+      ),
 
     string: ($) => choice(text($, '"'), text($, '"""', part('"'))),
     escape: () => part(/\\(u\{[0-9a-fA-F]{1,6}\}|.|\n)/),

@@ -1,11 +1,11 @@
-# A statement that starts with `fn name` is a closure, unless it has a result type and a body.
+# A statement that starts with `fn name` can be a closure.
 fn adder(n :: Int) do
   fn x -> x + n end
 end
 
 fn chooser(first :: Bool) do
-  fn answer -> Int = 42
-  fn pair -> (Int, Int) do
+  fn answer() -> Int = 42
+  fn pair() -> (Int, Int) do
     (1, 2)
   end
   if first do

@@ -203,3 +203,8 @@ REJECTED = [
 @pytest.mark.parametrize("source", REJECTED)
 def test_invalid_layout_gets_one_error(source: str) -> None:
     assert len(messages(source.replace("⏎", "\n"))) == 1
+
+
+@pytest.mark.parametrize("definition", ["fn answer -> Int = 42", "fn pair -> (Int, Int) do 1 end"])
+def test_local_function_without_parameters_is_not_a_closure(definition: str) -> None:
+    assert messages(f"fn main() do\n  {definition}\nend") == []
