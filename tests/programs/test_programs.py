@@ -41,6 +41,8 @@ from meshc.diagnostics import render, render_json
 from meshc.discovery import discover
 from meshrt.testing import assertions
 from tests.fuzz.differential import compare
+from tests.mutations.entries import ROOT
+from tests.mutations.entries import load as load_mutations
 from tests.support import forking
 
 PROGRAMS = Path(__file__).parent
@@ -183,15 +185,25 @@ def _only_prints(program: Path) -> bool:
 ONLY_PRINTING = list(filter(_only_prints, _programs(".out")))
 
 
+SAFEGUARDS = {
+    "traits/dictionaries_of_process_values.mpl",
+    *(
+        mutation.test.partition("[")[2].removesuffix("]")
+        for mutation in load_mutations(ROOT)
+        if "::test_program[" in mutation.test
+    ),
+}
+"""Programs that the default tier always runs, because they test a safeguard."""
+
+
 def _cases() -> list[object]:
     """Return all programs. The default tier starts an eighth of those that need an OS process."""
     slow = SLOW | set(map(_name, ONLY_PRINTING))
     return [
+        PROGRAMS / name
         # A checksum keeps the sample when programs are added.
-        pytest.param(
-            PROGRAMS / name,
-            marks=pytest.mark.slow if name in slow or zlib.crc32(name.encode()) % 8 else (),
-        )
+        if name in SAFEGUARDS or not (name in slow or zlib.crc32(name.encode()) % 8)
+        else pytest.param(PROGRAMS / name, marks=pytest.mark.slow)
         for name in map(_name, _programs(".out"))
     ]
 

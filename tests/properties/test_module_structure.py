@@ -125,3 +125,13 @@ def test_node_evaluates_the_lets_of_a_module_that_only_other_nodes_call() -> Non
     main = 'fn join() = Node.start("a@localhost:4370", "cookie")\nfn main() = println("main")\n'
     (_, output), _ = behaviour({"main": main, "extra": 'let ready = println("extra")\n'})
     assert output.split() == ["extra", "main"]
+
+
+def test_node_ignores_the_impls_of_an_unused_module() -> None:
+    start = 'fn join() = Node.start("a@localhost:4370", "cookie")\n'
+    sources = {
+        "base": "pub struct Dot do\n  x :: Int\nend\n",
+        "main": "import Base\n" + start + 'fn main() = println("${[Dot { x: 1 }]}")\n',
+    }
+    unused = 'import Base\nimpl Display for Dot do\n  fn to_string(self) = "orphan"\nend\n'
+    assert behaviour(sources | {"extra": unused}) == behaviour(sources)

@@ -36,6 +36,7 @@ fn main() do
   let relay = fn owner ->
     receive do
       text -> send(owner, "relayed ${text}")
+      after 5000 -> ()
     end
     owner
   end
