@@ -46,9 +46,5 @@ def default_to_string(
     """
     for variable, bound in function.bounds:
         if isinstance(bound, DataBound):
-            default = partial(_default, cx, mapping[variable], span)
+            default = partial(cx.unify, mapping[variable], STRING, span)
             cx.wait(Deferred(mapping[variable], (), lambda resolved: None, default), span)
-
-
-def _default(cx: Context, type_: Type, span: Span) -> None:
-    cx.unify(type_, STRING, span)

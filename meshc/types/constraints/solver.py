@@ -455,6 +455,7 @@ class Context:
 
         `results` are the variables that the work will determine, so they are not generalized.
         """
+        waiting.owner = self.owner
         if prune(waiting.receiver).__class__ is TVar:
             self.open.append(waiting)
         self.add_constraint(waiting.receiver, waiting, span)
@@ -592,11 +593,10 @@ class Deferred(Constraint):
     receiver: Type
     involved: tuple[Type, ...]
     resume: Callable[[Type], None]
-    default: Callable[[], None]
+    default: Callable[[], object]
     defaults_last: bool = False
     is_general: Callable[[TVar], bool] | None = None
     done: bool = False
-    waits: bool = False
     owner: Overload | None = None
 
     @property
@@ -621,15 +621,7 @@ class Deferred(Constraint):
             self._for_owner(cx, self.default)
             self.done = True
 
-    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
-        if not self.waits:
-            self.waits, self.owner = True, cx.owner
-        Constraint.attach(self, cx, variable, span)
-
-    def _for_owner(self, cx: Context, work: Callable[[], None]) -> None:
-        if not self.waits:
-            work()
-            return
+    def _for_owner(self, cx: Context, work: Callable[[], object]) -> None:
         current, cx.owner = cx.owner, self.owner
         try:
             work()
