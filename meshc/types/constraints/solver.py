@@ -71,6 +71,7 @@ JSON_REMEDIES = (
 """The help for E0068."""
 
 _MAX_QUOTED_LENGTH = 30
+_RENAME = "rename one of them, or remove it"
 
 LetRule = Literal["none", "built-in", "all"]
 """The traits that a computed value looks up by class, so that it can stay generic."""
@@ -261,7 +262,7 @@ class Context:
         )
 
     def redefinition(
-        self, message: str, span: Span, first: Span, help_: str, code: str = "E0023"
+        self, message: str, span: Span, first: Span, help_: str = _RENAME, code: str = "E0023"
     ) -> None:
         """Report that the definition at `span` repeats the one at `first`."""
         labels = [Label(first, "first definition")]

@@ -39,7 +39,7 @@ def check_duplicates(cx: Context) -> None:
         elif isinstance(item, tree.FunctionDef):
             first = values.setdefault(item.name, item.name_span)
             if first is not item.name_span and not _is_function(cx, item.name, first):
-                _report(cx, "`{}`", (item.name, item.name_span), first)
+                cx.redefinition(f"`{item.name}` already defined", item.name_span, first)
         elif isinstance(item, tree.ServiceDef):
             services.append((item.name, item.name_span))
         elif isinstance(item, tree.ActorDef | tree.SupervisorDef):
@@ -57,7 +57,7 @@ def _check_python_functions(cx: Context) -> None:
     for overload in cx.world.current.overloads():
         first, *others = overload.clauses
         if others and any(definition.python for definition in overload.clauses):
-            _report(cx, "`{}`", (others[0].name, others[0].name_span), first.name_span)
+            cx.redefinition(f"`{first.name}` already defined", others[0].name_span, first.name_span)
 
 
 def _check_imports(cx: Context, values: dict[str, Span]) -> None:
@@ -118,10 +118,4 @@ def _check(cx: Context, names: Iterable[_Named], template: str, first: dict[str,
     for name, span in names:
         earlier = first.setdefault(name, span)
         if earlier is not span:
-            _report(cx, template, (name, span), earlier)
-
-
-def _report(cx: Context, template: str, named: _Named, first: Span) -> None:
-    name, span = named
-    message = template.replace("{}", name, 1) + " already defined"
-    cx.redefinition(message, span, first, "rename one of them, or remove it")
+            cx.redefinition(template.replace("{}", name, 1) + " already defined", span, earlier)

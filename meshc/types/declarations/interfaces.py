@@ -26,7 +26,6 @@ from meshc.types.terms.term import (
     free_variables,
     substitute,
 )
-from meshrt.library.types import LIBRARY_TYPES
 
 
 def declare_traits(cx: Context) -> None:
@@ -38,12 +37,7 @@ def declare_traits(cx: Context) -> None:
         earlier = cx.world.current.traits.get(item.name)
         if earlier is not None and earlier.definition is not None:
             message = f"interface `{item.name}` already defined"
-            cx.redefinition(
-                message,
-                item.name_span,
-                earlier.definition.name_span,
-                "rename one of them, or remove it",
-            )
+            cx.redefinition(message, item.name_span, earlier.definition.name_span)
             continue
         trait = TraitInfo(
             f"{cx.scope.name}.{item.name}",
@@ -118,9 +112,7 @@ def _declare_methods(cx: Context, trait: TraitInfo, item: tree.InterfaceDef) -> 
         earlier = trait.methods.get(signature.name)
         if earlier is not None and earlier.span is not None:
             message = f"method `{signature.name}` of `{trait.name}` already defined"
-            cx.redefinition(
-                message, signature.name_span, earlier.span, "rename one of them, or remove it"
-            )
+            cx.redefinition(message, signature.name_span, earlier.span)
             continue
         method = _method(cx, trait, signature, params)
         trait.methods[signature.name] = method
@@ -214,7 +206,6 @@ def undefined_letters(
                 len(name) == 1
                 and name.isupper()
                 and name not in params
-                and name not in LIBRARY_TYPES
                 and find_type(cx, node.path) is None
             ):
                 variables.setdefault(name, TVar(GENERIC))

@@ -79,8 +79,7 @@ def check_relation(cx: Context, service: ServiceInfo, view: ViewInfo) -> None:
         names = tuple(name for name, _ in index.fields)
         if (earlier := indexes.setdefault(names, index.span)) != index.span:
             message = f"`@index({', '.join(names)})` is repeated"
-            label = Label(earlier, "first definition")
-            report(cx, message, index.span, "defined again here", "remove one of them", label)
+            cx.redefinition(message, index.span, earlier, "remove one of them", "E0086")
     view.indexes = tuple(sorted(indexes))
 
 

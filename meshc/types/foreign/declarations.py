@@ -33,6 +33,7 @@ from meshc.types.terms.term import (
     prune,
     resolve,
     substitute,
+    type_argument,
 )
 
 FUNCTION_OPTIONS = {
@@ -98,8 +99,7 @@ def _takes_body(params: list[Type], result: Type) -> bool:
     if not isinstance(body, TFun) or len(body.params) != 1:
         return False
     result = resolve(result)
-    is_result = isinstance(result, TCon) and result.built_in == "Result"
-    return body.result == result or (is_result and body.result == result.args[0])  # type: ignore[union-attr]
+    return body.result in (result, type_argument(result, "Result", 0))
 
 
 def _parameter(env: Env, name: str) -> Type:
@@ -111,25 +111,16 @@ def check_options(cx: Context, node: tree.PythonCode, valid_options: tuple[str, 
     """Report unknown options and mutually exclusive options."""
     for option in node.options:
         if option not in valid_options:
-            cx.error(
-                "E0052",
-                f"unknown option `:{option}` of `@python`",
-                node.span,
-                helps=[
-                    f"the valid options are {', '.join(f'`:{name}`' for name in valid_options)}"
-                    if valid_options
-                    else "remove it, because a bound struct has no options"
-                ],
-            )
+            listing = ", ".join(f"`:{name}`" for name in valid_options)
+            help_ = f"the valid options are {listing}"
+            if not valid_options:
+                help_ = "remove it, because a bound struct has no options"
+            _report_invalid(cx, node, f"unknown option `:{option}` of `@python`", help_)
     known = [option for option in dict.fromkeys(node.options) if option in valid_options]
     for first, second in combinations(known, 2):
         if {first, second} not in _COMPATIBLE_OPTIONS:
-            cx.error(
-                "E0052",
-                f"`:{first}` and `:{second}` cannot be used together",
-                node.span,
-                helps=["remove one of the two options"],
-            )
+            message = f"`:{first}` and `:{second}` cannot be used together"
+            _report_invalid(cx, node, message, "remove one of the two options")
             return
 
 
@@ -138,12 +129,8 @@ def check_class(cx: Context, node: tree.PythonCode, valid_options: tuple[str, ..
     check_options(cx, node, valid_options)
     expression = _parse_or_report(cx, node)
     if expression is not None and first_name(expression) is None:
-        cx.error(
-            "E0052",
-            f"`{node.text}` is not a class name",
-            node.span,
-            helps=['use a qualified class name, as in `@python("sqlite3.Connection") type Db`'],
-        )
+        help_ = 'use a qualified class name, as in `@python("sqlite3.Connection") type Db`'
+        _report_invalid(cx, node, f"`{node.text}` is not a class name", help_)
 
 
 def _parse_or_report(cx: Context, node: tree.PythonCode) -> ast.expr | None:
@@ -151,14 +138,11 @@ def _parse_or_report(cx: Context, node: tree.PythonCode) -> ast.expr | None:
         return parse_python_expression(node.text)
     except NotAllowed as error:
         if error.part:
-            cx.error(
-                "E0052",
-                f"`{error.part}` is not allowed in a `@python` declaration",
-                node.span,
-                helps=["move it into a function in a Python file, and declare that function"],
-            )
+            message = f"`{error.part}` is not allowed in a `@python` declaration"
+            help_ = "move it into a function in a Python file, and declare that function"
+            _report_invalid(cx, node, message, help_)
         else:
-            cx.error("E0052", f"not a Python expression: {error.reason}", node.span)
+            _report_invalid(cx, node, f"not a Python expression: {error.reason}")
         return None
 
 
@@ -171,16 +155,14 @@ def _check_text(cx: Context, node: tree.PythonCode, params: dict[str, Type]) -> 
             name = part.value.id
             cls = _class_of(params.get(name))
             if cls is not None and not hasattr(cls, part.attr):
-                closest = suggest(part.attr, dir(cls))
-                if closest is not None:
-                    message = f"Python type `{cls.__name__}` has no attribute `{part.attr}`"
-                    cx.error("E0052", message, node.span, helps=[f"did you mean `{closest}`?"])
-                    return
-                cx.error(
-                    "E0052",
-                    f"`{name}` refers to the parameter here, not the module; rename the parameter",
-                    node.span,
+                message = (
+                    f"`{name}` refers to the parameter here, not the module; rename the parameter"
                 )
+                helps = []
+                if (closest := suggest(part.attr, dir(cls))) is not None:
+                    message = f"Python type `{cls.__name__}` has no attribute `{part.attr}`"
+                    helps = [f"did you mean `{closest}`?"]
+                _report_invalid(cx, node, message, *helps)
                 return
 
 
@@ -233,3 +215,7 @@ def _report(cx: Context, node: tree.PythonCode, find_unmarshallable: Unmarshalla
         node.span,
         label=find_unmarshallable.reason,
     )
+
+
+def _report_invalid(cx: Context, node: tree.PythonCode, message: str, *helps: str) -> None:
+    cx.error("E0052", message, node.span, helps=helps)

@@ -68,28 +68,19 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
     def check() -> None:
         for python_type, code in _python_objects(cx.world, type_):
             if code is None or not _is_shared(code):
-                cx.error(
-                    "E0014",
-                    "a Python object cannot be sent to another process",
-                    span,
-                    label=f"this value contains a {show(python_type)}",
-                    helps=[
-                        "send its data instead; or, if processes can safely share the object, "
-                        'declare its type with `:shared`: `@python("…", :shared) type …`'
-                    ],
+                label = f"this value contains a {show(python_type)}"
+                help_ = (
+                    "send its data instead; or, if processes can safely share the object, "
+                    'declare its type with `:shared`: `@python("…", :shared) type …`'
                 )
+                _report(cx, "a Python object", span, label, help_)
                 return
             if node is not None:
                 cx.typed.near_sends[node] = code.text.strip().rpartition(".")[2]
         holds, is_open = _holds_iterator(cx.world, type_)
         if holds:
-            cx.error(
-                "E0014",
-                "an iterator cannot be sent to another process",
-                span,
-                label=f"this value of type {show(type_)} contains an iterator",
-                helps=["send a list: `List.collect(iterator)`"],
-            )
+            label = f"this value of type {show(type_)} contains an iterator"
+            _report(cx, "an iterator", span, label, "send a list: `List.collect(iterator)`")
         elif is_open and node is not None:
             cx.typed.open_sends.add(node)
 
@@ -105,16 +96,17 @@ def note_captured(cx: Context, env: Env, expression: tree.Expr | None) -> None:
     def check() -> None:
         for name, type_ in sorted(mentioned.items()):
             if isinstance(type_, Type) and holds_python_objects(cx.world, type_):
-                cx.error(
-                    "E0014",
-                    "a Python object cannot be sent to another process",
-                    expression.span,
-                    label=f"this closure captures `{name}`, which has type {show(type_)}",
-                    helps=["create the object inside the closure, or let a service own it"],
-                )
+                label = f"this closure captures `{name}`, which has type {show(type_)}"
+                help_ = "create the object inside the closure, or let a service own it"
+                _report(cx, "a Python object", expression.span, label, help_)
                 return
 
     cx.deferred.append(check)
+
+
+def _report(cx: Context, subject: str, span: Span, label: str, help_: str) -> None:
+    message = f"{subject} cannot be sent to another process"
+    cx.error("E0014", message, span, label=label, helps=[help_])
 
 
 def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
@@ -236,7 +228,7 @@ def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
             library_type = LIBRARY_TYPES.get(at.built_in)
             if library_type is not None and library_type.unsendable:
                 return library_type.unsendable
-        if isinstance(at, TCon) and at.module is not None and (at.module, at.name) not in seen:
+        elif isinstance(at, TCon) and (at.module, at.name) not in seen:
             seen.add((at.module, at.name))
             info = world.type_of(at)
             if isinstance(info, StructInfo):
