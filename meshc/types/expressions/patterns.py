@@ -34,6 +34,7 @@ from meshc.types.terms.term import (
     UNIT,
     TCon,
     TTuple,
+    TVar,
     Type,
     list_of,
     prune,
@@ -43,6 +44,7 @@ from meshc.types.terms.term import (
 
 Binding = dict[str, Type]
 
+_VariantPattern = tree.PName | tree.PConstructor
 _LITERAL_TYPES: dict[type, Type] = {int: INT, float: FLOAT, str: STRING, bool: BOOL, NoneType: UNIT}
 
 
@@ -86,11 +88,7 @@ def _check(
     cx.types[pattern] = expected
     if isinstance(pattern, tree.PName):
         if names_variant(cx, pattern.name):
-            info = cx.values[pattern.name]
-            assert isinstance(info, VariantInfo)
-            variant = _resolve_unqualified(cx, pattern, info, expected)
-            if variant is not None:
-                _check_variant(cx, pattern, variant, None, expected, bindings, origin)
+            _check_variant(cx, pattern, expected, bindings, origin)
         else:
             # Bind a misspelled variant too, so that its uses cause no further errors.
             misspelt = _is_misspelt_variant(cx, pattern, expected)
@@ -104,7 +102,7 @@ def _check(
     elif isinstance(pattern, tree.PTuple):
         _check_tuple(cx, pattern, expected, bindings, origin)
     elif isinstance(pattern, tree.PConstructor):
-        _check_constructor(cx, pattern, expected, bindings, origin)
+        _check_variant(cx, pattern, expected, bindings, origin)
     elif isinstance(pattern, tree.PStruct):
         _check_struct(cx, pattern, expected, bindings, origin)
     elif isinstance(pattern, tree.PCons):
@@ -244,30 +242,19 @@ def _check_tuple(
         _check(cx, part, item, bindings, origin)
 
 
-def _check_constructor(
-    cx: Context,
-    pattern: tree.PConstructor,
-    expected: Type,
-    bindings: Binding,
-    origin: Origin | None,
-) -> None:
-    info = _constructor(cx, pattern, expected)
-    if info is not None:
-        _check_variant(cx, pattern, info, pattern.args, expected, bindings, origin)
-        return
-    for part in pattern.args or ():
-        _check(cx, part, ERROR, bindings, origin)
-
-
-def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> VariantInfo | None:
-    """Return the variant that a constructor pattern names, or report E0010 and return None."""
+def _constructor(cx: Context, pattern: _VariantPattern, expected: Type) -> VariantInfo | None:
+    """Return the variant that a pattern names, or report E0010 or E0071 and return None."""
     name = pattern.name
-    if pattern.qualifier is None:
-        info = cx.values.get(name)
-        if isinstance(info, VariantInfo):
-            return _resolve_unqualified(cx, pattern, info, expected)
-        _report_unknown_variant(cx, pattern, name, cx.world.sum(expected))
-        return None
+    if isinstance(pattern, tree.PName) or pattern.qualifier is None:
+        default = cx.values.get(name)
+        if not isinstance(default, VariantInfo):
+            _report_unknown_variant(cx, pattern, name, cx.world.sum(expected))
+            return None
+        variant = variant_for(cx, default, expected)
+        if variant is None:
+            report_ambiguous_variant(cx, pattern.span, default)
+            cx.unify(expected, ERROR, pattern.span)
+        return variant
     variant = qualified_variant(cx, pattern.qualifier, name)
     if variant is not None:
         return variant
@@ -277,42 +264,26 @@ def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> Var
     return None
 
 
-def _resolve_unqualified(
-    cx: Context, pattern: tree.Pattern, default: VariantInfo, expected: Type
-) -> VariantInfo | None:
-    """Return the variant that an unqualified name refers to, or report E0071 and return None."""
-    variant = variant_for(cx, default, expected)
-    if variant is None:
-        report_ambiguous_variant(cx, pattern.span, default)
-        cx.unify(expected, ERROR, pattern.span)
-    return variant
-
-
 def _check_variant(
-    cx: Context,
-    pattern: tree.PName | tree.PConstructor,
-    info: VariantInfo,
-    args: tuple[tree.Pattern, ...] | None,
-    expected: Type,
-    bindings: Binding,
-    origin: Origin | None,
+    cx: Context, pattern: _VariantPattern, expected: Type, bindings: Binding, origin: Origin | None
 ) -> None:
-    cx.refs[pattern] = info.ref
-    mapping = {variable: cx.fresh() for variable in info.of.variables}
-    type_ = info.of.term(tuple(mapping.values()))
-    agreed = _expect_type(cx, pattern.span, expected, type_, origin)
-    if args is None:
-        return
-    if len(args) != len(info.payload):
-        label = f"`{info.ref.name}` has {count(len(info.payload), 'payload field')}"
-        helps = [f"write `{info.pattern}`"]
-        cx.wrong_arity(len(info.payload), len(args), pattern.span, label, helps)
-        for part in args:
-            _check(cx, part, ERROR, bindings, origin)
-        return
-    for part, payload in zip(args, info.payload, strict=True):
-        part_type = substitute(payload, dict(mapping)) if agreed else ERROR
-        _check(cx, part, part_type, bindings, origin)
+    args = None if isinstance(pattern, tree.PName) else pattern.args
+    info = _constructor(cx, pattern, expected)
+    mapping: dict[TVar, Type] = {}
+    payload: tuple[Type, ...] = ()
+    if info is not None:
+        cx.refs[pattern] = info.ref
+        mapping = {variable: cx.fresh() for variable in info.of.variables}
+        type_ = info.of.term(tuple(mapping.values()))
+        agreed = _expect_type(cx, pattern.span, expected, type_, origin)
+        if args is not None and len(args) != len(info.payload):
+            label = f"`{info.ref.name}` has {count(len(info.payload), 'payload field')}"
+            helps = [f"write `{info.pattern}`"]
+            cx.wrong_arity(len(info.payload), len(args), pattern.span, label, helps)
+        elif agreed:
+            payload = info.payload
+    for at, part in enumerate(args or ()):
+        _check(cx, part, substitute(payload[at], mapping) if payload else ERROR, bindings, origin)
 
 
 def _check_struct(
@@ -339,8 +310,7 @@ def _check_struct(
             end = part.span.end if is_shorthand else part.span.start
             at = cx.source.text.rfind(name, pattern.span.start, end)
             report_no_field(cx, type_, name, Span(at, at + len(name)))
-        usable = agreed and declared is not None
-        part_type = substitute(declared, dict(mapping)) if usable and declared else ERROR
+        part_type = substitute(declared, dict(mapping)) if agreed and declared else ERROR
         _check(cx, part, part_type, bindings, origin)
 
 

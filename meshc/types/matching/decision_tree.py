@@ -204,9 +204,7 @@ class _Builder:
         except TreeTooLarge:
             if self._decided is None or not self._failures:
                 raise
-            return Decision(
-                self._fail, frozenset(range(len(rows))), self._failures, self._known_heads
-            )
+            tree, self._reached = self._fail, set(range(len(rows)))
         return Decision(tree, frozenset(self._reached), self._failures, self._known_heads)
 
     # -- rows
@@ -219,14 +217,11 @@ class _Builder:
             if shape.names:
                 row.bindings += tuple((name, place) for name in shape.names)
             head = shape.head
-            if shape.either:
+            if head is not None and self._shapes.is_only_constructor(head):
+                self._known_heads[place] = head
+                pending += self._parts(place, shape)
+            elif head is not None or shape.either:
                 row.tests[place] = shape
-            elif head is not None:
-                if self._shapes.is_only_constructor(head):
-                    self._known_heads[place] = head
-                    pending += self._parts(place, shape)
-                else:
-                    row.tests[place] = shape
 
     @staticmethod
     def _parts(place: Place, shape: Shape) -> list[tuple[Place, Shape]]:

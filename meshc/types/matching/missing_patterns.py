@@ -7,7 +7,7 @@ from itertools import islice
 
 from meshc.types.environment.refs import StructRef, VariantRef
 from meshc.types.matching.decision_tree import Decision, Fact, Facts, Lengths, Place
-from meshc.types.matching.normalized_patterns import Head, Shapes, Step, element
+from meshc.types.matching.normalized_patterns import Head, Shapes, element
 
 _MAX_ROWS = 6
 _MAX_EXAMINED = 100
@@ -90,8 +90,7 @@ class _Reader:
             yield from self._list(facts, place, max(last + 1, lengths.low), "_")
 
     def _list(self, facts: Facts, place: Place, size: int, end: str) -> Iterator[_Example]:
-        steps: list[Step] = [element(i) for i in range(size)]
-        for parts in self.product(facts, [(*place, step) for step in steps]):
+        for parts in self.product(facts, [(*place, element(i)) for i in range(size)]):
             order = (size, *(n for part, _ in parts for n in part))
             yield order, " :: ".join([*(text for _, text in parts), end])
 
@@ -103,10 +102,7 @@ def _show(head: Head, parts: list[str]) -> str:
     if isinstance(of, StructRef):
         fields = [f"{n}: {p}" for n, p in zip(of.fields, parts, strict=True) if p != "_"]
         return f"{of.name} {{ {', '.join(fields)} }}" if fields else "_"
-    if head.kind in ("tuple", "unit"):
-        return f"({', '.join(parts)})"
     if head.kind == "Bool":
         return "true" if of else "false"
-    if head.kind == "String":
-        return f'"{of}"'
-    return f":{of}" if head.kind == "atom" else str(of)
+    # The decision tree records no failure below another literal, so this is a tuple or `()`.
+    return f"({', '.join(parts)})"

@@ -77,6 +77,7 @@ UNIT = Head("unit", None)
 LITERALS = frozenset({"Int", "Float", "String"})
 """The ordered literal types. Like atoms, they have infinitely many constructors."""
 
+_LITERAL_KINDS = {int: "Int", float: "Float", str: "String", bool: "Bool"}
 _ALWAYS = frozenset({"struct", "tuple", "unit"})
 _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "unit": "NoneType"}
 
@@ -125,7 +126,7 @@ class Shapes:
             return self._list(pattern)
         if isinstance(pattern, tree.POr):
             return Shape(either=tuple(self.shape(part) for part in pattern.alternatives))
-        return _bind_name(self.shape(pattern.pattern), pattern.name)
+        return _bind(self.shape(pattern.pattern), (pattern.name,))
 
     def is_only_constructor(self, head: Head) -> bool:
         """Return whether `head` is the only constructor of its type, and so needs no test."""
@@ -190,18 +191,18 @@ class Shapes:
         if isinstance(rest, tree.POr):
             return Shape(either=tuple(self._elements(first, p) for p in rest.alternatives))
         if isinstance(rest, tree.PAs):
-            return _with_rest(self._elements(first, rest.pattern), rest.name, len(first))
+            return _bind(self._elements(first, rest.pattern), (), (rest.name, len(first)))
         shape = Shape(_list_head("at least", len(first)), tuple(first))
         if isinstance(rest, tree.PName) and rest not in self._refs:
-            return _with_rest(shape, rest.name, len(first))
+            return _bind(shape, (), (rest.name, len(first)))
         return shape
 
     def _known_heads(self, shape: Shape, class_name: str | None = None) -> Shape:
         """Wrap `shape` in a class test if the patterns are open."""
         head = shape.head
+        if self._is_open and shape.either:
+            return Shape(either=tuple(self._known_heads(s, class_name) for s in shape.either))
         if not self._is_open or head is None:
-            if self._is_open and shape.either:
-                return Shape(either=tuple(self._known_heads(s, class_name) for s in shape.either))
             return shape
         name = class_name or _CLASSES[head.kind]
         if name in ("bool", "NoneType"):
@@ -212,11 +213,7 @@ class Shapes:
 def _literal(value: int | float | str | bool | None) -> Head:
     if value is None:
         return UNIT
-    if value is True or value is False:
-        return _BOOLS[0] if value else _BOOLS[1]
-    if isinstance(value, str):
-        return Head("String", value)
-    return Head("Float" if isinstance(value, float) else "Int", value)
+    return Head(_LITERAL_KINDS[value.__class__], value)
 
 
 def _variant_head(ref: VariantRef) -> Head:
@@ -227,16 +224,11 @@ def _list_head(kind: str, size: int) -> Head:
     return Head(kind, size, tuple(map(element, range(size))))
 
 
-def _bind_name(shape: Shape, name: str) -> Shape:
+def _bind(shape: Shape, names: tuple[str, ...], *rests: tuple[str, int]) -> Shape:
+    """Return `shape` with more names for its value, or for the tails of its list."""
     if shape.either:
-        return Shape(either=tuple(_bind_name(part, name) for part in shape.either))
-    return Shape(shape.head, shape.args, (), (*shape.names, name), shape.rests)
-
-
-def _with_rest(shape: Shape, name: str, size: int) -> Shape:
-    if shape.either:
-        return Shape(either=tuple(_with_rest(part, name, size) for part in shape.either))
-    return Shape(shape.head, shape.args, (), shape.names, (*shape.rests, (name, size)))
+        return Shape(either=tuple(_bind(part, names, *rests) for part in shape.either))
+    return Shape(shape.head, shape.args, (), shape.names + names, shape.rests + rests)
 
 
 _BOOLS = (Head("Bool", True), Head("Bool", False))
