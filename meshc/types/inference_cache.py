@@ -270,14 +270,12 @@ def _type_fingerprint(subject: Subject) -> object:
         kinds = bound_kinds(type_), [part.is_declared for part in related]
         type_texts = show_signature(type_), show_result(type_), show_scheme(type_, qualified=True)
         texts.append(f"{type_texts}{kinds}")
-    names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
-    # The keyword arguments that a client function accepts depend on these properties.
-    requests: list[object] = []
     if isinstance(subject, ServiceInfo):
+        # The keyword arguments that a client function accepts depend on these properties.
         definition = subject.definition
         requests = [definition.is_entity, *(handler.kind for handler in definition.handlers)]
-    kind = subject.kind if isinstance(subject, Overload) else ""
-    return f"{names}{texts}{requests}{kind}"
+        return f"{list(subject.clients)}{texts}{requests}"
+    return f"{subject.ref.name}{texts}{subject.kind if isinstance(subject, Overload) else ''}"
 
 
 def _cache_entry(

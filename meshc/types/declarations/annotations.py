@@ -95,10 +95,8 @@ def _resolve_type_name(cx: Context, expr: tree.TypeName, params: dict[str, Type]
     if not name:
         # The parser has already reported a syntax error.
         return ERROR
-    if len(expr.path) == 1:
-        parameter = params.get(name)
-        if parameter is not None:
-            return parameter
+    if len(expr.path) == 1 and name in params:
+        return params[name]
     info = BUILT_IN_SUMS.get(name) if selects_built_in(cx, expr) else find_type(cx, expr.path)
     if info is not None:
         return _apply_type_arguments(cx, info, args, expr)

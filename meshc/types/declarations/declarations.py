@@ -294,8 +294,7 @@ def _declare_values(cx: Context) -> None:
             for name in pattern_names(item.pattern):
                 if isinstance(item.pattern, tree.PName) or not names_variant(cx, name):
                     values[name] = GlobalInfo(GlobalRef(interface.name, name), cx.fresh())
-    for name, functions in interface.functions.items():
-        values[name] = functions
+    values.update(interface.functions)
     declare_services(cx)
 
 

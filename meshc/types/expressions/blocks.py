@@ -51,31 +51,24 @@ SUCCESS: dict[str, Literal["Some", "Ok"]] = {"Option": "Some", "Result": "Ok"}
 
 def infer_block(cx: Context, env: Env, block: tree.Block, hint: Type | None = None) -> Type:
     """Infer a block in a new scope, and return the type of its last statement."""
-    return infer_statements(cx, env.child(), block.statements, hint)
-
-
-def infer_statements(
-    cx: Context, env: Env, statements: tuple[tree.Statement, ...], hint: Type | None
-) -> Type:
-    """Return the type of the last statement, and add the names that they define to `env`."""
+    inner, statements = env.child(), block.statements
     type_: Type = UNIT
     last = len(statements) - 1
     grouped = False
     for at, statement in enumerate(statements):
         if isinstance(statement, tree.Let):
-            type_ = infer_let(cx, env, statement)
-            if env.parent is not None:
-                _check_read(cx, env.parent, statements, at)
+            type_ = infer_let(cx, inner, statement)
+            _check_read(cx, env, statements, at)
         elif isinstance(statement, tree.Return):
-            type_ = infer_return(cx, env, statement)
+            type_ = infer_return(cx, inner, statement)
         elif isinstance(statement, tree.FunctionDef):
             if not grouped:
                 grouped = True
                 cx.local_runs.update((run[0][0], run) for run in _runs(cx, statements))
-            type_ = infer(cx, env, statement)  # type: ignore[arg-type]
+            type_ = infer(cx, inner, statement)  # type: ignore[arg-type]
         else:
             statement_hint = hint if at == last else UNUSED
-            type_ = infer(cx, env, statement, statement_hint)  # type: ignore[arg-type]
+            type_ = infer(cx, inner, statement, statement_hint)  # type: ignore[arg-type]
             if statement_hint is UNUSED:
                 check_use(cx, statement, type_)
             if at != last:

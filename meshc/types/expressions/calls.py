@@ -257,9 +257,7 @@ def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> in
             return len(value.payload)
         if isinstance(value, LibraryInfo) and value.function.name == START:
             return arity
-        if value is not None and hasattr(value, "type"):
-            return arity_of(value.type)
-        return None
+        return arity_of(getattr(value, "type", None))
     if isinstance(callee, tree.Field) and is_module_name(cx, env, callee.object):
         is_library = library_function(f"{qualifier_name(callee.object)}.{callee.name}") is not None
         if not is_library and callee.name in cx.world.traits.by_method:

@@ -39,19 +39,17 @@ def is_clustered_route(cx: Context, env: Env, callee: tree.Expr) -> bool:
 
 def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     """Check a call to `HTTP.clustered`, and return the handler type."""
-    count = _DEFAULT_REPLICAS
     *before, handler = node.args or (None,)
-    if len(before) == 1 and isinstance(before[0], tree.Int):
-        count = before[0].value
-    wrong = bool(node.keywords) or len(before) > 1 or handler is None or count < 1
-    if wrong or (before and not isinstance(before[0], tree.Int)):
+    count = _DEFAULT_REPLICAS
+    if before:
+        count = before[0].value if len(before) == 1 and isinstance(before[0], tree.Int) else 0
+    if node.keywords or handler is None or count < 1:
         for arg in (*node.args, *(pair.value for pair in node.keywords)):
             infer(cx, env, arg)
         _report_malformed(
             cx, node.span, "expected a handler, or a positive integer literal and a handler"
         )
         return _HANDLER
-    assert handler is not None
     for arg in before:
         infer(cx, env, arg)
     functions = definition_named(cx, env, handler)

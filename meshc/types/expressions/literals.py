@@ -53,14 +53,10 @@ def _fixed(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
     return _FIXED_TYPES[node.__class__]
 
 
-@rule(tree.Bool)
-def _bool(cx: Context, env: Env, node: tree.Bool, hint: Type | None) -> Type:
-    return ERROR if is_bound_constant(cx, env, node) else BOOL
-
-
-@rule(tree.Unit)
-def _unit(cx: Context, env: Env, node: tree.Unit, hint: Type | None) -> Type:
-    return ERROR if is_bound_constant(cx, env, node) else UNIT
+@rule(tree.Bool, tree.Unit)
+def _constant(cx: Context, env: Env, node: tree.Bool | tree.Unit, hint: Type | None) -> Type:
+    type_ = BOOL if node.__class__ is tree.Bool else UNIT
+    return ERROR if is_bound_constant(cx, env, node) else type_
 
 
 @rule(tree.Json)

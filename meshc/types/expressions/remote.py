@@ -45,7 +45,6 @@ from meshc.types.typed import RemoteOperation, RemoteStart
 _REMOTE_OPERATIONS: dict[str, RemoteOperation] = {
     operation: operation for operation in get_args(RemoteOperation)
 }
-_NAMES = tree.Name | tree.Field
 _CALLS = ("call", "call_within")
 
 
@@ -145,12 +144,11 @@ def _target(
 ) -> ActorRef | SupervisorRef | FunctionRef | None:
     """Resolve the remote target and record its type. Return None after an error."""
     value = definition_named(cx, env, target)
-    if not isinstance(value, ActorInfo | SupervisorInfo | Functions) or not isinstance(
-        target, _NAMES
-    ):
+    if not isinstance(value, ActorInfo | SupervisorInfo | Functions):
         infer_all(cx, env, arguments)
         _report_target(cx, env, target, operation)
         return None
+    assert isinstance(target, tree.Name | tree.Field)
     if operation in _CALLS and not isinstance(value, Functions):
         infer_all(cx, env, arguments)
         kind = "an actor" if isinstance(value, ActorInfo) else "a supervisor"

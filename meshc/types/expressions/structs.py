@@ -132,11 +132,9 @@ def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | 
         )
     for field in node.fields:
         expected = field_type(cx, pruned, field.name) if info is not None else ERROR
-        if expected is None:
-            assert info is not None
+        if info is not None and expected is None:
             _unknown_field(cx, info, field)
-            expected = ERROR
-        _check_field(cx, env, info, field, expected)
+        _check_field(cx, env, info, field, expected or ERROR)
     return base if info is not None else ERROR
 
 

@@ -518,13 +518,11 @@ def _parameter_label(cx: Context, callee: tree.Expr, at: int) -> list[Label]:
     elif isinstance(ref, ActorRef):
         actor = cx.world.modules[ref.module].actors[ref.name]
         params, source = actor.definition.params, actor.source
-    if at < len(params):
-        annotation = params[at].annotation
-        if annotation is not None and _is_type_parameter(annotation, overload):
+    if at < len(params) and (annotation := params[at].annotation) is not None:
+        if _is_type_parameter(annotation, overload):
             # The expression that instantiated the type parameter is more informative.
             return []
-        if annotation is not None:
-            return [Label(annotation.span, "the parameter is declared here", source)]
+        return [Label(annotation.span, "the parameter is declared here", source)]
     if overload is not None and at < len(overload.because):
         because = overload.because[at]
         if because is not None:

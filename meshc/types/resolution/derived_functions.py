@@ -34,12 +34,12 @@ def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
     result = result_of(self_type, STRING)
     if name == "from_json" and "Json" in info.derives:
         ref = StaticRef(info.module, info.name, name)
-        return StaticInfo(ref, _scheme(info, TFun((STRING,), result)))
+        return StaticInfo(ref, Scheme(info.variables, TFun((STRING,), result)))
     if not isinstance(info, StructInfo):
         return None
     if name == "from_row" and "Row" in info.derives:
         ref = StaticRef(info.module, info.name, name)
-        return StaticInfo(ref, _scheme(info, TFun((map_of(STRING, STRING),), result)))
+        return StaticInfo(ref, Scheme(info.variables, TFun((map_of(STRING, STRING),), result)))
     if "Schema" in info.derives:
         constant = schema_constants(info).get(name)
         if constant is not None:
@@ -81,7 +81,3 @@ def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> T
         require(cx, children(children(type_)[-1])[0], "FromJson", node.span)
         cx.decoded.append((node, Dictionary("FromJson", type_)))
     return type_
-
-
-def _scheme(info: StructInfo | SumInfo, type_: TFun) -> Scheme | Type:
-    return Scheme(info.variables, type_) if info.variables else type_

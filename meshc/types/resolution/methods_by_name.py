@@ -169,7 +169,9 @@ class _Use:
 
     def _resolve_unknown(self) -> None:
         """Resolve the method by name, because the subject stays unknown."""
-        self._keep_bound()
+        variable = prune(self.subject)
+        assert isinstance(variable, TVar)
+        self._keep_bound(variable)
         several = self._several()
         if several is not None:
             self.cx.refs[self.node] = several
@@ -179,12 +181,14 @@ class _Use:
         elif self.library is not None:
             self._of_library()
         else:
-            self._of_parameter()
+            ref, type_ = bounded_method(
+                self.cx, self.node, variable, self.traits[0], self.node.name
+            )
+            self.cx.refs[self.node] = ref
+            self._fit(type_)
 
-    def _keep_bound(self) -> None:
+    def _keep_bound(self, variable: TVar) -> None:
         """Narrow the candidate traits to those among the subject's bounds, if there are any."""
-        variable = prune(self.subject)
-        assert isinstance(variable, TVar)
         bound = among_bounds(variable, self.traits)
         if bound:
             self.traits = bound
@@ -194,12 +198,7 @@ class _Use:
 
     def _several(self) -> DynamicMethodRef | None:
         """Return a dynamic dispatch reference if several traits have the method, or else None."""
-        variable = prune(self.subject)
-        if (
-            self.static
-            or len(self.traits) < 2
-            or not (self.is_called and isinstance(variable, TVar))
-        ):
+        if self.static or len(self.traits) < 2 or not self.is_called:
             return None
         return method_by_class(self.cx, self.node.name, len(self.type.params), self.traits)
 
@@ -207,15 +206,6 @@ class _Use:
         assert self.library is not None
         self.cx.refs[self.node] = LibraryRef(self.library[1].function)
         self._fit(use_library(self.cx, self.node, self.library[1], self.span))
-
-    def _of_parameter(self) -> None:
-        """Resolve the method for a type parameter."""
-        variable = prune(self.subject)
-        assert isinstance(variable, TVar)
-        self.cx.refs[self.node], type_ = bounded_method(
-            self.cx, self.node, variable, self.traits[0], self.node.name
-        )
-        self._fit(type_)
 
     def _is_general(self, variable: TVar) -> bool:
         """Return whether the enclosing function can be generalized over the unknown subject."""
@@ -263,7 +253,7 @@ class _Use:
             label = "the result type cannot be inferred"
             advice = f"result; a type parameter of the function needs `where T: {names[0]}`"
         else:
-            label = f"{' and '.join(names)} {'has' if len(names) == 1 else 'have'} this method"
+            label = f"{' and '.join(names)} have this method"
             advice = "argument"
         self.cx.error(
             "E0030",

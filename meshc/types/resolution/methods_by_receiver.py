@@ -83,8 +83,9 @@ def call_on(
     if converts(name) and not arguments:
         return call_conversion(cx, callee, receiver_type)
     if head_of(receiver_type) == (None, "Tuple") and f"Tuple.{name}" in TUPLE_FUNCTIONS:
-        return _call_tuple_function(cx, env, callee, receiver_type, arguments)
-    function = _library_method(cx, receiver_type, name, len(arguments) + 1)
+        function = library_function(f"Tuple.{name}")
+    else:
+        function = _library_method(cx, receiver_type, name, len(arguments) + 1)
     if function is not None:
         return call_library(cx, env, callee, receiver_type, function, arguments)
     infer_all(cx, env, arguments)
@@ -191,18 +192,11 @@ def call_library(
     arguments: Sequence[Argument],
 ) -> Type:
     cx.refs[callee] = MethodRef(LibraryRef(function.function))
-    type_ = use_library(cx, callee, function, callee.name_span)
-    return _apply(cx, env, callee, receiver, type_, arguments)
-
-
-def _call_tuple_function(
-    cx: Context, env: Env, callee: tree.Field, receiver: Type, arguments: Sequence[Argument]
-) -> Type:
-    """Check a call such as `pair.first()`, whose type is that of the tuple's component."""
-    function = library_function(f"Tuple.{callee.name}")
-    assert function is not None
-    cx.refs[callee] = MethodRef(LibraryRef(function.function))
-    type_ = tuple_function(cx, function.function.name, callee.name_span, called=False)
+    if function.function.name in TUPLE_FUNCTIONS:
+        # The type of a call such as `pair.first()` is that of the tuple's component.
+        type_: Type = tuple_function(cx, function.function.name, callee.name_span, called=False)
+    else:
+        type_ = use_library(cx, callee, function, callee.name_span)
     return _apply(cx, env, callee, receiver, type_, arguments)
 
 

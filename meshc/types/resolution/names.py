@@ -133,35 +133,21 @@ def value_of_name(
             return defer_variant(cx, node, value, partial(use, cx, node))
         value = variant
     if value is None:
-        later = env.later_function(name, arity if arity is not None else arity_of(hint))
+        expected_arity = arity if arity is not None else arity_of(hint)
+        later = env.later_function(name, expected_arity)
         if later is not None:
             count, type_ = later
             cx.refs[node] = LocalRef(local_keys(name, count)[1])
             return use_local(cx, node, type_)
         if name == _DEFAULT:
             return _use_default(cx, node, arity)
-        method = _bare_method(cx, node, hint, arity)
-        if method is not None:
-            return method
+        if traits := cx.world.traits.by_method.get(name):
+            return free_method(cx, node, traits, expected_arity, is_called=arity is not None)
         value = library_function(name) if is_low_priority(name) else None
         if value is None:
             report_undefined(cx, env, node)
             return ERROR
     return use(cx, node, value, hint, arity)
-
-
-def _bare_method(
-    cx: Context, node: tree.Name | tree.Field, hint: Type | None, arity: int | None
-) -> Type | None:
-    """Return the type of a trait method that is named without a receiver, or None.
-
-    `arity` is the argument count if the method is being called.
-    """
-    traits = cx.world.traits.by_method.get(node.name)
-    if not traits:
-        return None
-    expected = arity_of(hint) if arity is None else arity
-    return free_method(cx, node, traits, expected, is_called=arity is not None)
 
 
 def global_value(cx: Context, name: str) -> Value | None:
@@ -377,15 +363,12 @@ def member(
     elif isinstance(value, LibraryInfo) and value.function.name in _OPERATIONS:
         # The impl determines the result type of `Mul.mul(a, b)`, as it does for `a * b`.
         value = None
-    elif isinstance(value, LibraryInfo) and is_low_priority(value.function.name):
+    if value is None or (isinstance(value, LibraryInfo) and is_low_priority(value.function.name)):
         method = _qualified_method(cx, node, qualifier, hint, arity)
         if method is not None:
             return method
     if value is not None:
         return use(cx, node, value, hint, arity)
-    method = _qualified_method(cx, node, qualifier, hint, arity)
-    if method is not None:
-        return method
     if qualifier == "Continuity" and node.name == "promote":
         cx.error(
             "E0046",
