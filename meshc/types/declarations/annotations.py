@@ -408,7 +408,8 @@ def _report_unknown(
         helps = [
             f"did you mean `{same[0]}`?"
             if same
-            else "`::` introduces a type here; put a list pattern in parentheses: `(x :: xs)`"
+            else "`::` introduces a type here; enclose a list pattern in parentheses of its own, "
+            "as in `fn ((x :: xs)) -> x end`"
         ]
     elif closest is not None:
         helps = [suggestion_for(closest)]
